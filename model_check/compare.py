@@ -14,12 +14,13 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import pairwise
 from operator import itemgetter
 from types import SimpleNamespace
 from typing import Any, NamedTuple
 
+from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import Protocol, fields_of

@@ -9,10 +9,11 @@ from __future__ import annotations
 import linecache
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import combinations_with_replacement
 from typing import cast
 
+from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import BallotproofError, Span, shown_path
 from ..spec.lang.execute import Snapshot
 from ..spec.lang.model import Model, constants_of

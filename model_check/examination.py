@@ -7,9 +7,10 @@ evidence and its behaviour.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import ClassVar
 
+from ..spec.lang.classes import dataclass
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.errors import InternalError, SpecError
 from ..spec.lang.model import Model, laws_of

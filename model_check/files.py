@@ -15,12 +15,12 @@ import codecs
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
 import msgspec
 
+from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import UsageError
 
 __all__ = [

@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cached_property
 
+from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported
 from ..spec.lang.proof import Proof
 from .answers.verdict import ExitCode

@@ -11,10 +11,11 @@ import heapq
 import math
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import Literal, NamedTuple
 
 from ..spec.lang import model as expected
+from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import SpecError, Unsupported, UsageError
 from ..spec.lang.model import Model, laws_of, sorts_of
 from ..spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork

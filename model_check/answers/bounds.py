@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of

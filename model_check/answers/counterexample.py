@@ -7,9 +7,10 @@ printed, drawn, written as ITF and run again without the engine that found it.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any, assert_never
 
+from ...spec.lang.classes import dataclass
 from ..explore.claims import Kind
 from ..explore.search import Path
 from ..explore.system import System

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from ... import __version__
+from ...spec.lang.classes import dataclass
 from ..explore.claims import Kind
 from ..explore.fingerprint import Fingerprint
 from ..explore.system import NoEffect, RequireCount

@@ -6,10 +6,10 @@ its success. A verdict that was expected counts as success only where the model 
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import assert_never
 
 from ...spec.lang import model as expected
+from ...spec.lang.classes import dataclass
 from .verdict import (
     AssumptionFalse,
     Deadlocked,

@@ -21,11 +21,12 @@ from __future__ import annotations
 import itertools
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import Enum
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network

@@ -7,9 +7,10 @@ specification itself makes of the state before.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from ...spec.lang import execute
+from ...spec.lang.classes import dataclass
 from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.model import Model

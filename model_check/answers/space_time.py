@@ -12,8 +12,8 @@ particular; what is sent to all stands in words only::
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.values import Sort
 from .chart import NOBODY, Chart, Event, Message
 from .counterexample import Behaviour

@@ -10,11 +10,12 @@ of the language are true of it by ``isinstance``, and have its figures.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import IntEnum
 from typing import ClassVar, Literal, assert_never
 
 from ...spec.lang import model as expected
+from ...spec.lang.classes import dataclass
 from ..explore.claims import Kind
 from ..explore.search import Why
 from .counterexample import Counterexample

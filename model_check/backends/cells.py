@@ -7,9 +7,9 @@ and the cells of the other classes are shared between the states before and afte
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from functools import cached_property
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.execute import Snapshot
 from ..ir import nodes as n
 from ..ir.sorts import BagSort, RecordSort, SetSort, UnionSort

@@ -11,11 +11,12 @@ import itertools
 import linecache
 import warnings
 from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from operator import itemgetter
 from typing import Any, NoReturn, cast
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import Execution, Snapshot

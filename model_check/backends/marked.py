@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from ..explore.system import State, Transition
 from ..ir import nodes as n

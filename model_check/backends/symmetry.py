@@ -15,10 +15,10 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError
 from ..ir import nodes as n
 from ..ir.sorts import (

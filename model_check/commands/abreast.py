@@ -10,11 +10,11 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import Future
 from concurrent.futures import wait as wait_for
 from contextlib import redirect_stderr, redirect_stdout
-from dataclasses import dataclass
 from types import FrameType
 
 import click
 
+from ...spec.lang.classes import dataclass
 from ..answers.document import word_of
 from ..answers.progress import Progress, duration
 from ..answers.verdict import ExitCode

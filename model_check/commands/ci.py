@@ -11,7 +11,7 @@ import re
 import tomllib
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -19,6 +19,7 @@ import click
 import msgspec
 from msgspec.structs import replace as changed
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
 from ..answers.reports import FORMATS, Entry, Place, github, markdown
 from ..answers.verdict import ExitCode, worst

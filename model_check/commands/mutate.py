@@ -6,12 +6,12 @@ import os
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from difflib import get_close_matches
 
 import click
 import msgspec
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress, duration

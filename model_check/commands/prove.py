@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryFile
 
 import click
 import msgspec
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress, duration

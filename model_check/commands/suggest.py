@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
-from dataclasses import dataclass
 
 import click
 import msgspec
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError
 from ...spec.lang.proof import Proof
 from ..answers.paint import Paint, paint_for

@@ -9,10 +9,11 @@ from __future__ import annotations
 import sys
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 import click
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress, duration

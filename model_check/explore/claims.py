@@ -6,9 +6,9 @@ All searches judge states and steps here, so that they cannot differ in what the
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
 from enum import Enum
 
+from ...spec.lang.classes import dataclass
 from .system import State, System
 
 __all__ = ["Broken", "Claims", "Kind"]

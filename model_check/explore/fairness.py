@@ -8,9 +8,9 @@ them. A step that changes nothing counts for neither.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.fairness import Strength
 from ...spec.lang.model import Model
 from .search import Path

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from operator import itemgetter
 
+from ...spec.lang.classes import dataclass
 from .components import fair_components
 from .graph import Concerns, Graph
 

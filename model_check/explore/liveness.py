@@ -16,8 +16,8 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
 from .claims import Claims, Kind
 from .fairness import Demand

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from pathlib import Path
 from typing import Any
+
+from ...spec.lang.classes import dataclass
 
 __all__ = ["NO_RESOURCES", "Resources"]
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
 from .claims import Broken, Claims, Kind
 from .fingerprint import Fingerprint

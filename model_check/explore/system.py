@@ -7,12 +7,12 @@ States are opaque to the search. The interpreter (:mod:`..backends.interpret`) a
 from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from enum import Enum
 from typing import Any, Protocol
 
 from msgspec import Struct
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 
 __all__ = ["Form", "LongRun", "NoEffect", "RequireCount", "State", "System", "Transition"]

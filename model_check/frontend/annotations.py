@@ -5,11 +5,12 @@ from __future__ import annotations
 import ast
 import typing
 from collections.abc import Callable
-from dataclasses import dataclass, field, fields
+from dataclasses import field, fields
 from enum import Enum
 from types import UnionType
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Mistakes, Span, SpecError
 from ...spec.lang.network import Network

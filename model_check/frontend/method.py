@@ -6,10 +6,11 @@ import ast
 import builtins
 import inspect
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from typing import Any, TypeGuard, get_args
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Mistakes, Span, SpecError
 from ...spec.lang.model import Model

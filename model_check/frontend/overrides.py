@@ -6,13 +6,14 @@ An instance that was changed is expected to yield nothing in particular.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from difflib import get_close_matches
 from enum import Enum
 from types import NoneType, UnionType
 from typing import Any, Union, assert_never, get_args, get_origin
 
 from ...spec.lang import quorum
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork

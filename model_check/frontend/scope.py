@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import ast
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir.sorts import Sort
 

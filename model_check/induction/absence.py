@@ -15,8 +15,8 @@ than it does.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
 
+from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir import walk
 

@@ -10,9 +10,10 @@ asks, it is said which of them do.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, laws_of
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint

@@ -8,8 +8,9 @@ whether a counterexample is left. The state after is not the solver's: the Pytho
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import Snapshot
 from ..answers.counterexample import Behaviour, Claim, Step

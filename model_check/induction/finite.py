@@ -13,9 +13,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from copy import copy
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import Enum
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork

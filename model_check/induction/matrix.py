@@ -9,8 +9,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ...spec.lang.classes import dataclass
 from ..answers.paint import PLAIN, Paint
 from .conditions import Cell, Part
 from .finite import Finite, Standing

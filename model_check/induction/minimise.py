@@ -13,8 +13,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from ...spec.lang.classes import dataclass
 from .cache import Known, Memory
 from .conditions import Cell, Conditions, Part, specification
 from .cores import NotInductive, OnDemand

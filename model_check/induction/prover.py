@@ -7,11 +7,12 @@ import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import as_completed
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import Enum
 from itertools import islice
 from pathlib import Path
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
 from ..backends.fol.opaque import closed
 from ..backends.fol.signature import Style

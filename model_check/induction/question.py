@@ -8,10 +8,11 @@ shapes gives several questions, and all have to be refuted.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
+from ...spec.lang.classes import dataclass
 from ..backends.fol import terms as t
 from ..backends.fol.definitions import Definitions
 from ..backends.fol.evaluate import Env, Evaluator, Fields

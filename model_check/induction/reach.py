@@ -19,8 +19,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
 from ...spec.lang.model import Model
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_of

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import combinations
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.model import Model, laws_of, sorts_of
 from ...spec.lang.network import SetNetwork

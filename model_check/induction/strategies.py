@@ -9,8 +9,9 @@ what can be guessed; and all invariants together at last.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from ...spec.lang.classes import dataclass
 from ..backends.fol.signature import Style
 from ..ir import walk
 from .conditions import Cell, Conditions, Part

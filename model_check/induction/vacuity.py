@@ -7,8 +7,7 @@ some state has the whole invariant, and whether every action can be taken from o
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from ...spec.lang.classes import dataclass
 from ...spec.lang.model import laws_of
 from ..backends.z3.circuit import FALSE
 from ..backends.z3.solver import Answer

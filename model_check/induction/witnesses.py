@@ -9,8 +9,9 @@ that satisfies all invariants.
 from __future__ import annotations
 
 import random
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, laws_of
 from ..answers.counterexample import Behaviour, behaviour_of
 from ..backends.interpret import Interpreter

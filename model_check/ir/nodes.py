@@ -43,9 +43,10 @@ those bound by Fold, MapOf, Loop and Bind. A name is bound once on each path, ex
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from .sorts import BOOL, INT, ElementSort, RecordSort, Sort, SubsetSort, TupleSort
 

@@ -6,7 +6,7 @@ A record sort is a subsort of every union that lists it, and needs no conversion
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from ...spec.lang.classes import dataclass
 
 __all__ = [
     "BOOL",

@@ -7,10 +7,11 @@ all mistakes by the front end before: hence InternalError, with the node as text
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from typing import NoReturn, assert_never
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError
 from . import nodes as n
 from .show import show_expr, show_stmt

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from ...spec.lang.classes import dataclass
 from ..answers.bounds import Bounds
 from ..answers.counterexample import Behaviour, Counterexample
 from ..answers.counterexample import Claim as ShownClaim

@@ -6,10 +6,10 @@ import json
 import sys
 import threading
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
+from ...spec.lang.classes import dataclass
 from ..answers.document import violations_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.progress import Progress, duration

@@ -9,8 +9,9 @@ from __future__ import annotations
 import itertools
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from .errors import TlaError
 

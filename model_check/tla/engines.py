@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Unsupported
 from ..native.search.memory import machine_bytes
 from .errors import EvaluationError, TlaError

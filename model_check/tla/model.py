@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
 from .config import Configuration, Given, read_configuration

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, SpecError, shown_path
 from ..answers.paint import PLAIN, Paint
 from .evaluate.machine import Machine, State

@@ -5,8 +5,9 @@ from __future__ import annotations
 import time
 from array import array
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ...spec.lang.classes import dataclass
 from ..explore.claims import Kind
 from ..explore.search import Limits, Why
 from .errors import EvaluationError

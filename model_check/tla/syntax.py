@@ -6,8 +6,9 @@ Operators have one spelling here, the ASCII one: ``∪`` and ``\\union`` are ``\
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 
 __all__ = [

@@ -12,9 +12,10 @@ Linear Temporal Logic" (PSTV 1995), for the two operators that TLA+ has.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import cache
 
+from ...spec.lang.classes import dataclass
 from . import syntax as s
 from .errors import EvaluationError, out_of_reach
 from .evaluate.levels import NEXT, TEMPORAL

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import random
 from array import array
-from dataclasses import dataclass
 from typing import Any
 
+from ...spec.lang.classes import dataclass
 from ..explore.search import Why
 from .search import NO_PARENT, Search
 

@@ -5,26 +5,30 @@
 
 from __future__ import annotations
 
-from .fairness import strongly_fair, weakly_fair
-from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
-from .network import BagNetwork, FifoNetwork, Network, SetNetwork
-from .proof import Proof
-from .property import (
-    always_eventually,
-    assumption,
-    constraint,
-    eventually,
-    eventually_always,
-    invariant,
-    leads_to,
-    reachable,
-    refines,
-    step_invariant,
-    terminal,
-)
-from .protocol import Durable, Protocol, Volatile, action, implies, require
-from .quorum import any_set, at_least, columns, explicit, grid, majority, rows, weighted
-from .values import Bag, Const, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder, fill, record
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from .fairness import strongly_fair, weakly_fair
+    from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
+    from .network import BagNetwork, FifoNetwork, Network, SetNetwork
+    from .proof import Proof
+    from .property import (
+        always_eventually,
+        assumption,
+        constraint,
+        eventually,
+        eventually_always,
+        invariant,
+        leads_to,
+        reachable,
+        refines,
+        step_invariant,
+        terminal,
+    )
+    from .protocol import Durable, Protocol, Volatile, action, implies, require
+    from .quorum import any_set, at_least, columns, explicit, grid, majority, rows, weighted
+    from .values import Bag, Const, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder, fill, record
 
 __all__ = [
     "AssumptionFails",
@@ -75,3 +79,17 @@ __all__ = [
     "weakly_fair",
     "weighted",
 ]
+
+if not TYPE_CHECKING:  # to a type checker, any name would then be there
+    _HOMES = ("values", "protocol", "property", "quorum", "network", "fairness", "model", "proof")
+
+    def __getattr__(name):
+        """A public name, on first use: `--help` and TLA+ modules do not need the language."""
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        modules = (import_module(f"{__name__}.{home}") for home in _HOMES)
+        globals()[name] = next(getattr(m, name) for m in modules if name in m.__all__)
+        return globals()[name]
+
+    def __dir__():
+        return sorted({*globals(), *__all__})

@@ -6,8 +6,9 @@ import linecache
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
+
+from .classes import dataclass
 
 __all__ = [
     "BallotproofError",

@@ -10,12 +10,13 @@ import ast
 import inspect
 import itertools
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from functools import partial
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
 
+from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, SpecError
 from .indices import count_from_start, counting, known_to

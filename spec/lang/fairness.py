@@ -16,10 +16,10 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
+from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Span
 from .protocol import Protocol, methods_of

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from types import CodeType, UnionType
 from typing import Any, TypeGuard, TypeVar, Union, get_args, get_origin
 
+from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, Mistakes, Span, SpecError
 from .fairness import Fairness

@@ -8,9 +8,9 @@ otherwise (``m in self.sent``, ``self.sent.of(Promise)``) keeps them in a :class
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
+from .classes import dataclass
 from .diagnostics import Diagnostic
 from .protocol import Disabled
 from .source import called_from

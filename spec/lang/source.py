@@ -11,12 +11,12 @@ import linecache
 import sys
 import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
 from difflib import get_close_matches
 from pathlib import Path
 from types import FrameType, TracebackType, UnionType
 from typing import Any
 
+from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Mistakes, Span, SpecError
 

@@ -18,8 +18,9 @@ Naming what is defined changes no answer, and *mentioned*, like a tag, is true o
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ....spec.lang.classes import dataclass
 from . import terms as t
 from .terms import Function, Term
 from .triggers import Lookups, looked_up, looking, prenex, with_pattern

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import NoReturn, TypeVar, assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir.sorts import (

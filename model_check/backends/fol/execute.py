@@ -8,9 +8,10 @@ before, its weakest precondition, and nothing has to be said of what an action l
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir import walk

@@ -11,8 +11,8 @@ there is one, a solver may go on for ever, and every proof found is a matter of 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from . import terms as t
 from .signature import plain
 from .terms import Term

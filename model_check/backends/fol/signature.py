@@ -31,8 +31,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ....spec.lang.classes import dataclass
 from ...ir.sorts import (
     BOOL,
     INT,

@@ -9,13 +9,13 @@ from __future__ import annotations
 import hashlib
 import importlib
 from collections.abc import Sequence
-from dataclasses import dataclass
 from enum import Enum
 from functools import cache
 from typing import Any, cast
 
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
+from ....spec.lang.classes import dataclass
 from .signature import Signature
 from .terms import Term
 

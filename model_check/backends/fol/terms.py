@@ -18,10 +18,12 @@ match them. They have no meaning beyond that.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import cache
 
 from msgspec import Struct
+
+from ....spec.lang.classes import dataclass
 
 __all__ = [
     "BOOL", "FALSE", "INT", "TRUE", "Function", "Pattern", "Term", "add", "app", "both", "compare",

@@ -18,8 +18,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...ir.sorts import RecordSort, Sort
 from . import terms as t

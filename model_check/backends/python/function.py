@@ -6,9 +6,10 @@ from __future__ import annotations
 import contextlib
 import linecache
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import singledispatch
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, Unsupported, shown_path
 from ...ir import nodes as n
 from ...ir import walk

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from functools import partial
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort

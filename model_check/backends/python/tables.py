@@ -5,8 +5,8 @@ from __future__ import annotations
 import builtins
 import keyword
 from abc import ABC, abstractmethod
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import Sort, SubsetSort

@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, SpecError
 from ....spec.lang.model import Model
 from ...explore.claims import Kind

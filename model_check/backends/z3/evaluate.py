@@ -7,9 +7,9 @@ chosen by the test.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir.sorts import (

@@ -9,9 +9,10 @@ wrong at run time (an index outside a sequence, None used as a value) is collect
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TypeGuard, assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir.sorts import (

@@ -9,10 +9,11 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from math import prod
 from typing import assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.model import Model
 from ...ir import nodes as n

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir.sorts import ElementSort, Sort
 from ..cells import Cells

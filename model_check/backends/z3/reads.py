@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 

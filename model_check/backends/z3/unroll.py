@@ -7,8 +7,8 @@ which. If none is, nothing changes: what can be reached in fewer steps stays in 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir.sorts import BagSort, BoolSort, MapSort, SetSort
 from ...ir.walk import fields_read

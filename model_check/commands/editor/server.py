@@ -11,7 +11,7 @@ import sys
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import field
 from pathlib import Path
 
 import msgspec
@@ -20,6 +20,7 @@ from pygls.lsp.server import LanguageServer
 from pygls.uris import to_fs_path
 
 from .... import __version__
+from ....spec.lang.classes import dataclass
 from ...answers.reports import ERRORS, Entry, Place
 from ...frontend.specifications import has_models, lacks_models
 

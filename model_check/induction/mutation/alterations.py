@@ -9,9 +9,10 @@ called.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Generic, TypeVar
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir.show import show_expr, show_stmt

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import linecache
-from dataclasses import dataclass
 from enum import Enum
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, shown_path
 from ....spec.lang.values import SubsetOf
 from ..conditions import Cell, Conditions

@@ -9,9 +9,10 @@ without: then it is one of values that may be None, as the front end reads it.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import overload
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir.sorts import Sort, records_of
 from ...ir.walk import (

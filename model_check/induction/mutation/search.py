@@ -11,12 +11,13 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property, partial
 from typing import NoReturn
 
 import msgspec
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ....spec.lang.model import Model, laws_of
 from ....spec.lang.proof import Proof

@@ -8,9 +8,10 @@ step that breaks it, the smallest first; and the rest of what a proof tries come
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from importlib.util import find_spec
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model
 from ...backends.z3.circuit import FALSE

@@ -14,9 +14,10 @@ for the largest inductive set of candidates.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from importlib.util import find_spec
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.model import Model
 from ...backends.interpret import Interpreter

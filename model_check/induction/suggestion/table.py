@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.protocol import Protocol
 from ...ir import nodes as n

@@ -7,10 +7,11 @@ import linecache
 import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from types import ModuleType
 
 from ....spec.lang import invariant
+from ....spec.lang.classes import dataclass
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from .vocabulary import QUORUM, Helper, Literal, Scope

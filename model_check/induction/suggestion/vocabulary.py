@@ -15,8 +15,8 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir.sorts import (
     BoolSort,

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
 from functools import partial
 from typing import assert_never
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Span
 from ...backends.codec import Value
 from ...ir import nodes as n

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TypeVar
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec, State
 from ...ir import nodes as n

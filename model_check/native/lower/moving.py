@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from ....spec.lang.classes import dataclass
 from ...backends.codec import Value
 from ...backends.symmetry import Permutation, Symmetry
 from ...ir.sorts import Sort

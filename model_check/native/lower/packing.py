@@ -12,9 +12,9 @@ Bytes stand lowest first, as in the machines that the native engine runs on.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from functools import cached_property
 
+from ....spec.lang.classes import dataclass
 from ..machine.intrinsics import gather, scatter
 from .layout import Layout
 

@@ -22,10 +22,10 @@ they are too wide for one.
 from __future__ import annotations
 
 import itertools
-from dataclasses import dataclass
 from functools import cached_property
 from typing import ClassVar
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...backends.codec import Value
 from ...ir.sorts import (

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
 from typing import Any
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...backends.codec import Value
 from ...ir.sorts import BagSort, MapSort, OptionSort, RecordSort, SeqSort, SetSort, Sort, TupleSort

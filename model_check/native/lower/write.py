@@ -9,10 +9,11 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import partial
 from typing import TypeVar
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, Unsupported
 from ...backends.codec import Codec
 from . import terms as t

@@ -20,8 +20,9 @@ import stat
 import sys
 import time
 from collections.abc import Iterable
-from dataclasses import dataclass
 from pathlib import Path
+
+from ....spec.lang.classes import dataclass
 
 __all__ = ["MOST_BYTES", "PROGRAM", "VARIABLE", "Cache", "folder", "key"]
 

@@ -13,8 +13,8 @@ for it. A state is named by its *place in its level*: ``position * shards + shar
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec
 from ...backends.symmetry import Symmetry

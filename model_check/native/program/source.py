@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import os
 from array import array
-from dataclasses import dataclass
 
 import msgspec
 
+from ....spec.lang.classes import dataclass
 from ..machine.interface import EXPORTED, Meta, Status
 from ..machine.machine import Compiled
 from .store import Shard

@@ -11,8 +11,9 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import EvaluationError

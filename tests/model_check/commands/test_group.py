@@ -107,6 +107,9 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
     ours = {name.removeprefix("ballotproof.model_check") for name in modules}
     declared = "arguments", "group", "options", "proofs", "running", "searches", "shell", "texts"
     assert {name for name in ours if name.startswith(("ballotproof.", "."))} == {
+        "ballotproof.spec",
+        "ballotproof.spec.lang",
+        "ballotproof.spec.lang.classes",
         *(".cli", ".commands", "ballotproof.cluster_commands"),
         *(f".commands.{name}" for name in declared),
     }
@@ -640,7 +643,7 @@ def test_help_comes_at_once_and_imports_nothing_heavy() -> None:
         env={**os.environ, "PYTHONPATH": str(ROOT / "src")},
     )
     loaded = set(made.stdout.split())
-    assert not loaded & {"msgspec", "rich", "z3", "llvmlite", "ballotproof.spec.lang"}
+    assert not loaded & {"msgspec", "rich", "z3", "llvmlite", "ballotproof.spec.lang.model"}
 
 
 def test_the_package_is_the_command() -> None:

@@ -1,0 +1,197 @@
+"""``@dataclass``, for a program that must answer in a quarter of a second.
+
+The standard decorator compiles up to six methods for each class, which takes a millisecond, and a
+check loads two hundred classes. Here the standard one only collects the fields, so ``fields``,
+``replace``, ``match`` and msgspec work as ever. A method is made when it is first looked up, from
+code that all classes of the same shape share. Type checkers see the standard decorator.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import MISSING, FrozenInstanceError, fields
+from functools import cache, partial
+from reprlib import recursive_repr
+from types import CodeType, FunctionType, MemberDescriptorType
+from typing import TYPE_CHECKING, Any
+
+__all__ = ["dataclass"]
+
+
+def _dataclass(cls: Any = None, /, **options: bool) -> Any:
+    return partial(_made, **options) if cls is None else _made(cls, **options)
+
+
+def _made(
+    cls: Any,
+    *,
+    init: bool = True,
+    eq: bool = True,
+    frozen: bool = False,
+    slots: bool = False,
+    kw_only: bool = False,
+) -> Any:
+    own = {name for name, value in vars(cls).items() if value is not None}
+    cls.__doc__ = cls.__doc__ or cls.__name__  # or `inspect` is asked for a signature
+    # Told that a class is frozen, the standard decorator compiles; and its bases must be as it is.
+    bases = {getattr(base, "__dataclass_params__", None) for base in cls.__mro__[1:]}
+    thawed = [base for base in bases if frozen and base is not None and base.frozen]
+    for base in thawed:
+        base.frozen = False
+    try:
+        collect = dataclasses.dataclass(
+            init=False, repr=False, eq=False, slots=slots, kw_only=kw_only
+        )
+        cls = collect(cls)
+    finally:
+        for base in thawed:
+            base.frozen = True
+    said = cls.__dataclass_params__
+    said.init, said.repr, said.eq, said.frozen = init, True, eq, frozen
+
+    methods: dict[str, object] = {"__repr__": _repr}
+    if init:
+        methods["__init__"] = _Later(cls, "__init__", _init)
+    if eq:
+        methods["__eq__"] = _Later(cls, "__eq__", _eq)
+        methods["__hash__"] = _Later(cls, "__hash__", _hash) if frozen else None
+    if frozen:
+        methods |= {"__setattr__": _assign, "__delattr__": _delete}
+    if frozen and slots:
+        methods |= {"__getstate__": _state, "__setstate__": _restore}
+    for name in methods.keys() - own:
+        setattr(cls, name, methods[name])
+    return cls
+
+
+if TYPE_CHECKING:
+    from dataclasses import dataclass
+else:
+    dataclass = _dataclass
+
+
+class _Later:
+    """A method that is made when it is first looked up, and then takes this one's place."""
+
+    def __init__(self, cls: type, name: str, make: Callable[[Any], FunctionType]) -> None:
+        self.cls, self.name, self.make = cls, name, make
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        method = self.make(self.cls)
+        method.__qualname__ = f"{self.cls.__qualname__}.{self.name}"
+        setattr(self.cls, self.name, method)
+        return method if instance is None else method.__get__(instance, owner)
+
+
+@cache
+def _code(text: str) -> CodeType:
+    return next(c for c in compile(text, "<string>", "exec").co_consts if isinstance(c, CodeType))
+
+
+def _function(text: str, names: Sequence[str], known: dict[str, Any]) -> FunctionType:
+    """The function of a text in which ``_0``, ``_1`` and so on stand for the names."""
+    code = _code(text)
+    real = {f"_{i}": name for i, name in enumerate(names)}.get
+    renamed = code.replace(
+        co_names=tuple(real(x, x) for x in code.co_names),
+        co_varnames=tuple(real(x, x) for x in code.co_varnames),
+    )
+    return FunctionType(renamed, known)
+
+
+class _Factory:
+    def __repr__(self) -> str:
+        return "<factory>"
+
+
+def _init(cls: Any) -> FunctionType:
+    every = fields(cls)
+    home = getattr(sys.modules.get(cls.__module__), "__dict__", {})  # for `get_type_hints`
+    known: dict[str, Any] = {**home, "_new": _Factory()}
+    defaults: dict[str, Any] = {}
+    lines = []
+    for i, f in enumerate(every):
+        value = f"_{i}"
+        if f.default_factory is not MISSING:
+            defaults[f.name], known[f"_make{i}"] = known["_new"], f.default_factory
+            value = f"_make{i}() if _{i} is _new else _{i}" if f.init else f"_make{i}()"
+        elif f.default is not MISSING:
+            defaults[f.name] = known[f"_default{i}"] = f.default
+            value = value if f.init else f"_default{i}"
+        elif not f.init:
+            continue
+        if not cls.__dataclass_params__.frozen:
+            lines.append(f"self._{i} = {value}")
+        elif isinstance(slot := getattr(cls, f.name, None), MemberDescriptorType):
+            known[f"_set{i}"] = slot.__set__
+            lines.append(f"_set{i}(self, {value})")
+        else:
+            known["_set"], known[f"_name{i}"] = object.__setattr__, f.name
+            lines.append(f"_set(self, _name{i}, {value})")
+    lines.append("self.__post_init__()" if hasattr(cls, "__post_init__") else "pass")
+    placed = {f"_{i}": f.name for i, f in enumerate(every) if f.init and not f.kw_only}
+    named = {f"_{i}": f.name for i, f in enumerate(every) if f.init and f.kw_only}
+    head = ", ".join(["self", *placed, *"*" * bool(named), *named])
+    made = _function(f"def __init__({head}): {'; '.join(lines)}", [f.name for f in every], known)
+    made.__defaults__ = tuple(defaults[x] for x in placed.values() if x in defaults)
+    made.__kwdefaults__ = {x: defaults[x] for x in named.values() if x in defaults}
+    made.__annotations__ = {f.name: f.type for f in every if f.init} | {"return": None}
+    return made
+
+
+def _tuple(of: str, names: Sequence[str]) -> str:
+    return f"({''.join(f'{of}._{i},' for i in range(len(names)))})"
+
+
+def _eq(cls: Any) -> FunctionType:
+    names = [f.name for f in fields(cls) if f.compare]
+    text = (
+        f"def __eq__(self, other): return {_tuple('self', names)} == {_tuple('other', names)} "
+        "if other.__class__ is self.__class__ else NotImplemented"
+    )
+    return _function(text, names, globals())
+
+
+def _hash(cls: Any) -> FunctionType:
+    names = [f.name for f in fields(cls) if (f.compare if f.hash is None else f.hash)]
+    return _function(f"def __hash__(self): return hash({_tuple('self', names)})", names, globals())
+
+
+@cache
+def _shown(cls: Any) -> tuple[str, ...]:
+    return tuple(f.name for f in fields(cls) if f.repr)
+
+
+@recursive_repr()
+def _repr(self: Any) -> str:
+    cls: Any = type(self)
+    parts = [f"{name}={getattr(self, name)!r}" for name in _shown(cls)]
+    return f"{cls.__qualname__}({', '.join(parts)})"
+
+
+def _fixed(self: Any, name: str) -> bool:
+    """A subclass that is no dataclass itself may have attributes of its own."""
+    return name in self.__dataclass_fields__ or "__dataclass_fields__" in vars(type(self))
+
+
+def _assign(self: Any, name: str, value: object) -> None:
+    if _fixed(self, name):
+        raise FrozenInstanceError(f"cannot assign to field {name!r}")
+    object.__setattr__(self, name, value)
+
+
+def _delete(self: Any, name: str) -> None:
+    if _fixed(self, name):
+        raise FrozenInstanceError(f"cannot delete field {name!r}")
+    object.__delattr__(self, name)
+
+
+def _state(self: Any) -> list[Any]:
+    return [getattr(self, f.name) for f in fields(self)]
+
+
+def _restore(self: Any, state: Sequence[Any]) -> None:
+    for f, value in zip(fields(self), state, strict=True):
+        object.__setattr__(self, f.name, value)
