@@ -29,10 +29,6 @@ from .engine import Engine, system_of
 from .examination import Examination, Mistake, Walks, versions
 from .explore.breadth_first import breadth_first
 from .explore.claims import Claims
-from .explore.depth_first import depth_first
-from .explore.fairness import demands_of
-from .explore.liveness import judge_long_run
-from .explore.random_walk import random_walks, walk
 from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import NO_LIMITS, Exploration, Limits, Why
 from .explore.system import Form, State, System
@@ -172,6 +168,9 @@ def check(
         if claims.liveness and found.complete and (keep_going or not found.findings):
             if engine is Engine.NATIVE:
                 found.expanded = states_again(system, found, limits)
+            from .explore.fairness import demands_of  # noqa: PLC0415  # for the long run
+            from .explore.liveness import judge_long_run  # noqa: PLC0415  # for the long run
+
             judge_long_run(
                 system,
                 claims,
@@ -200,6 +199,8 @@ def check(
                 resources=resources,
             )
         if order is not Order.BREADTH_FIRST:
+            from .explore.depth_first import depth_first  # noqa: PLC0415  # when asked for
+
             return depth_first(system, claims, limits, keep_going=keep_going, report=report)
         orbit = None if symmetry is None else symmetry.orbit
         if engine is Engine.AUTO and not claims.liveness:  # the long run needs all states here
@@ -391,6 +392,8 @@ def simulate(
             else:
                 examination.engines = Engine.NATIVE.value
                 return found
+        from .explore.random_walk import random_walks  # noqa: PLC0415  # when asked for
+
         return random_walks(
             system,
             claims,
@@ -426,5 +429,7 @@ def simulate(
 def sample(model: Model, walks: Walks, *, engine: Engine = Engine.AUTO) -> Behaviour | None:
     """The first of the walks, unchecked, as a behaviour to look at."""
     system = system_of(model, engine)
+    from .explore.random_walk import walk  # noqa: PLC0415  # when asked for
+
     path = walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
     return None if path is None else behaviour_of(system, path)

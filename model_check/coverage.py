@@ -38,6 +38,9 @@ __all__ = [
 MOST_STATES = 20_000
 """So many states are looked at, if nothing else is said."""
 
+STRIDE = 61
+"""States are taken so far apart, since neighbours reach the same lines."""
+
 LONGEST_TEXT = 60
 
 
@@ -83,7 +86,8 @@ def coverage_of(
         states = [system.encode(cast("Snapshot", state)) for state in states]
     marked = Marked(system)
     marked.initial()
-    for number, state in enumerate(states, 1):
+    strided = (state for first in range(STRIDE) for state in states[first::STRIDE])
+    for number, state in enumerate(strided, 1):
         marked.successors(state)
         if marked.reached():
             return Coverage(tuple(marked.counted()), number, whole=True)

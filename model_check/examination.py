@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from ..spec.lang.classes import dataclass
 from ..spec.lang.diagnostics import Diagnostic
@@ -38,13 +38,12 @@ from .answers.verdict import (
 )
 from .engine import Engine, system_of, universe_of
 from .explore.claims import Claims, Kind
-from .explore.fairness import Account, account_of, demands_of
-from .explore.growth import growing
-from .explore.liveness import telling_state
 from .explore.search import Exploration, Finding, MistakeFound, Path, Report, Why
-from .explore.shorten import shorten
 from .explore.system import Form, LongRun, NoEffect, State, System
 from .frontend.unused import unused
+
+if TYPE_CHECKING:
+    from .explore.fairness import Account
 
 __all__ = ["Examination", "Mistake", "Walks", "versions"]
 
@@ -122,6 +121,8 @@ class Examination:
         if found.findings:
             findings = found.findings
             if not shortest:
+                from .explore.shorten import shorten  # noqa: PLC0415  # seldom needed
+
                 findings = [shorten(system, f, deadlock=self.model.deadlock) for f in findings]
             violations = tuple(self.violation(system, f) for f in findings)
             if all(v.kind is Kind.DEADLOCK for v in violations):
@@ -138,6 +139,8 @@ class Examination:
 
         def told(so_far: Exploration) -> None:
             if self.growing is None and so_far.seconds >= LOOK_S:
+                from .explore.growth import growing  # noqa: PLC0415  # seldom needed
+
                 self.growing = growing(system)
             so_far.growing = self.growing or ()
             report(so_far)
@@ -148,6 +151,8 @@ class Examination:
         """What seems to have no bound, if a limit has ended a search that went deep."""
         if found.stopped in (None, Why.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
             return ()
+        from .explore.growth import growing  # noqa: PLC0415  # seldom needed
+
         return growing(system) if self.growing is None else self.growing
 
     def reduced(self) -> str:
@@ -179,6 +184,8 @@ class Examination:
         if chosen:
             reasons.append("for " + ", ".join(f"{n} = {render(v)}" for n, v in chosen.items()))
         reasons += self.told(system, finding.claim, finding.path, finding.loop)
+        from .explore.fairness import account_of, demands_of  # noqa: PLC0415  # for the long run
+
         accounts = account_of(system, demands_of(self.model), finding.path, finding.loop)
         if not all(account.fair for account in accounts):
             raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
@@ -203,6 +210,8 @@ class Examination:
 
     def told(self, system: System, claim: LongRun, path: Path, loop: int) -> list[str]:
         """Where in the behaviour it shows."""
+        from .explore.liveness import telling_state  # noqa: PLC0415  # for the long run
+
         number = telling_state(system, claim, path, loop)
         if number is None:
             return []

@@ -29,6 +29,8 @@ from .verdict import (
     Verdict,
     Violated,
     Violation,
+    violations_of,
+    word_of,
 )
 
 if TYPE_CHECKING:
@@ -213,31 +215,6 @@ def listed_answer(found: Sequence[Found]) -> bytes:
 
 def _indented(answer: msgspec.Struct) -> bytes:
     return msgspec.json.format(msgspec.json.encode(answer), indent=1)
-
-
-def word_of(verdict: Verdict) -> str:
-    """The kind of a verdict in a word or two."""
-    match verdict:
-        case Holds():
-            return "holds"
-        case Violated():
-            return "violated"
-        case Deadlocked():
-            return "deadlock"
-        case AssumptionFalse():
-            return "assumption false"
-        case Unknown():
-            return "unknown"
-
-
-def violations_of(verdict: Verdict) -> Sequence[Violation]:
-    match verdict:
-        case Violated(_, violations):
-            return violations
-        case Deadlocked(_, violation):
-            return (violation,)
-        case Holds() | AssumptionFalse() | Unknown():
-            return ()
 
 
 def why_of(verdict: Verdict) -> str | None:

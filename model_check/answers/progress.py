@@ -6,7 +6,6 @@ It goes to the error stream, so that the answer on the output stream stays clean
 from __future__ import annotations
 
 import math
-import shutil
 import time
 from collections.abc import Callable, Sequence
 from typing import TextIO
@@ -81,6 +80,8 @@ class Progress:
 
     def _write(self, phase: str, figures: str) -> None:
         if self._terminal:
+            import shutil  # noqa: PLC0415  # only on a terminal
+
             width = shutil.get_terminal_size().columns - 1
             # A long name gives way to the figures: its end tells models apart.
             room = max(12, width - len(figures) - 2)

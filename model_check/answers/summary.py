@@ -12,7 +12,6 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import BallotproofError, Unsupported
-from .document import violations_of, word_of
 from .expectation import Outcome, shown_expectation
 from .paint import Paint
 from .progress import duration
@@ -27,6 +26,8 @@ from .verdict import (
     Verdict,
     Violation,
     headline,
+    violations_of,
+    word_of,
 )
 from .words import count
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
+import os
 from typing import TextIO
 
 from .space_time import ASCII, UNICODE, Marks
@@ -12,6 +12,10 @@ __all__ = ["marks_for", "width"]
 
 def width() -> int:
     """The width to write for: that of the terminal, or 100."""
+    if "COLUMNS" not in os.environ and not os.isatty(1):
+        return 100
+    import shutil  # noqa: PLC0415  # brings three compressors
+
     return max(40, shutil.get_terminal_size((100, 24)).columns)
 
 

@@ -9,7 +9,7 @@ of the language are true of it by ``isinstance``, and have its figures.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import field
 from enum import IntEnum
 from typing import ClassVar, Literal, assert_never
@@ -38,6 +38,8 @@ __all__ = [
     "code_of",
     "code_of_kind",
     "headline",
+    "violations_of",
+    "word_of",
     "worst",
 ]
 
@@ -265,3 +267,28 @@ def code_of_kind(kind: Kind) -> ExitCode:
             return ExitCode.REFINEMENT
         case Kind.DEADLOCK:
             return ExitCode.DEADLOCK
+
+
+def word_of(verdict: Verdict) -> str:
+    """The kind of a verdict in a word or two."""
+    match verdict:
+        case Holds():
+            return "holds"
+        case Violated():
+            return "violated"
+        case Deadlocked():
+            return "deadlock"
+        case AssumptionFalse():
+            return "assumption false"
+        case Unknown():
+            return "unknown"
+
+
+def violations_of(verdict: Verdict) -> Sequence[Violation]:
+    match verdict:
+        case Violated(_, violations):
+            return violations
+        case Deadlocked(_, violation):
+            return (violation,)
+        case Holds() | AssumptionFalse() | Unknown():
+            return ()

@@ -23,13 +23,15 @@ import inspect
 import itertools
 from collections.abc import Iterator, Mapping
 from enum import Enum
-from typing import Any, assert_never, get_args, get_origin, get_type_hints
+from functools import cached_property
+from typing import Any, assert_never, get_args, get_origin
 
 from ...spec.lang.errors import InternalError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
+from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Universe
 from ..ir import nodes as n
 from ..ir.sorts import (
@@ -89,11 +91,14 @@ class Codec:
         self.records = all_records(spec) if records is None else records
         self.tags = {record: tag for tag, record in enumerate(self.records)}
         self._elements = {s.__name__: pool for s, pool in self.universe.elements.items()}
-        classes = {c.__name__: c for c in _classes_of(self.protocol)}
-        self._enums: dict[str, type[Enum]] = {
-            name: c for name, c in classes.items() if issubclass(c, Enum)
-        }
-        self._classes = {name: c for name, c in classes.items() if not issubclass(c, Enum)}
+
+    @cached_property
+    def _classes(self) -> dict[str, type[Any]]:
+        return {c.__name__: c for c in _classes_of(self.protocol)}
+
+    @cached_property
+    def _enums(self) -> dict[str, type[Enum]]:
+        return {name: c for name, c in self._classes.items() if issubclass(c, Enum)}
 
     # ---------------------------------------------------------------------------- universe
     def size(self, sort: Sort) -> int:
@@ -308,7 +313,7 @@ def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
             found.setdefault(annotation)
         elif getattr(annotation, "__record__", False) and annotation not in found:
             found.setdefault(annotation)
-            hints = get_type_hints(annotation)
+            hints = hints_of(annotation)
             for part in hints.values():
                 visit(part)
 
@@ -319,7 +324,7 @@ def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
     for cls in reversed(protocol.__mro__):
         for method in vars(cls).values():
             if inspect.isfunction(method) and cls not in (Protocol, object):
-                for annotation in get_type_hints(method).values():
+                for annotation in hints_of(method).values():
                     visit(annotation)
                 for value in _globals_used(method.__code__, method.__globals__):
                     visit(value)

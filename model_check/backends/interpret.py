@@ -12,9 +12,9 @@ import linecache
 import warnings
 from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, lru_cache, partial
 from operator import itemgetter
-from typing import Any, NoReturn, cast
+from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -33,8 +33,9 @@ from .bounds import Bounds
 from .cells import Cells
 from .codec import Codec, all_records
 from .python import Emitted, Routine, emit
-from .run import execution_of
-from .symmetry import Symmetry
+
+if TYPE_CHECKING:
+    from .symmetry import Symmetry
 
 __all__ = ["Interpreter", "compiled", "source"]
 
@@ -64,7 +65,6 @@ class Interpreter:
     ) -> None:
         self.model = model
         self.protocol = model.protocol if protocol is None else protocol
-        wellformed(spec, Stage.READ)
         self.read = spec
         self.spec = inline_effects(spec)
         wellformed(self.spec, Stage.EFFECTS_INLINED)
@@ -78,13 +78,9 @@ class Interpreter:
         self._abstract = {r.name: self._interpreter_of(r) for r in self.spec.refinements}
         premises = _premises(self.spec)
         cells_of = {name: abstract.cells for name, abstract in self._abstract.items()}
-        self._emitted: Emitted = emit(self.spec, self.codec, self.cells, premises, cells_of)
-        try:
-            self._functions = compiled(self._emitted.text, f"<{spec.name}: {model.name}>")
-        except (SyntaxError, MemoryError, RecursionError) as error:
-            if isinstance(error, SyntaxError) and not error.msg.startswith("too many"):
-                raise  # not one of Python's limits on brackets and blocks
-            raise Diagnostic.TOO_DEEP.error(spec.span, name=spec.name) from None
+        self._emit = partial(emit, self.spec, self.codec, self.cells, premises, cells_of)
+        self._emitted: Emitted = self._emit()
+        self._functions = self._compiled(self._emitted)
         self._initial = self._function(self._emitted.initial)
         self._successors = self._function(self._emitted.successors)
 
@@ -129,12 +125,29 @@ class Interpreter:
     @property
     def source(self) -> str:
         """The Python text that runs, as it is shown to people."""
-        return self._emitted.shown()
+        return self._emit(counting=True).shown()
 
     @property
     def text(self) -> str:
-        """The same as it runs, with all its brackets."""
+        """The same as it runs: with all its brackets, and without the counters of guards."""
         return self._emitted.text
+
+    def _compiled(self, emitted: Emitted) -> dict[str, Any]:
+        """The functions of a module. A helper is a function of the few cells that it is given, so
+        one with a loop keeps its latest answers."""
+        made = compiled(
+            emitted.text, self.spec, self.model.name + ", counted" * bool(emitted.counters)
+        )
+        for helper in emitted.looping:
+            made[helper.name] = lru_cache(ANSWERS)(made[helper.name])
+        return made
+
+    @cached_property
+    def _counters(self) -> dict[str, Callable[..., None]]:
+        actions = replace(self.spec, properties=(), refinements=())
+        emitted = emit(actions, self.codec, self.cells, {}, {}, counting=True)
+        made = self._compiled(emitted)
+        return {name: made[routine.name] for name, routine in emitted.counters.items()}
 
     def _remembered(self, routine: Routine, *, of_steps: bool = False) -> _Remembered:
         tally = self._of_steps if of_steps else self._of_states
@@ -150,7 +163,8 @@ class Interpreter:
         """The system that a refinement refers to, over the same elements and records."""
         method = getattr(self.protocol, r.name)
         abstract: type[Protocol] = method.__abstract__
-        return Interpreter(r.abstract, self.model, refined_by=self, protocol=abstract)
+        steps = replace(r.abstract, properties=(), refinements=())
+        return Interpreter(steps, self.model, refined_by=self, protocol=abstract)
 
     # ------------------------------------------------------------------------------ states
     def encode(self, snapshot: Snapshot) -> State:
@@ -173,6 +187,8 @@ class Interpreter:
 
     def symmetry(self) -> Symmetry:
         """The permutations of elements under which this model looks the same."""
+        from .symmetry import Symmetry  # noqa: PLC0415  # when asked for
+
         return Symmetry(self.spec, self.codec, self.cells)
 
     # ------------------------------------------------------------------------------ bounds
@@ -199,7 +215,7 @@ class Interpreter:
 
     def successors(self, state: State) -> Sequence[Transition]:
         try:
-            steps = cast("list[Transition]", self._successors(state))
+            steps: list[Transition] = self._successors(state)
         except Exception as error:
             self._mistake(error, partial(_take_every_step, self.decode(state)))
         if self._bounds.any and not all(self._bounds.hold(_cells(t.target)) for t in steps):
@@ -257,6 +273,12 @@ class Interpreter:
         except Exception as error:
             self._mistake(error, partial(_ask, name, self.decode(state), self.decode(target)))
         return broken
+
+    def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
+        """What these step invariants and refinements read of a state; None if that is all."""
+        routines = self._emitted.properties | self._emitted.images
+        read = {c for name in names for c in (*routines[name].cells, *routines[name].after)}
+        return _picker(tuple(sorted(read))) if len(read) < len(self.cells.all) else None
 
     def premises(self) -> Sequence[str]:
         return tuple(self._premises)
@@ -363,7 +385,7 @@ class Interpreter:
 
     # -------------------------------------------------------------------------- diagnosis
     def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
-        count = self._function(self._emitted.counters[action])
+        count = self._counters[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)
         for state in states:
@@ -393,12 +415,15 @@ class Interpreter:
         ) from error
 
     def _plain(self) -> Execution:
+        from .run import execution_of  # noqa: PLC0415  # only for a mistake
+
         return execution_of(self.protocol, self.model, self.codec.universe)
 
 
 # --------------------------------------------------------------------------------- remembering
 REMEMBER_UP_TO = 1 << 18
 TRIAL = 1 << 15
+ANSWERS = 1 << 12
 
 
 @dataclass
@@ -474,13 +499,22 @@ def _ask(name: str, state: Snapshot, after: Snapshot | None, plain: Execution) -
     plain.holds(name, state, after)
 
 
-def compiled(text: str, name: str) -> dict[str, Any]:
-    """Run generated source; a traceback through it shows its lines."""
+def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
+    """Run generated source; a traceback through it shows its lines.
+
+    **Errors** SpecError when it nests more deeply than Python allows.
+    """
+    name = f"<{spec.name}: {title}>"
     linecache.cache[name] = (len(text), None, text.splitlines(keepends=True), name)
     namespace: dict[str, Any] = {}
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", SyntaxWarning)  # code that never runs may take None apart
-        code = compile(text, name, "exec")
+        try:
+            code = compile(text, name, "exec")
+        except (SyntaxError, MemoryError, RecursionError) as error:
+            if isinstance(error, SyntaxError) and not error.msg.startswith("too many"):
+                raise  # not one of Python's limits on brackets and blocks
+            raise Diagnostic.TOO_DEEP.error(spec.span, name=spec.name) from None
     exec(code, namespace)  # made by emit, of nothing but the specification
     return namespace
 

@@ -18,7 +18,9 @@ from ..explore.system import State, Transition
 from ..ir import nodes as n
 from ..ir.sorts import BOOL
 from ..ir.walk import children, everything_in, map_children, map_statement, statements_in
+from ..passes.inline_effects import inline_effects
 from .interpret import Interpreter, compiled
+from .python import emit
 
 __all__ = ["Marked", "Place"]
 
@@ -76,10 +78,10 @@ class Marked:
             properties=(),
             refinements=(),
         )
-        engine = Interpreter(marked, of.model, refined_by=of, protocol=of.protocol)
-        text = MARK.sub(r"\1reached[\2] += 1", engine.text)
+        emitted = emit(inline_effects(marked), of.codec, of.cells, {}, {})
+        text = MARK.sub(r"\1reached[\2] += 1", emitted.text)
         text = MARK_OF_PART.sub(r"\g<0>, _mark=_reach(\1)", text)
-        names_of = compiled(text, f"<{spec.name}, marked>")
+        names_of = compiled(text, spec, "marked")
         self._reached: list[int] = [0] * len(self.places)
         names_of.update(reached=self._reached, _reach=self._reach)
         self._initial, self._successors = names_of["initial"], names_of["successors"]

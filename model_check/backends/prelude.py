@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from functools import reduce
+from itertools import repeat
 from typing import Any, NoReturn
+
+from ..explore.system import Transition
 
 __all__ = [
     "Remembered",
@@ -21,9 +24,19 @@ __all__ = [
     "order",
     "put",
     "reduce",
+    "transitions",
 ]
 
 Bag = frozenset[tuple[Any, int]]
+
+
+_new: Any = tuple.__new__  # a third of the time of `Transition(...)`
+_TRANSITION = repeat(Transition)
+
+
+def transitions(steps: Iterable[tuple[Any, ...]]) -> list[Transition]:
+    """Triples of action, arguments and target, as transitions."""
+    return [*map(_new, _TRANSITION, steps)]
 
 
 def negative(index: int) -> NoReturn:

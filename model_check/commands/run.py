@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import inspect
 import linecache
-import random
-import secrets
+import os
 import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
-import msgspec
 
 from ...spec.lang.errors import (
     BallotproofError,
@@ -25,24 +24,13 @@ from ...spec.lang.errors import (
 from ...spec.lang.model import Expectation, Model
 from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour
-from ..answers.document import (
-    ModelAnswer,
-    answer_of,
-    failed_answer,
-    listed_answer,
-    model_answer,
-    trace_of,
-    violations_of,
-)
 from ..answers.expectation import outcome_of, shown_expectation
-from ..answers.itf import Codec, write_document
 from ..answers.paint import paint_for
 from ..answers.progress import Progress
-from ..answers.result import Result
 from ..answers.space_time import Marks, space_time
 from ..answers.summary import Examined, closing, line, paragraph, results_table, told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, Verdict, worst
+from ..answers.verdict import ExitCode, Verdict, violations_of, worst
 from ..answers.words import count
 from ..check import Order, Walks, check, sample, simulate, versions, with_options
 from ..engine import Engine
@@ -52,6 +40,9 @@ from ..frontend.overrides import Overrides, apply
 from .common import describe, limits, say
 from .options import Options
 from .targets import found_by
+
+if TYPE_CHECKING:
+    from ..answers.document import ModelAnswer
 
 __all__ = [
     "Run",
@@ -142,7 +133,7 @@ def fingerprint_seed(options: Options) -> int | None:
             raise UsageError("--fingerprint-seed is for --fingerprint; add it")
         return None
     if text is None:
-        return secrets.randbits(128)
+        return int.from_bytes(os.urandom(16))
     try:
         seed = int(text, 16)
     except ValueError:
@@ -186,6 +177,8 @@ def run_resume(folder: str, given: Options) -> int:
     from ..native.search.checkpoint import read_header  # noqa: PLC0415  # brings the compiler
 
     header = read_header(Path(folder))
+    import msgspec  # noqa: PLC0415  # slow to load
+
     try:
         options = msgspec.convert(header.options, Options)
     except msgspec.ValidationError:
@@ -213,7 +206,7 @@ def left_of(most: int | None, states: int) -> int | None:
 
 def run_simulate(options: Options) -> int:
     """``ballotproof simulate``."""
-    seed = random.SystemRandom().randrange(2**32) if options.seed is None else options.seed
+    seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
     number = options.walks
     if number is None:
         number = 100 if options.time_s is None else Walks.MANY
@@ -320,6 +313,8 @@ class Run:
             self.progress.clear()
             self.write_itf(result)
             if self.options.html is not None and result.outcome is not None:
+                from ..answers.result import Result  # noqa: PLC0415  # brings the player
+
                 answer = Result(result.found.model, result.outcome.verdict)
                 answer.write_page(Path(self.options.html))
             if not self.options.json:
@@ -336,6 +331,8 @@ class Run:
             said = describe(error)
             code = ExitCode.SPEC if said is None else ExitCode(said[1])
             if self.options.json:
+                from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
+
                 self.answers.append(failed_answer(found, error, code))
             return Examined(found, None, error)
         outcome = outcome_of(
@@ -345,6 +342,8 @@ class Run:
             strict=self.options.strict,
         )
         if self.options.json:
+            from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
+
             self.answers.append(model_answer(found, outcome))
         return Examined(found, outcome)
 
@@ -386,6 +385,8 @@ class Run:
 
     def document(self, code: ExitCode, error: BaseException | None = None) -> None:
         seconds = time.monotonic() - self.start_s
+        from ..answers.document import answer_of  # noqa: PLC0415  # slow to load
+
         made = answer_of(self.command, code, seconds, versions(), self.answers, error)
         say(made.decode())
 
@@ -394,8 +395,12 @@ class Run:
         if self.options.itf is None or result.outcome is None:
             return
         verdict = result.outcome.verdict
+        from ..answers.itf import Codec, write_document  # noqa: PLC0415  # slow to load
+
         codec = Codec(result.found.model.protocol, result.found.model.universe())
         for violation in violations_of(verdict):
+            from ..answers.document import trace_of  # noqa: PLC0415  # slow to load
+
             document = trace_of(violation, codec, result.found, verdict.evidence)
             if document is not None:
                 write_document(document, Path(self.options.itf))
@@ -421,6 +426,8 @@ def run_sample(options: Options, walks: Walks) -> int:
         tell_chart(behaviour, options)
         say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.itf is not None:
+            from ..answers.itf import Codec, write_document  # noqa: PLC0415  # slow to load
+
             codec = Codec(made.model.protocol, made.model.universe())
             meta = codec.meta(
                 made.model, source=made.source, engine=options.engine, seed=walks.seed
@@ -441,6 +448,8 @@ def run_list(options: Options) -> int:
     """``ballotproof list``."""
     found = [f for t in options.targets for f in find(t)] if options.targets else shipped()
     if options.json:
+        from ..answers.document import listed_answer  # noqa: PLC0415  # slow to load
+
         say(listed_answer(found).decode())
         return int(ExitCode.HOLDS)
     paint = paint_for(sys.stdout)

@@ -52,6 +52,8 @@ class Ballotproof(click.Group):
         except Exception as error:
             code = self.explain(error)
         finally:
+            if not args and settings.get("args") is None:  # the process's own command line: it ends
+                gc.freeze()  # or Python takes every module and state apart first
             gc.set_threshold(*thresholds)
         sys.exit(code if isinstance(code, int) else 0)
 
@@ -60,7 +62,7 @@ class Ballotproof(click.Group):
         import tempfile  # noqa: PLC0415  # like the rest, only when something is wrong
         import traceback  # noqa: PLC0415
 
-        from .run import describe  # noqa: PLC0415  # only when something is wrong
+        from .common import describe  # noqa: PLC0415  # only when something is wrong
 
         said = describe(error)
         if self.debug:

@@ -7,7 +7,8 @@ expanded, so a violation one step outside is found.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable
 
 from .claims import Broken, Claims
 from .search import (
@@ -27,6 +28,9 @@ from .system import State, System, Transition
 __all__ = ["Orbit", "breadth_first"]
 
 Orbit = Callable[[State], Iterable[State]]
+
+VIEWS = 1 << 13
+"""For so many views of a state it is remembered to which others a step keeps all claims."""
 
 
 def breadth_first(
@@ -67,6 +71,7 @@ class BreadthFirst(Search):
         super().__init__(system, claims, limits, keep_going=keep_going, report=report)
         self._store = Store()
         self._outside: set[State] = set()
+        self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         self._met_outside = 0
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
@@ -82,7 +87,7 @@ class BreadthFirst(Search):
         while self._expanded < len(self._store):
             level_end = len(self._store)
             while self._expanded < level_end:
-                self.result.frontier = len(self._store) - self._expanded
+                self.result.frontier = self.result.states - self._expanded
                 self.beat()
                 self._expand(self._expanded)
                 self._expanded += 1
@@ -108,27 +113,34 @@ class BreadthFirst(Search):
         state = self._store.states[number]
         steps = self.system.successors(state)
         self.count(steps)
-        self.found(
-            self.claims.stuck(state, len(steps)),
-            lambda: path_of(self.system, self._store.path_to(number)),
-        )
-        judged: set[State] = set()
+        if not steps:
+            stuck = self.claims.stuck(state, 0)
+            self.found(stuck, lambda: path_of(self.system, self._store.path_to(number)))
+        seen, outside = self._store.numbers, self._outside
+        of_steps, view = self.claims.of_steps, self.claims.view
+        judged: set[Hashable] = set() if view is None else self._judged[view(state)]
         for step in steps:
-            target = self._looking_at = step.target
-            if self.claims.of_steps and target not in judged:
-                judged.add(target)
-                self._judge_step(number, step)
-            if target not in self._store and target not in self._outside:
+            target = step.target
+            if of_steps and (read := target if view is None else view(target)) not in judged:
+                self._looking_at = target
+                if self._judge_step(number, step):
+                    judged.add(read)
+            if target not in seen and not (outside and target in outside):
+                self._looking_at = target
                 self._meet(target, number, self.claims.state, step.action)
+        if len(self._judged) > VIEWS:
+            self._judged.clear()
 
-    def _judge_step(self, number: int, step: Transition) -> None:
+    def _judge_step(self, number: int, step: Transition) -> bool:
+        """Whether a step keeps all claims."""
         broken = self.claims.step(self._store.states[number], step.target)
         if not broken:
-            return
+            return True
         if step.target not in self._store and step.target not in self._outside:
             # One behaviour then shows all that is wrong, the state it leads to included.
             broken = self.claims.state(step.target) + broken
         self.found(broken, lambda: path_of(self.system, self._store.path_to(number)).then(step))
+        return False
 
     def _meet(
         self,
@@ -145,7 +157,7 @@ class BreadthFirst(Search):
             if self.orbit is not None:
                 self._store.alias(number, self.orbit(state))
             result = self.result
-            result.states = len(self._store)
+            result.states = number + 1
             if result.depth == len(result.levels):  # the first state one deeper
                 result.levels.append(0)
             result.levels[-1] += 1

@@ -5,7 +5,7 @@ All searches judge states and steps here, so that they cannot differ in what the
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Hashable, Sequence
 from enum import Enum
 
 from ...spec.lang.classes import dataclass
@@ -50,6 +50,9 @@ class Claims:
         self.liveness = chosen(system.liveness)
         self.deadlock = deadlock
         self.of_steps = bool(self.step_invariants or self.refinements)
+        view = getattr(system, "view", lambda _: None)((*self.step_invariants, *self.refinements))
+        self.view: Callable[[State], Hashable] | None = view
+        """The part of a state that the claims about steps read, if the system can tell."""
         self._unreached = list(self.reachables)
         self._unspoken = [n for n in system.premises() if n in self.invariants]
 
@@ -84,8 +87,8 @@ class Claims:
         system = self._system
         broken: list[Broken] = []
         if self.invariants:
-            found = system.broken_invariants(state, self.invariants)
-            broken = [Broken(Kind.INVARIANT, n) for n in found]
+            if found := system.broken_invariants(state, self.invariants):
+                broken = [Broken(Kind.INVARIANT, n) for n in found]
         if self._unreached:
             for name in system.reached(state, tuple(self._unreached)):
                 self._unreached.remove(name)
@@ -98,11 +101,11 @@ class Claims:
         """What a step breaks; a step that changes nothing is a step like any other."""
         broken: list[Broken] = []
         if self.step_invariants:
-            found = self._system.broken_step_invariants(source, target, self.step_invariants)
-            broken = [Broken(Kind.STEP_INVARIANT, n) for n in found]
+            if found := self._system.broken_step_invariants(source, target, self.step_invariants):
+                broken = [Broken(Kind.STEP_INVARIANT, n) for n in found]
         if self.refinements:
-            found = self._system.broken_refinements(source, target)
-            broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
+            if found := self._system.broken_refinements(source, target):
+                broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
         return broken
 
     def stuck(self, state: State, steps: int) -> list[Broken]:

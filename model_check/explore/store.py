@@ -20,19 +20,19 @@ class Store:
 
     def __init__(self) -> None:
         self.states: list[State] = []
-        self._numbers: dict[State, int] = {}
+        self.numbers: dict[State, int] = {}
         self._parents = array("q")
 
     def __len__(self) -> int:
         return len(self.states)
 
     def __contains__(self, state: State) -> bool:
-        return state in self._numbers
+        return state in self.numbers
 
     def add(self, state: State, parent: int = NO_PARENT) -> int:
         """The number given to a state that was not seen before, reached from ``parent``."""
         number = len(self.states)
-        self._numbers[state] = number
+        self.numbers[state] = number
         self.states.append(state)
         self._parents.append(parent)
         return number
@@ -40,10 +40,10 @@ class Store:
     def alias(self, number: int, states: Iterable[State]) -> None:
         """Let states that look like a stored one count as seen."""
         for state in states:
-            self._numbers.setdefault(state, number)
+            self.numbers.setdefault(state, number)
 
     def number(self, state: State) -> int | None:
-        return self._numbers.get(state)
+        return self.numbers.get(state)
 
     def path_to(self, number: int) -> list[State]:
         """The states from an initial one to this one, along parents."""

@@ -8,9 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterable, Mapping, Sequence
 from enum import Enum
-from typing import Any, Protocol
-
-from msgspec import Struct
+from typing import Any, NamedTuple, Protocol
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
@@ -20,7 +18,7 @@ __all__ = ["Form", "LongRun", "NoEffect", "RequireCount", "State", "System", "Tr
 State = Hashable
 
 
-class Transition(Struct, frozen=True, gc=False):  # made four times as fast as a dataclass
+class Transition(NamedTuple):
     """One step: which action, with which parameters (opaque, see ``show_arguments``), to where."""
 
     action: str

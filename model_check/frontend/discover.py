@@ -20,8 +20,6 @@ import importlib.util
 import linecache
 import re
 import sys
-import sysconfig
-import traceback
 import zlib
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -40,8 +38,6 @@ from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
-from .advice import for_loading
-from .encoding import wrongly_encoded
 from .specifications import neighbours, specifications
 
 __all__ = [
@@ -582,6 +578,8 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
         raise
     except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
         file = getattr(error, "filename", None) or str(path)
+        from .encoding import wrongly_encoded  # noqa: PLC0415  # only for a mistake
+
         if (wrong := wrongly_encoded(file)) is not None:
             raise wrong from None
         if not isinstance(error, SyntaxError):
@@ -598,6 +596,8 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
 def _loading_fails(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _author_span(error)
+    from .advice import for_loading  # noqa: PLC0415  # only for a mistake
+
     return Diagnostic.LOADING_FAILS.error(span, error=said).advised(for_loading(error, span))
 
 
@@ -605,8 +605,12 @@ def _author_span(error: BaseException) -> Span | None:
     """The innermost line that is neither ours, nor Python's, nor a library's."""
     ours = str(Path(__file__).resolve().parents[1])
     language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())
+    import sysconfig  # noqa: PLC0415  # only for a mistake
+
     python = sysconfig.get_path("stdlib")  # site-packages lies below it
     found = None
+    import traceback  # noqa: PLC0415  # only for a mistake
+
     for frame in traceback.extract_tb(error.__traceback__):
         file = str(Path(frame.filename).resolve())
         if file.startswith((ours, language, python)) or frame.filename.startswith("<"):

@@ -22,6 +22,7 @@ from ..explore.system import NoEffect
 __all__ = ["unused"]
 
 Function = Callable[..., Any]
+Part = tuple[str, list[ast.Attribute]]
 
 MOST_FILES = 200
 """So many files of a folder are searched for calls, in case it is one for everything."""
@@ -44,19 +45,16 @@ _found: dict[type[Protocol], tuple[NoEffect, ...]] = {}
 
 def _of_text(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
     if protocol not in _found:
-        _found[protocol] = (*_uncalled(protocol), *_unread(protocol))
+        files = {class_ast(c)[0] for c in protocol.__mro__ if c not in (Protocol, object)}
+        parts = [p for file in files for p in _parts(tree_of(file))]
+        _found[protocol] = (*_uncalled(protocol, parts), *_unread(protocol, parts))
     return _found[protocol]
 
 
-def _unread(protocol: type[Protocol]) -> Iterator[NoEffect]:
+def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
     """Fields and constants that no text reads."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
-    read = {
-        x.attr
-        for file in {class_ast(c)[0] for c in classes}
-        for x in ast.walk(tree_of(file))
-        if isinstance(x, ast.Attribute) and isinstance(x.ctx, ast.Load)
-    }
+    read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
     for name in [*field_names(protocol), *constants_of(protocol)]:
         owner = next((c for c in classes if name in {*vars(c), *get_annotations(c)}), protocol)
         if name not in read and not _named_beside(name, Path(class_ast(owner)[0])):
@@ -66,13 +64,12 @@ def _unread(protocol: type[Protocol]) -> Iterator[NoEffect]:
             )
 
 
-def _uncalled(protocol: type[Protocol]) -> Iterator[NoEffect]:
+def _uncalled(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
     """The helpers of a protocol that no claim, action or init() comes to, each with the method of a
     base class that it may be meant to replace."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
-    parts = [p for file in {class_ast(c)[0] for c in classes} for p in _parts(tree_of(file))]
     helpers = {name for c in classes for name, x in vars(c).items() if _is_helper(name, x)}
-    named = _reached(parts, helpers)
+    named = _reached([(where, {x.attr for x in its}) for where, its in parts], helpers)
     seen: set[str] = set()
     for i, cls in enumerate(classes):
         for name, method in vars(cls).items():
@@ -123,11 +120,11 @@ def _named_beside(name: str, file: Path) -> bool:
     return any(call.search(other.read_bytes()) for other in others[:MOST_FILES])
 
 
-def _parts(tree: ast.Module) -> Iterator[tuple[str, set[str]]]:
+def _parts(tree: ast.Module) -> Iterator[Part]:
     """The attributes that each method names, and those that all other text of a file does."""
     for statement in tree.body:
         for part in statement.body if isinstance(statement, ast.ClassDef) else [statement]:
-            attributes = {x.attr for x in ast.walk(part) if isinstance(x, ast.Attribute)}
+            attributes = [x for x in ast.walk(part) if isinstance(x, ast.Attribute)]
             yield getattr(part, "name", ""), attributes
 
 

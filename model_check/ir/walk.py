@@ -32,31 +32,26 @@ E = TypeVar("E", bound="n.Expr")
 
 
 def _parts_of(cls: Any) -> tuple[str, ...]:
-    plain = {"span", "sort", "name", "names", "record", "op", "function"}
-    return tuple(f.name for f in fields(cls) if f.name not in plain)
+    return tuple(f.name for f in fields(cls) if "Expr" in str(f.type))
 
 
 _PARTS: dict[Any, tuple[str, ...]] = {cls: _parts_of(cls) for cls in get_args(n.Expr)}
 """For each class of expressions, the attributes that can hold expressions."""
 
 
-def children(e: n.Expr) -> Iterator[n.Expr]:
+def children(e: n.Expr) -> list[n.Expr]:
     """The direct parts of an expression, in order of evaluation; generators before the body."""
-    if isinstance(e, n.Fold):
-        for g in e.generators:
-            yield g.domain
-            if g.where is not None:
-                yield g.where
-        yield e.body
-        if e.default is not None:
-            yield e.default
-        return
+    if type(e) is n.Fold:
+        first = [x for g in e.generators for x in (g.domain, g.where)]
+        return [x for x in (*first, e.body, e.default) if x is not None]
+    found: list[n.Expr] = []
     for name in _PARTS[type(e)]:
         value = getattr(e, name)
-        if isinstance(value, n.Node):
-            yield value  # type: ignore[misc]  # the nodes inside an expression are expressions
-        elif isinstance(value, tuple):
-            yield from (x for x in value if isinstance(x, n.Node))  # type: ignore[misc]  # likewise
+        if type(value) is tuple:
+            found += value
+        elif value is not None:
+            found.append(value)
+    return found
 
 
 def map_children(f: Callable[[n.Expr], n.Expr], e: n.Expr) -> n.Expr:
@@ -157,7 +152,7 @@ def everything_in(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
         e = work.pop()
         yield e
         if _PARTS[type(e)]:
-            work += [*children(e)][::-1]
+            work += children(e)[::-1]
 
 
 def conditions_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:

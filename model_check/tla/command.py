@@ -10,11 +10,18 @@ from pathlib import Path
 from typing import TypeVar
 
 from ...spec.lang.classes import dataclass
-from ..answers.document import violations_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.progress import Progress, duration
 from ..answers.summary import checked, coverage_table, figures, how
-from ..answers.verdict import AssumptionFalse, ExitCode, Unknown, Verdict, code_of, headline
+from ..answers.verdict import (
+    AssumptionFalse,
+    ExitCode,
+    Unknown,
+    Verdict,
+    code_of,
+    headline,
+    violations_of,
+)
 from ..explore.search import NO_LIMITS, Limits
 from .check import Answer, MistakeInState, check
 from .engines import AUTO, Engine

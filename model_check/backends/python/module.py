@@ -25,6 +25,7 @@ class Emitted:
     ``shown`` gives the text without what Python does not need.
 
     ``guards`` lists the Require and Choose statements that ``counters`` count, action by action.
+    ``looping`` are the helpers that go through a collection.
     """
 
     text: str
@@ -36,6 +37,7 @@ class Emitted:
     images: dict[str, Routine]
     counters: dict[str, Routine]
     guards: dict[str, tuple[n.Require | n.Choose, ...]]
+    looping: list[Routine]
 
 
 def emit(
@@ -44,12 +46,14 @@ def emit(
     cells: Cells,
     premises: dict[str, n.Expr],
     abstract: dict[str, Cells],
+    *,
+    counting: bool = False,
 ) -> Emitted:
     """The Python source of a specification in one universe.
 
     **In** ``spec`` after :func:`~..passes.inline_effects.inline_effects`; ``premises`` gives the
     premise of each invariant that has one, ``abstract`` the cells of what each refinement refers
-    to.
+    to. Only with ``counting`` are there counters.
     """
     module = Module(spec, codec, cells)
     initial = module.initial()
@@ -61,11 +65,16 @@ def emit(
         properties={p.name: module.property(p) for p in spec.properties},
         premises={name: module.premise(name, e) for name, e in premises.items()},
         images={r.name: module.image(r, abstract[r.name]) for r in spec.refinements},
-        counters={a.name: module.counter(a) for a in spec.actions},
+        counters={a.name: module.counter(a) for a in spec.actions if counting},
         guards={a.name: tuple(walk.conditions_of(a.body)) for a in spec.actions},
+        looping=[r for name, r in module.helpers.items() if _loops(spec.function(name))],
         text=module.text(),
         shown=partial(module.text, tidied=True),
     )
+
+
+def _loops(f: n.Function) -> bool:
+    return any(isinstance(e, n.Fold) for e in walk.everything_in(f.body))
 
 
 class Module(Tables):
@@ -125,7 +134,7 @@ class Module(Tables):
         def reached() -> None:
             arguments = "".join(f"{chosen[p.name]}, " for p in a.parameters)
             target = made.state() if walk.fields_written(a.body) else "state"
-            made.write(f"out.append(Transition({a.name!r}, ({arguments}), {target}))")
+            made.write(f"out.append(({a.name!r}, ({arguments}), {target}))")
 
         steps(a, made, reached)
         self.blocks.append([f"def {name}(state, out):", *made.lines])
@@ -143,7 +152,8 @@ class Module(Tables):
         return Routine(name)
 
     def successors(self, steps: list[Routine]) -> Routine:
-        body = ["out = []", *(f"{r.name}(state, out)" for r in steps), "return out"]
+        body = ["out = []", *(f"{r.name}(state, out)" for r in steps)]
+        body.append("return transitions(out)")
         self.blocks.append(["def successors(state):", *(f"    {line}" for line in body)])
         return Routine("successors")
 

@@ -22,7 +22,6 @@ RESERVED = {
     *keyword.softkwlist,
     *dir(builtins),
     *prelude.__all__,
-    "Transition",
     "asked",
     "held",
     "out",
@@ -78,7 +77,6 @@ class Tables(ABC):
             f'"""{self.spec.name}, generated from its specification."""',
             "",
             "from ballotproof.model_check.backends.prelude import *",
-            "from ballotproof.model_check.explore.system import Transition",
             *([""] if self.tables else []),
             *(f"{name} = {value}" for name, value in self.tables.items()),
         ]

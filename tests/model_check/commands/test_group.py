@@ -78,6 +78,7 @@ def answer(*arguments: str) -> tuple[int, dict[str, Any]]:
 
 # ------------------------------------------------------------------------- what is not needed
 HEAVY = {"cvc5", "llvmlite", "pysat", "ray", "z3"}
+SLOW = {"asyncio", "hashlib", "json", "logging", "msgspec", "multiprocessing", "subprocess"}
 NAMES_OF_MODULES = """
 import sys
 from ballotproof.model_check.cli import main
@@ -117,7 +118,9 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
 
 def test_a_small_model_is_checked_without_solvers_compilers_and_other_specifications() -> None:
     modules = imported("check", "paxos.single_decree/3-acceptors-2-ballots")
-    assert not modules & HEAVY
+    assert not modules & (HEAVY | SLOW)
+    ours = {name.removeprefix("ballotproof.model_check.") for name in modules}
+    assert not ours & {"answers.player", "explore.liveness", "induction", "native", "tla"}
     specifications = {
         name
         for name in modules
