@@ -18,8 +18,9 @@ from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import InternalError, SpecError
+from ...spec.lang.errors import InternalError, Span, SpecError
 from ...spec.lang.execute import Execution, Snapshot
+from ...spec.lang.mistakes import none_used
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ..explore.system import Form, LongRun, RequireCount, State, Transition
@@ -32,6 +33,7 @@ from ..passes.premise import premise
 from .bounds import Bounds
 from .cells import Cells
 from .codec import Codec, all_records
+from .prelude import NonePassed
 from .python import Emitted, Routine, emit
 
 if TYPE_CHECKING:
@@ -408,7 +410,13 @@ class Interpreter:
         raises when it does the same. **Errors** InternalError when plain Python finds no fault."""
         if isinstance(error, SpecError):
             raise error
-        run(self._plain())
+        try:
+            run(self._plain())
+        except SpecError as found:  # of None that is stored, Python knows the method and no more
+            if not isinstance(error, NonePassed) or found.code != "BP505":
+                raise
+        if isinstance(error, NonePassed):
+            raise none_used(Span(*error.args)) from None
         raise InternalError(
             f"engines disagree: the interpreter fails with {type(error).__name__}: {error}, "
             "and plain Python does not"

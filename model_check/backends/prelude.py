@@ -10,6 +10,7 @@ from typing import Any, NoReturn
 from ..explore.system import Transition
 
 __all__ = [
+    "NonePassed",
     "Remembered",
     "add",
     "bag_add",
@@ -22,6 +23,7 @@ __all__ = [
     "natural",
     "negative",
     "order",
+    "passed_on",
     "put",
     "reduce",
     "transitions",
@@ -53,6 +55,17 @@ def narrowed(x: Any, tags: tuple[int, ...]) -> Any:
     """The value, if it is not None, and a record of one of these classes if any are named."""
     if x is None or (tags and x[0] not in tags):
         raise ValueError(x)
+    return x
+
+
+class NonePassed(ValueError):
+    """None stands where the type has no None. The arguments are those of its span."""
+
+
+def passed_on(x: Any, span: tuple[Any, ...]) -> Any:
+    """The value, if it is not None."""
+    if x is None:
+        raise NonePassed(*span)
     return x
 
 

@@ -11,8 +11,8 @@ from .annotations import NEVER, NeverSort, subsort
 
 __all__ = [
     "COLLECTIONS", "NOTHING", "Facts", "coerced", "element_of", "in_order", "is_open", "join",
-    "joined", "narrow", "not_empty", "number", "ordered", "present", "show_sort", "union_of",
-    "widened",
+    "joined", "narrow", "not_empty", "number", "only_of", "ordered", "present", "show_sort",
+    "some", "taken_for", "union_of", "widened",
 ]  # fmt: skip
 
 COLLECTIONS = (ir.SetSort, ir.BagSort, ir.SeqSort)
@@ -130,36 +130,100 @@ def coerced(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             left, right = coerced(e.left, sort), coerced(e.right, sort)
             if left is not None and right is not None:
                 return type(e)(left, right, sort, span=e.span)
-        case n.Some() if is_open(e.sort):
+        case n.Some() if not subsort(e.sort, sort) or is_open(e.sort):
             return coerced(e.of, sort)
         case n.Slice() if is_open(e.sort):
             of = coerced(e.of, sort)
             return None if of is None else n.Slice(of, e.low, e.high, sort, span=e.span)
     if subsort(e.sort, sort):
         return e
-    if isinstance(e.sort, ir.TupleSort) and isinstance(sort, ir.SeqSort):
-        items = tuple(n.Item(e, i, s, span=e.span) for i, s in enumerate(e.sort.items))
-        return _items(items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
+    if isinstance(e.sort, ir.TupleSort) and isinstance(sort, ir.SeqSort | ir.TupleSort):
+        apart = n.Tuple(_parts(e), e.sort, span=e.span)
+        return None if isinstance(e, n.Tuple) else coerced(apart, sort)
     if isinstance(sort, ir.OptionSort) and not isinstance(e.sort, ir.OptionSort):
         inner = coerced(e, sort.of)
         return n.Some(inner, sort, span=e.span) if inner is not None else None
     if isinstance(e.sort, ir.OptionSort) and not isinstance(sort, ir.OptionSort):
-        return coerced(present(e), sort)
+        return coerced(present(e, passed_on=True), sort)
+    if isinstance(e.sort, ir.OptionSort):
+        absent, nothing = n.IsNone(e, span=e.span), n.Literal(None, e.sort, span=e.span)
+        return coerced(n.If(absent, nothing, present(e), e.sort, span=e.span), sort)
     if isinstance(sort, ir.SetSort | ir.SeqSort) and type(e.sort) is type(sort):
         return _one_by_one(e, sort)
     return None
 
 
 def _one_by_one(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
-    """A collection whose elements are those of another one, each taken for one of a wider sort."""
+    """A collection whose elements are those of another one, each taken for one of this sort."""
     of = element_of(e)
     name = f"each {of}"  # no name of the author's, nor of what is inside
     body = coerced(n.Var(name, of, span=e.span), sort.of)
-    if body is None or isinstance(of, ir.OptionSort):  # none of them is None by mistake
+    if body is None:
         return None
     generator = n.Generator(name, of, e, None, span=e.span)
     op = n.Op.SET if isinstance(sort, ir.SetSort) else n.Op.SEQ
     return n.Fold(op, body, (generator,), sort, span=e.span)
+
+
+def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
+    """Whether ``e`` is a value of ``sort`` (None: always), and ``e`` as such a value. For what is
+    looked for in a collection: to ask a set of nodes for None is no mistake."""
+    span = e.span
+    tests: list[n.Expr | None]
+    if join(e.sort, sort) in (sort, None):
+        made = coerced(e, sort)
+        return None if made is None else (None, made)
+    if isinstance(e.sort, ir.OptionSort):
+        absent, inner = n.IsNone(e, span=span), taken_for(present(e), sort)
+        if inner is None or e.sort == NOTHING:
+            return None
+        test, made = inner
+        if isinstance(sort, ir.OptionSort):
+            made = n.If(absent, n.Literal(None, sort, span=span), made, sort, span=span)
+            return (test and n.Or((absent, test), span=span)), made
+        tests = [n.Not(absent, span=span), test]
+    elif isinstance(sort, ir.OptionSort):
+        inner = taken_for(e, sort.of)
+        return inner and (inner[0], n.Some(inner[1], sort, span=span))
+    elif isinstance(sort, ir.TupleSort):
+        parts = [p for p in map(taken_for, _parts(e), sort.items) if p is not None]
+        if len(parts) < len(sort.items):
+            return None
+        tests, made = (
+            [test for test, _ in parts],
+            n.Tuple(tuple(x for _, x in parts), sort, span=span),
+        )
+    elif isinstance(sort, ir.SetSort | ir.SeqSort):
+        kept = only_of(e, sort)
+        if kept is None:
+            return None
+        tests, made = [n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span)], kept
+    elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
+        tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
+        made = narrow(e, union_of(common))
+    else:
+        return None
+    asked = tuple(test for test in tests if test is not None)
+    return (n.And(asked, span=span) if len(asked) > 1 else next(iter(asked), None)), made
+
+
+def only_of(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
+    """Those elements of a collection that one of this sort can hold."""
+    of = element_of(e)
+    each = n.Var(f"each {of}", of, span=e.span)
+    taken = taken_for(each, sort.of)
+    if taken is None:
+        return None
+    generator = n.Generator(each.name, of, e, taken[0], span=e.span)
+    op = n.Op.SET if isinstance(sort, ir.SetSort) else n.Op.SEQ
+    return n.Fold(op, taken[1], (generator,), sort, span=e.span)
+
+
+def _parts(e: n.Expr) -> Items:
+    assert isinstance(e.sort, ir.TupleSort)
+    if isinstance(e, n.Tuple):
+        return e.items
+    return tuple(n.Item(e, i, s, span=e.span) for i, s in enumerate(e.sort.items))
 
 
 def _items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Expr | None:
@@ -167,9 +231,11 @@ def _items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Ex
     return None if None in parts else make(tuple(p for p in parts if p is not None))
 
 
-def present(e: n.Expr) -> n.Expr:
+def present(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
     """An optional value, used as present."""
-    return n.Unwrap(e, e.sort.of, span=e.span) if isinstance(e.sort, ir.OptionSort) else e
+    if isinstance(e.sort, ir.OptionSort):
+        return n.Unwrap(e, e.sort.of, passed_on, span=e.span)
+    return e
 
 
 def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:

@@ -176,6 +176,8 @@ class Some(Node):
 class Unwrap(Node):
     of: Expr
     sort: Sort
+    passed_on: bool = field(default=False, repr=False)
+    """Python itself would take None here: the value is stored or handed over, and not used."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,6 +16,7 @@ from functools import partial
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
 
+from .absent import misplaced_none
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, SpecError
@@ -114,6 +115,7 @@ class Execution:
         self.fields = {n: persistence(t) for n, t in fields_of(self.protocol).items()}
         self.actions = methods_of(self.protocol, "action")
         self._kinds = [(name, get_origin(t)) for name, (t, _) in self.fields.items()]
+        self._misplaced = {name: misplaced_none(t) for name, (t, _) in self.fields.items()}
         self._orders: dict[Callable[..., Any], tuple[list[str], list[str]]] = {}
         self.counts_restarts = model.restarts > 0
         with self.universe:
@@ -196,7 +198,7 @@ class Execution:
                         if name not in state.__dict__:
                             span = span_of(self.protocol.init)
                             raise Diagnostic.FIELD_NOT_INITIALISED.error(span, name=name)
-                    snapshot = self.freeze(state)
+                    snapshot = self._made(self.protocol.init, state, ())
                     if snapshot not in seen:
                         seen.add(snapshot)
                         yield snapshot
@@ -218,11 +220,23 @@ class Execution:
 
     def _steps(self, action: str, snapshot: Snapshot) -> Iterator[Step]:
         method = self.actions[action]
-        restarts = snapshot[-1] if self.counts_restarts else 0
         for arguments in self.choices(method, lambda: self.thaw(snapshot)):
             state = self.thaw(snapshot)
             if self._attempt(partial(method, state, *arguments)):
-                yield Step(action, arguments, self.freeze(state, restarts))
+                yield Step(action, arguments, self._made(method, state, snapshot))
+
+    def _made(self, method: Callable[..., Any], state: Protocol, before: Snapshot) -> Snapshot:
+        """What a method has made of a state. **Errors** BP505 if it has stored None where the type
+        has none; those of :meth:`freeze`."""
+        after = self.freeze(state, before[-1] if before and self.counts_restarts else 0)
+        for i, (name, wrong) in enumerate(self._misplaced.items()):
+            if (not before or after[i] != before[i]) and wrong(getattr(state, name)):
+                raise Diagnostic.NONE_USED.error(
+                    span_of(method),
+                    expression=f"what goes into self.{name}",
+                    advice="test it first, `require(x is not None)`, or add `| None` to the type",
+                )
+        return after
 
     def _faults(self, snapshot: Snapshot) -> Iterator[Step]:
         """What the network does by itself, and restarts."""
@@ -246,7 +260,7 @@ class Execution:
             state = self.thaw(snapshot)
             if not self._attempt(lambda: method(state, *arguments)):
                 return None
-            return self.freeze(state, snapshot[-1] if self.counts_restarts else 0)
+            return self._made(method, state, snapshot)
 
     def _blank(self) -> Protocol:
         return self.protocol.__new__(self.protocol)

@@ -238,7 +238,7 @@ class Expressions(Numbers):
 
         def inside(sort: ir.Sort, collection: Callable[[], str] | str) -> Make:
             def make() -> Expr:
-                element = self.value(sort, scope, depth - 1).text
+                element = self.wider(sort, scope) or self.value(sort, scope, depth - 1).text
                 of = collection if isinstance(collection, str) else collection()
                 return Expr(f"({element} {operator} {of})", BOOL)
 

@@ -449,10 +449,17 @@ class Values(ABC):
                 found.append(Expr(f"{text}.of({sort.of})", sort))
         return found
 
+    def wider(self, sort: ir.Sort, scope: Scope) -> str | None:
+        """Now and then a value of this sort or None, to be looked for among values of the sort."""
+        found = [e.text for e in scope.paths() if e.sort == ir.OptionSort(sort)]
+        return self.c.pick(found) if found and self.c.chance(50) else None
+
     def _set_operation(self, sort: ir.SetSort, scope: Scope, depth: int) -> Expr:
         left = self.value(sort, scope, depth - 1).text
         operator = self.c.pick(("|", "&", "-"))
-        if self.can(sort.of, scope) and self.c.chance(60):
+        if operator == "-" and (wider := self.wider(sort.of, scope)):
+            right = f"{{{wider}}}"
+        elif self.can(sort.of, scope) and self.c.chance(60):
             right = self.set_display(sort, scope, depth - 1)
         else:
             right = self.value(sort, scope, depth - 1).text

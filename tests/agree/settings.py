@@ -25,5 +25,5 @@ def quickly(seed: int) -> Iterator[None]:
         stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
-            stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4, MOST_LANES=5_000))
+            stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))
         yield

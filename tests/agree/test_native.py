@@ -116,6 +116,30 @@ def counted(found: Exploration) -> dict[str, Any]:
     }
 
 
+def first_mistakes(system: Interpreter, selected: tuple[str, ...] | None) -> set[str]:
+    """The codes of the mistakes in the first level of a search that has any."""
+    claims = Claims(system, selected)
+    codes: set[str] = set()
+
+    def tried(ask: Callable[..., Any], *states: Any) -> Any:
+        try:
+            return ask(*states)
+        except SpecError as error:
+            codes.add(error.code)
+            return ()
+
+    level = set(filter(system.within, system.initial()))
+    seen = set(level)
+    while level and not codes:
+        steps = {(s, t.target) for s in level for t in tried(system.successors, s)}
+        for source, target in steps:
+            tried(claims.step, source, target)
+            tried(claims.state, target)
+        level = {t for _, t in steps if tried(system.within, t)} - seen
+        seen |= level
+    return codes
+
+
 def agree(
     model: Model,
     limits: Limits,
@@ -129,11 +153,14 @@ def agree(
     """**Errors** AssertionError where the engines differ; Unsupported."""
     mine, theirs = both(model, limits, code, selected, resources, checked, system)
     if isinstance(mine, str) or isinstance(theirs, str):
-        # Within a level one may break a claim, or meet the limit, before it makes the mistake.
+        # Within a level one may break a claim, meet the limit, or make another mistake first.
         ended = theirs if isinstance(mine, str) else mine
-        assert mine == theirs or (
-            isinstance(ended, Exploration) and (ended.halted or ended.stopped is not None)
-        )
+        if isinstance(ended, Exploration):
+            assert ended.halted or ended.stopped is not None
+        elif mine != theirs:
+            assert {mine, theirs} <= first_mistakes(
+                system or Interpreter(read(model.protocol, model), model), selected
+            )
         return
     if mine.stopped is not None and theirs.stopped is not None:
         assert mine.levels == theirs.levels
@@ -155,6 +182,23 @@ def test_generated_source_agrees_with_the_interpreter(found: Found) -> None:
 def test_machine_code_agrees_with_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped() if f.identity == identity]
     agree(found.model, Limits(), CHECKED, checked=True)
+
+
+def test_of_two_mistakes_in_one_level_either_may_be_told() -> None:
+    text = """
+        class Drawn(Protocol):
+            n: int
+            def init(self, high: bool) -> None:
+                self.n = 1 if high else 0
+            @action
+            def act(self) -> None:
+                self.n = 2 // self.n
+        MODEL = Model(name="x", protocol=Drawn, sizes={}, integers=(0, 1))
+    """
+    with loaded(module(text)) as (model,):
+        system = Interpreter(read(model.protocol, model), model)
+        assert first_mistakes(system, ()) == {"BP511", "BP515"}
+        agree(model, Limits(), Interpreted, system=system)
 
 
 def test_random_specifications_agree() -> None:

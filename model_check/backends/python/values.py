@@ -190,6 +190,9 @@ def _(e: n.As | n.Some | n.Unwrap, f: Function) -> str:
     if f.unguarded and not isinstance(e, n.Some):
         tags = tuple(f.codec.tags[r] for r in records_of(e.sort)) if isinstance(e, n.As) else ()
         return f"narrowed({python(e.of, f)}, {tags})"
+    if isinstance(e, n.Unwrap) and e.passed_on:
+        at = e.span.file, e.span.line, e.span.column, e.span.end_line, e.span.end_column
+        return f"passed_on({python(e.of, f)}, {at})"
     return python(e.of, f)
 
 

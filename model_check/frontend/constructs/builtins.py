@@ -55,7 +55,7 @@ def extremum(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) ->
             return made
         case _:
             raise m.fail(Diagnostic.MIN_MAX, node, name=name)
-    body = present(e.body)
+    body = present(e.body, passed_on=True)
     if not ordered(body.sort):
         raise m.fail(Diagnostic.MIN_MAX, node, name=name)
     if not node.keywords:

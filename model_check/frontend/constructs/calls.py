@@ -12,12 +12,12 @@ from ....spec.lang.protocol import implies, require
 from ....spec.lang.values import Bag, Map, Set, Sort, fill
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..coercion import element_of
+from ..coercion import element_of, number, taken_for
 from ..facts import known_if
 from ..helpers import call as helper
 from ..helpers import overridden
 from ..method import Method, Missing, is_record_class, is_universe
-from ..reading import BUILTINS, boolean, expr, expression
+from ..reading import BUILTINS, boolean, expr, expression, stored
 from ..scope import Scope
 from .builtins import as_set
 from .displays import generators
@@ -129,7 +129,10 @@ def _operation(m: Method, of: n.Expr, name: str, node: ast.Call, scope: Scope) -
             return _of_class(m, of, m.shown(of), node, scope)
         case ir.BagSort(of=element), "count":
             (argument,) = m.arguments(node, 1, "count")
-            return n.Count(of, expr(m, argument, scope, element), span=m.span(node))
+            e = stored(m, argument, scope)
+            test, e = taken_for(e, element) or (None, m.coerce(e, element, argument))
+            count = n.Count(of, e, span=m.span(node))
+            return count if test is None else n.If(test, count, number(0, e), ir.INT, span=e.span)
         case _, "add" | "discard" | "remove" | "send" | "receive":
             example = f"self.f.{name}(x)"
             raise m.fail(Diagnostic.METHOD_ON_NON_FIELD, node, method=name, example=example)

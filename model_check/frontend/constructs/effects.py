@@ -10,7 +10,7 @@ from ....spec.lang.protocol import require
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..annotations import subsort
-from ..coercion import coerced, element_of, join
+from ..coercion import coerced, element_of, join, taken_for
 from ..facts import known_if
 from ..helpers import overridden, perform
 from ..method import Method
@@ -104,9 +104,11 @@ def _operation(m: Method, of: ast.expr, name: str, call: ast.Call, scope: Scope)
     has = {"Set": ("add", "discard"), "Bag": ("add", "remove")}.get(kind or "", ())
     if name not in has or not isinstance(sort, ir.SetSort | ir.BagSort):
         raise m.no_operation(m.shown(field), name, call)
-    element = _element(m, argument, sort.of, f"{kind}[{sort.of}]", scope)
+    taken = taken_for(stored(m, argument, scope), sort.of) if name == "discard" else None
+    test, element = taken or (None, _element(m, argument, sort.of, f"{kind}[{sort.of}]", scope))
     value = (n.With if name == "add" else n.Without)(field, element, sort, span=m.span(call))
-    return [m.write(of.attr, value, m.span(call))]
+    write = m.write(of.attr, value, m.span(call))
+    return [write if test is None else n.Branch(test, (write,), (), span=write.span)]
 
 
 def _element(m: Method, node: ast.expr, sort: ir.Sort, shown: str, scope: Scope) -> n.Expr:

@@ -12,8 +12,19 @@ from collections.abc import Callable
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import NEVER
-from ..coercion import coerced, element_of, is_open, join, ordered, present, show_sort
+from ..annotations import NEVER, subsort
+from ..coercion import (
+    coerced,
+    element_of,
+    is_open,
+    join,
+    only_of,
+    ordered,
+    present,
+    show_sort,
+    some,
+    taken_for,
+)
 from ..facts import facts_of
 from ..method import Method
 from ..reading import boolean, expr, expression, stored
@@ -179,27 +190,47 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
         raise m.fail(Diagnostic.NEVER_MEMBER, node, element=e.sort, collection=shown)
     if is_open(element):
         return n.Literal(False, ir.BOOL, span=span)  # `in ()`
-    optional = isinstance(e.sort, ir.OptionSort) and not isinstance(element, ir.OptionSort)
-    inside = present(e) if optional else e
-    if isinstance(element, ir.OptionSort):
-        inside = m.coerce(inside, element, node)
+    taken = (None, e) if ir.records_of(e.sort) and ir.records_of(element) else taken_for(e, element)
+    if taken is None:  # no value is of both sorts, or only an empty one
+        each = n.Var(f"each {element}", element, span=span)
+        generator = n.Generator(each.name, element, collection, None, span=span)
+        return n.Fold(n.Op.ANY, equal(m, e, each, node), (generator,), ir.BOOL, span=span)
+    test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
     if network is not None:
         here = receivable(m, network[0], inside, right, span, after=network[1])
-    if optional:
-        return n.And((n.Not(n.IsNone(e, span=span), span=span), here), span=span)
-    return here
+    return here if test is None else n.And((test, here), span=span)
 
 
 # --------------------------------------------------------------------------------- arithmetic
+def _right_side(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sort | None) -> n.Expr:
+    """The right side in the sort of the left, as far as that leaves the result what it is."""
+    sort = expect if element_of(a) == NEVER else a.sort
+    if not isinstance(sort, ir.SeqSort | ir.SetSort):
+        return b
+    common: ir.Sort | None = sort
+    if isinstance(b.sort, ir.TupleSort):
+        for item in b.sort.items:
+            common = common and join(common, ir.SeqSort(item))
+    else:
+        common = join(sort, b.sort)
+    if common is None or common == sort:
+        return coerced(b, sort) or b
+    if isinstance(op, ast.Sub | ast.BitAnd) and isinstance(b.sort, ir.SetSort):
+        if a.sort != sort or not subsort(sort, common):
+            return only_of(b, sort) or b
+    elif expect is not None and some(expect) == sort:  # all of it must be of that sort anyway
+        common = sort
+    return coerced(b, common) or b
+
+
 @expression(ast.BinOp)
 def binop(m: Method, node: ast.BinOp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     sign = SIGNS[type(node.op)]
     a = present(m.fixed(expr(m, node.left, scope), node.left, sign))
     b = m.fixed(expr(m, node.right, scope), node.right, sign)
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
-        hint = expect if a.sort.of == NEVER else a.sort
-        b = (coerced(b, hint) if hint is not None else None) or b
+        b = _right_side(a, node.op, present(b), expect)
     b = present(b)
     sort = a.sort
     if isinstance(sort, ir.SeqSort | ir.SetSort) and type(sort) is type(b.sort):

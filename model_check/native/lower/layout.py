@@ -52,7 +52,7 @@ LARGEST_SET_BITS = 384
 """A set with more possible elements of one class than this is kept as a list."""
 FEWEST_BITS = 8
 """That elements of sets never occur must save so many bits, or it is not made use of."""
-MOST_LANES = 512
+MOST_LANES = 4_096
 """A list or sequence of more lanes is refused: this engine is for states that are small."""
 
 Holder = TypeVar("Holder", SeqShape, ListShape)

@@ -1,0 +1,49 @@
+"""None where a type has no None. Python stores it without a word; in a state it is a mistake."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import chain
+from types import NoneType, UnionType
+from typing import Any, Union, get_args, get_origin
+
+from .network import Network
+from .source import hints_of
+from .values import Map
+
+__all__ = ["misplaced_none"]
+
+Test = Callable[[Any], bool]
+
+
+def misplaced_none(annotation: Any) -> Test:
+    """Tells whether a value of this type has None at a place that is not optional.
+
+    >>> wrong = misplaced_none(tuple[int | None, frozenset[int]])
+    >>> wrong((None, frozenset({1}))), wrong((1, frozenset({None})))
+    (False, True)
+    """
+    origin, arguments = get_origin(annotation), get_args(annotation)
+    if origin in (Union, UnionType):
+        kinds = {get_origin(a) or a: misplaced_none(a) for a in arguments if a is not NoneType}
+        if NoneType not in arguments:
+            kinds[NoneType] = _is_none
+        return lambda x: type(x) in kinds and kinds[type(x)](x)
+    if getattr(annotation, "__record__", False):
+        named = [(name, misplaced_none(part)) for name, part in hints_of(annotation).items()]
+        return lambda x: x is None or any(wrong(getattr(x, name)) for name, wrong in named)
+    if origin is None or not arguments:
+        return _is_none
+    if origin is tuple and arguments[-1] is not Ellipsis:
+        parts = list(map(misplaced_none, arguments))
+        return lambda x: x is None or any(wrong(y) for wrong, y in zip(parts, x, strict=False))
+    each = misplaced_none(arguments[1] if origin is Map else arguments[0])
+    if origin is Map:
+        return lambda x: x is None or any(each(entry[1]) for entry in x.items())
+    if origin is Network:
+        return lambda x: x is None or any(map(each, chain(x._bag, *x._queues.values())))
+    return lambda x: x is None or any(map(each, x))
+
+
+def _is_none(x: Any) -> bool:
+    return x is None
