@@ -99,7 +99,7 @@ class Replica:
         self.stable = self.core
         """The core as it was at the last sync."""
         if home.tracer is not None:
-            home.tracer.started(group, voters, self.core)
+            home.tracer.started(group, home.now, voters, self.core)
         self._carry_out(effects)
 
     @property
@@ -132,6 +132,8 @@ class Replica:
             self.name += 1
             self.questions[self.name] = Flight(AskIndex(self.name), self.readers)
             self.readers = []
+            if self.home.tracer is not None:
+                self.home.tracer.asked(self.group, self.name)
         home, leader, term = self.home, self.core.leader, self.core.term
         if leader is None:
             return
@@ -178,6 +180,8 @@ class Replica:
             case TellIndex(name, index):
                 if name in self.questions:
                     self.behind.append((index, self.questions.pop(name).tasks))
+                    if self.home.tracer is not None:
+                        self.home.tracer.told(self.group, note)
             case Pulse():
                 pass
             case _:
@@ -206,7 +210,9 @@ class Replica:
         before = self.core
         self.core, effects = step(before, given)
         if self.home.tracer is not None:
-            self.home.tracer.stepped(self.group, given, self.core, effects, self._early)
+            self.home.tracer.stepped(
+                self.group, self.home.now, given, self.core, effects, self._early, self.askers
+            )
         commits = self.core.commit > before.commit and self.core.reads is before.reads
         self._carry_out(effects, commits=commits)
 
@@ -235,6 +241,9 @@ class Replica:
         """A leader may send entries while it stores them (thesis, 10.2.1). No answer is looked at
         before the sync, so it never counts an entry of its own that is not on its disk; but a
         single voter needs no answer, and must not tell its learners too soon."""
+        if isinstance(note, TellIndex):
+            core, stable = self.core, self.stable
+            return core.term == stable.term and core.commit <= stable.log.last_index
         return (
             isinstance(note, AppendEntries)
             and note.term == self.stable.term
@@ -257,7 +266,8 @@ class Replica:
         if to == self.home.me:
             self.receive(to, note)
         else:
-            self.home.post(to, self.group, note, early=True)
+            early = not isinstance(note, TellIndex) or self._early(note)
+            self.home.post(to, self.group, note, early=early)
 
     # ------------------------------------------------------------------------ state machine
     def apply(self) -> None:
@@ -269,6 +279,8 @@ class Replica:
             if index > self.stable.log.last_index:
                 break
             committed.popleft()
+            if self.home.tracer is not None:
+                self.home.tracer.fed(self.group, x)
             if isinstance(x, Restored):
                 before = self.machine.keys.revision
                 self.machine, self.log_bytes = Machine(self.group, index, x.snapshot.data), 0
@@ -289,7 +301,10 @@ class Replica:
     def _entry(self, data: bytes) -> None:
         self.log_bytes += len(data)
         tracer, before = self.home.tracer, self.machine.keys.revision
-        done = self.machine.apply(data, Machine.command if tracer is None else tracer.command)
+        if tracer is None:
+            done = self.machine.apply(data, Machine.command)
+        else:
+            done = tracer.apply(self.machine, data)
         self.home.applied(self, before)
         if done is None or done[0].origin != self.origin:
             return

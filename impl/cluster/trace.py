@@ -8,21 +8,27 @@ first page after a restart says how many turns are on the disk, and so whether t
 from __future__ import annotations
 
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
-from msgspec import Struct
+from msgspec import Raw, Struct, msgpack
 from msgspec.structs import replace
 
-from ..core import NodeId, Persist, Receive, Send, TimerExpired
+from ..core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
+from ..raft import sessions
 from ..raft.log import Entry
 from ..raft.messages import AppendEntries, InstallSnapshot, Message
+from ..raft.requests import Applied, Read, ReadReady, Restored
 from ..raft.server import Effects, Input, Role, Server, Timer
 from .api import Answer
-from .commands import Adopt, Command
+from .commands import Adopt, Command, Proposal
 from .directory import Move
-from .machine import Machine
+from .machine import Machine, Result
+from .messages import Note, TellIndex
 
-__all__ = ["Deed", "Known", "Page", "Step", "Tracer"]
+__all__ = [
+    "Asked", "Deed", "Event", "Fed", "Known", "Loaded", "Page", "Ran", "Served", "Step", "Told",
+    "Tracer",
+]  # fmt: skip
 
 
 class Known(Struct, frozen=True, array_like=True):
@@ -37,20 +43,78 @@ class Known(Struct, frozen=True, array_like=True):
     hears: bool = False
     transfer: NodeId | None = None
     voters: tuple[NodeId, ...] = ()
+    round: int = 0
+    confirmed: int = 0
 
 
-class Step(Struct, frozen=True, omit_defaults=True):
-    """One input of a core. ``entries`` are those that it stored. A start has the group's
-    ``founders``, and all ``entries`` that it found. ``early``: something left before the sync."""
-
+class Noted(Struct, frozen=True, omit_defaults=True, tag=True):
     group: int
+
+
+class Step(Noted, frozen=True):
+    """One input of a core. ``entries`` are those that it stored. ``early``: something left before
+    the sync. A read that it ``took`` has a name here, the server that asks, and a name there; those
+    that are ``ready`` have the first, and an index. A start has the group's ``founders``, all
+    ``entries`` that it found, and the ``ticks`` of a lease and of an election timeout."""
+
+    now: int
     after: Known
     received: tuple[NodeId, Message] | None = None
     timer: Timer | None = None
     sent: tuple[tuple[NodeId, Message], ...] = ()
     entries: tuple[Entry, ...] = ()
     early: bool = False
+    took: tuple[int, NodeId, int] | None = None
+    ready: tuple[tuple[int, int], ...] = ()
     founders: tuple[NodeId, ...] | None = None
+    ticks: tuple[int, int] | None = None
+
+
+class Asked(Noted, frozen=True):
+    """A question for a read index: the ``moment``-th since the start, of all groups."""
+
+    name: int
+    moment: int
+
+
+class Told(Noted, frozen=True):
+    name: int
+    index: int
+
+
+class Served(Noted, frozen=True):
+    """A linearizable read ``came`` at that moment, and gets the keys as they are at ``index``."""
+
+    came: int
+    index: int
+
+
+class Fed(Noted, frozen=True):
+    """The state machine gets an entry."""
+
+    index: int
+    entry: Entry
+
+
+class Loaded(Noted, frozen=True):
+    """The state machine is that of a snapshot."""
+
+    index: int
+
+
+class Ran(Noted, frozen=True):
+    """The commands of an entry were executed so many ``times``. An entry without a ``number`` opens
+    its session, for which others may have ``ended``."""
+
+    index: int
+    session: int
+    number: int = 0
+    oldest: int = 0
+    times: int = 0
+    ended: tuple[int, ...] = ()
+
+
+Event = Step | Asked | Told | Served | Fed | Loaded | Ran
 
 
 class Deed(Struct, frozen=True, omit_defaults=True):
@@ -72,7 +136,7 @@ class Page(Struct, frozen=True, omit_defaults=True):
     node: NodeId
     stored: int
     stores: bool = False
-    steps: list[Step] = []
+    steps: list[Event] = []
     deeds: list[Deed] = []
 
 
@@ -89,6 +153,8 @@ def _known(s: Server) -> Known:
         hears,
         s.transfer,
         s.configuration.voters,
+        s.reads.round,
+        s.reads.confirmed,
     )
 
 
@@ -104,9 +170,11 @@ def _message(m: Message) -> Message:
 
 class Tracer:
     def __init__(self) -> None:
-        self.steps: list[Step] = []
+        self.steps: list[Event] = []
         self.deeds: list[Deed] = []
-        self.at, self.number = (0, 0), 0
+        self.moment = 0
+        self.number = 0
+        """How many commands of the present entry were executed."""
 
     def page(self, node: NodeId, stored: int, *, stores: bool) -> Page | None:
         """All since the last one, if there is anything."""
@@ -116,37 +184,82 @@ class Tracer:
         self.steps, self.deeds = [], []
         return page
 
-    def started(self, group: int, founders: tuple[NodeId, ...], core: Server) -> None:
+    def started(self, group: int, now: int, founders: tuple[NodeId, ...], core: Server) -> None:
         entries = tuple(map(_entry, core.log.entries))
-        self.steps.append(Step(group, _known(core), entries=entries, founders=founders))
+        ticks = core.config.lease_ticks, core.config.election_ticks
+        self.steps.append(
+            Step(group, now, _known(core), entries=entries, founders=founders, ticks=ticks)
+        )
 
     def stepped(
         self,
         group: int,
+        now: int,
         given: Input,
         core: Server,
         effects: Effects,
-        early: Callable[[Message], bool],
+        early: Callable[[Note], bool],
+        askers: Mapping[int, tuple[NodeId, int]],
     ) -> None:
         sent = tuple((e.to, _message(e.message)) for e in effects if isinstance(e, Send))
+        told = (e.value for e in effects if isinstance(e, Deliver))
+        ready = tuple((x.name, x.index) for x in told if isinstance(x, ReadReady))
         step = Step(
             group,
+            now,
             _known(core),
             (given.sender, _message(given.message)) if isinstance(given, Receive) else None,
             given.timer if isinstance(given, TimerExpired) else None,
             sent,
             tuple(_entry(x) for e in effects if isinstance(e, Persist) for x in e.record.entries),
-            any(early(m) for _, m in sent),
+            any(early(m) for _, m in sent) or any(early(TellIndex(*x)) for x in ready),
+            (given.name, *askers[given.name]) if isinstance(given, Read) else None,
+            ready,
         )
         self.steps.append(step)
 
+    def asked(self, group: int, name: int) -> None:
+        self.moment += 1
+        self.steps.append(Asked(group, name, self.moment))
+
+    def told(self, group: int, note: TellIndex) -> None:
+        self.steps.append(Told(group, note.name, note.index))
+
+    def served(self, machine: Machine, came: int) -> None:
+        served = Served(machine.group, came, machine.index)
+        if self.steps[-1:] != [served]:
+            self.steps.append(served)
+
+    def fed(self, group: int, x: Applied | Restored) -> None:
+        if isinstance(x, Applied):
+            self.steps.append(Fed(group, x.index, _entry(x.entry)))
+        else:
+            self.steps.append(Loaded(group, x.snapshot.index))
+
+    def apply(
+        self, machine: Machine, data: bytes
+    ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
+        """Apply an entry, and count what is executed rather than believe its outcome."""
+        self.number, before = 0, machine.state.table
+        done = machine.apply(data, self.command)
+        if done is not None:
+            x, at = done[0].operation, (machine.group, machine.index)
+            if isinstance(x, sessions.Perform):
+                commands = len(msgpack.decode(x.command, type=list[Raw]))
+                times = -(-max(self.number, len(done[2])) // commands)
+                self.steps.append(Ran(*at, x.session, x.sequence, x.answered, times))
+            else:
+                ended = tuple(y.name for y in before.open if not machine.state.table.find(y.name))
+                self.steps.append(Ran(*at, machine.index, ended=ended))
+        return done
+
     def command(self, machine: Machine, command: Command) -> Answer:
         """Apply it, and note what has changed."""
-        keys, state, at = machine.keys, machine.state, (machine.group, machine.index)
+        keys, state = machine.keys, machine.state
         revision, frozen, held = keys.revision, state.frozen, len(state.held)
-        self.at, self.number = at, self.number + 1 if at == self.at else 0
+        self.number += 1
         answer = machine.command(command)
-        nothing = deed = Deed(*at, self.number)
+        nothing = deed = Deed(machine.group, machine.index, self.number)
         kvs = keys.since(revision + 1, 1)
         if isinstance(command, Adopt) and len(state.held) > held:
             deed, kvs = replace(deed, adopted=command.move), keys.within(command.move.span)

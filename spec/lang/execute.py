@@ -135,12 +135,11 @@ class Execution:
         for name in self.fields:
             value = getattr(state, name)
             if isinstance(value, Map):
-                entries = dict(value.items())
-                missing = [k for k in self._keys[name] if k not in entries]
-                if missing:
+                try:
+                    frozen.append(tuple(map(value._entries.__getitem__, self._keys[name])))
+                except KeyError as missing:
                     span = member_span(self.protocol, name)
-                    raise Diagnostic.KEY_MISSING.error(span, key=missing[0])
-                frozen.append(tuple(entries[k] for k in self._keys[name]))
+                    raise Diagnostic.KEY_MISSING.error(span, key=missing.args[0]) from None
             else:
                 frozen.append(freeze(value))
         if self.counts_restarts:
@@ -252,7 +251,7 @@ class Execution:
         **Errors** KeyError if there is no such action; SpecError when it makes a mistake.
         """
         if action == "restart":
-            steps = self.successors(snapshot)
+            steps = list(self.steps_of(action, snapshot))
             same = (s.state for s in steps if (s.action, s.arguments) == (action, arguments))
             return next(same, None)
         method = self.actions[action]

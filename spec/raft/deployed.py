@@ -14,23 +14,28 @@ allow. To hold its runs against a specification, these have to be written down a
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014),
 sections 5.1, 10.2.1 and 10.2.2.
 
-**Modelled** What :mod:`.production` models. A learner is a server outside the configuration.
-**Left out** Likewise sessions, leases and joint consensus.
+**Modelled** What :mod:`.production` models, with the reads and leases of :mod:`.shared_reads`. A
+learner is a server outside the configuration. **Left out** Joint consensus; and sessions, which
+look at the committed log only (:mod:`.pipelined_sessions`).
 """
 
 from __future__ import annotations
 
-from ..lang import BagNetwork, Holds, Model, action, any_set, require
+from ..lang import BagNetwork, Const, Holds, Model, action, any_set, constraint, require
 from .election import Quorum, Role, Server, Term
 from .membership import ReconfigurableWithHistory
-from .production import SAFETY, Production
-from .reads import Read
-from .replication import AppendEntries, AppendReply, Value
+from .production import SAFETY, WithoutReads
+from .replication import AppendEntries, AppendReply, Log, Value
+from .shared_reads import SharedLeases, SharedReadsWithHistory
 from .snapshots import InstallSnapshot, SnapshotsWithHistory
 
 
-class Deployed(Production):
+class Deployed(WithoutReads, SharedLeases):
     """Raft with all its features, pipelined, and with a leader that stores while it sends."""
+
+    def latest_change(self, log: Log) -> int:
+        """Where no configurations are named, a long log need not be searched for one."""
+        return super().latest_change(log) if len(self.members) > 0 else 0
 
     @action
     def replicate(self, s: Server, r: Server, n: int, empty: bool) -> None:
@@ -89,6 +94,13 @@ class Deployed(Production):
             self.role[m.dest] = Role.FOLLOWER
             self.hears[m.dest] = True
             self.assent[m.dest] = frozenset()
+            self.promise(m.dest)
+
+    @action
+    def restore(self, s: Server, n: int) -> None:
+        """5.1. The state machine becomes that of a snapshot."""
+        require(n in range(self.executed_to[s] + 1, self.snapshot[s] + 1))
+        self.executed_to[s] = n
 
     @action
     def lose_tail(self, s: Server, n: int) -> None:
@@ -101,34 +113,92 @@ class Deployed(Production):
         self.transferee[s] = None
 
 
-class DeployedWithHistory(SnapshotsWithHistory, ReconfigurableWithHistory, Deployed):
+class DeployedWithHistory(
+    SnapshotsWithHistory, ReconfigurableWithHistory, SharedReadsWithHistory, Deployed
+):
     """The same, with a memory."""
 
 
-# Terms are counted without the first, in which nobody leads.
+class Rationed(DeployedWithHistory):
+    """The same within further bounds, without which no search of three servers ends. They only take
+    behaviours away, and nothing is known of those."""
+
+    stands = Const[frozenset[tuple[Term, Server]]]()  # who may stand in which term
+    heirs = Const[frozenset[Server]]()  # to whom a leader may hand over
+    compacts = Const[frozenset[Server]]()  # who may take a snapshot
+    in_flight = Const[int]()  # how many messages may be under way, in all networks together
+
+    @action
+    def suspect(self, s: Server) -> None:
+        require(any(t > self.term[s] and (t, s) in self.stands for t in Term))
+        super().suspect(s)
+
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        require((t, s) in self.stands)
+        super().timeout(s, t)
+
+    @action
+    def transfer_leadership(self, s: Server, r: Server) -> None:
+        require(r in self.heirs)
+        super().transfer_leadership(s, r)
+
+    @action
+    def take_snapshot(self, s: Server, n: int) -> None:
+        require(s in self.compacts)
+        super().take_snapshot(s, n)
+
+    @constraint
+    def few_messages(self) -> bool:
+        return (
+            sum(1 for _ in self.network)
+            + sum(1 for _ in self.polls)
+            + sum(1 for _ in self.transfers)
+            + sum(1 for _ in self.snapshots)
+        ) <= self.in_flight
+
+
+NOTHING = {
+    **dict.fromkeys(("max_log", "max_reads", "max_rounds"), 0),
+    **dict.fromkeys(("lease", "min_timeout", "skew", "horizon"), 0),
+    "members": set[tuple[int, int]](),
+}
+ONE_READ = {"max_reads": 1, "max_rounds": 1}
+
+
+def three(name: str, expect: Holds, *, terms: int, restarts: int = 0, **bounds: object) -> Model:
+    """Three servers, with none of what is not named. Server 1 stands in term 1, 2 in term 2."""
+    cast = {"founders": {1, 2, 3}, "stands": {(t, t) for t in range(1, terms + 1)}}
+    rations = {"heirs": set[int](), "compacts": set[int](), "in_flight": 1}
+    return Model(
+        name=f"3 servers, {name}",
+        protocol=Rationed,
+        sizes={Server: 3, Term: terms + 1, Value: 2 if "members" in bounds else 1},
+        constants={**NOTHING, **cast, **rations, **bounds},
+        quorums={Quorum: any_set},
+        network=BagNetwork(capacity=1, loses=True),
+        restarts=restarts,
+        assume=False,
+        properties=[*SAFETY, "lease_exclusive"],
+        symmetry=terms == 1,
+        slow=True,
+        expect=expect,
+    )
+
+
+# Terms are counted without the first, in which nobody leads. Logs are held against the protocol of
+# the first model, which needs no memory for that.
 MODELS = [
     Model(
-        name="1 server, 2 terms, log 2, 1 read, 1 restart",
-        protocol=DeployedWithHistory,
-        sizes={Server: 1, Term: 3, Value: 1, Read: 1},
-        constants={"max_log": 2, "founders": {1}, "members": set()},
-        quorums={Quorum: any_set},
-        network=BagNetwork(capacity=1),
-        restarts=1,
-        assume=False,
-        properties=SAFETY,
-        expect=Holds(states=962, depth=19),
-    ),
-    Model(
-        name="2 servers, 1 term, log 1, 1 read",
-        protocol=DeployedWithHistory,
-        sizes={Server: 2, Term: 2, Value: 1, Read: 1},
-        constants={"max_log": 1, "founders": {1, 2}, "members": set()},
+        name="1 server, 1 term, log 1, 1 read",
+        protocol=Deployed,
+        sizes={Server: 1, Term: 2, Value: 1},
+        constants={**NOTHING, **ONE_READ, "max_log": 1, "founders": {1}},
         quorums={Quorum: any_set},
         network=BagNetwork(capacity=1),
         assume=False,
-        properties=SAFETY,
-        slow=True,
-        expect=Holds(states=300_634, depth=40),
+        properties=["commit_in_log", "snapshot_of_log", "leader_elected"],
+        expect=Holds(states=129, depth=15),
     ),
+    three("2 terms, log 1", Holds(states=519_442, depth=49), terms=2, max_log=1),
 ]

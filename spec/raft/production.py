@@ -35,8 +35,8 @@ from .snapshots import Snapshots, SnapshotsWithHistory
 from .transfer import PoliteTransfer, TimeoutNow
 
 
-class Production(PoliteTransfer, Reads, SingleServerChange, Snapshots):
-    """Raft with all its features."""
+class WithoutReads(PoliteTransfer, SingleServerChange, Snapshots):
+    """Raft with all its features but reads, of which there are several kinds."""
 
     @action
     def handle_timeout_now(self, m: TimeoutNow, t: Term) -> None:
@@ -50,6 +50,10 @@ class Production(PoliteTransfer, Reads, SingleServerChange, Snapshots):
         """4.2.2, 3.10. Who steps down has nothing to hand over."""
         super().retire(s)
         self.transferee[s] = None
+
+
+class Production(WithoutReads, Reads):
+    """Raft with all its features."""
 
     @action
     def handle_heartbeat(self, m: Heartbeat) -> None:

@@ -71,6 +71,8 @@ class Call:
     client: Client
     fresh: bool = False
     counted: bool = False
+    came: int = 0
+    """The tracer's moment."""
 
     async def refresh(self) -> None:
         if not self.fresh:

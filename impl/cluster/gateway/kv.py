@@ -64,6 +64,9 @@ async def readable(call: Call, request: Request, *, serializable: bool) -> list[
     if not serializable:
         for group in sorted({g for _, g in parts if g}):
             await call.node.replicas[group].current()
+        if call.node.tracer is not None:
+            for _, group in parts:
+                call.node.tracer.served(call.node.replicas[group].machine, call.came)
     return parts
 
 

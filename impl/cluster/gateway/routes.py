@@ -86,6 +86,8 @@ class Gateway:
             self.waiting += 1
             self.waiting_bytes += len(body)
             call = Call(self.service, node, body, token, certified, client)
+            if node.tracer is not None:
+                call.came = node.tracer.moment
             within = LONG_MS if route in LONG else limits.request_ms
             node.start(_insisting(route, call), partial(self._done, call), within)
 

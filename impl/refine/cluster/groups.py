@@ -7,24 +7,20 @@ before it is sent; a step reads and changes one server only, so any such order w
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
-from ...cluster.trace import Known, Step
+from ...cluster.trace import Asked, Event, Fed, Known, Loaded, Ran, Step, Told
 from ...core import NodeId
 from ...host.live.address import name_of
 from ...raft import messages as said
 from ...raft.configuration import Configuration
 from ...raft.log import Entry
 from ...raft.server import Role, Timer
+from .lines import COMMANDS, Line, line
+from .reads import Reads
 
-__all__ = ["COMMANDS", "Line", "group_log", "line"]
-
-Line = dict[str, Any]
-
-COMMANDS = 61
-"""So many commands are told apart, by their checksums."""
+__all__ = ["group_log"]
 
 HANDLERS = {
     said.RequestVote: "handle_request_vote",
@@ -44,16 +40,14 @@ NETWORKS = {
 }
 
 
-def line(step: str, **arguments: object) -> Line:
-    return {"step": step, "with": arguments, "state": {}}
-
-
-def group_log(steps: Mapping[NodeId, Sequence[Step]]) -> list[Line]:
-    """The head, and then the lines."""
-    every = [x for some in steps.values() for x in some]
+def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
+    """The head, and then the lines. Time counts only if some server has leases."""
+    every = [x for some in steps.values() for x in some if isinstance(x, Step)]
     founders = max(x.founders or () for x in every)
-    writer = Writer()
+    lease, timeout = max(x.ticks or (0, 0) for x in every)
+    writer = Writer(timed=lease > 0)
     lines = [y for node, x in causal(steps) for y in writer.lines(node, x)]
+    horizon = max(writer.reads.clock.values(), default=0)
     servers = {*steps, *founders, *(to for x in every for to, _ in x.sent)}
     members: list[object] = [f"{v}:{n + 1}" for voters, v in writer.voters.items() for n in voters]
     head = {
@@ -62,9 +56,9 @@ def group_log(steps: Mapping[NodeId, Sequence[Step]]) -> list[Line]:
             "Server": max(servers) + 1,
             "Term": max(x.after.term for x in every) + 2,
             "Value": COMMANDS + len(writer.voters),
-            "Read": 1,
         },
         "constants": {"founders": [n + 1 for n in founders]}
+        | {"lease": lease, "min_timeout": lease and timeout, "skew": horizon, "horizon": horizon}
         | ({"members": members} if members else {}),
         "restarts": sum(x.founders is not None for x in every),
         "unseen": [],
@@ -72,27 +66,45 @@ def group_log(steps: Mapping[NodeId, Sequence[Step]]) -> list[Line]:
     return [head, *lines]
 
 
-def causal(steps: Mapping[NodeId, Sequence[Step]]) -> Iterator[tuple[NodeId, Step]]:
+def causal(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Event]]:
     """If all wait for what nobody has sent, one goes on, and its line will not be explained."""
     left = {node: deque(some) for node, some in steps.items() if some}
-    sent: set[tuple[NodeId, NodeId, said.Message]] = set()
+    sent: set[object] = {None}
+    askers: dict[tuple[NodeId, int], tuple[NodeId, int]] = {}
     while left:
-        ready = [n for n, q in left.items() if q[0].received is None or (n, *q[0].received) in sent]
+        ready = [n for n, q in left.items() if awaited(n, q[0]) in sent]
         for node in ready or [min(left)]:
-            step = left[node].popleft()
-            sent.update((to, node, m) for to, m in step.sent)
-            yield node, step
+            x = left[node].popleft()
+            if isinstance(x, Asked):
+                sent.add((node, x.name))
+            elif isinstance(x, Step):
+                if x.took is not None:
+                    askers[node, x.took[0]] = x.took[1:]
+                sent.update((to, node, m) for to, m in x.sent)
+                sent.update((askers.get((node, name)), index) for name, index in x.ready)
+            yield node, x
             if not left[node]:
                 del left[node]
+
+
+def awaited(node: NodeId, x: Event) -> object:
+    """The message, question or read index that must have been sent before; or None."""
+    if isinstance(x, Told):
+        return (node, x.name), x.index
+    if isinstance(x, Step) and x.received is not None:
+        return node, *x.received
+    return x.took[1:] if isinstance(x, Step) and x.took is not None else None
 
 
 class Writer:
     """To the specification a configuration is a value, and one that changes learners only is a
     command like any other. ``voters`` has the number of the value for each set of voters."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, timed: bool) -> None:
+        self.timed, self.reads = timed, Reads()
         self.voters: dict[tuple[NodeId, ...], int] = {}
         self.changes: dict[tuple[int, int], int] = {}
+        self.match: Counter[tuple[NodeId, int]] = Counter()
         self.known: dict[NodeId, Known] = {}
 
     def entry(self, index: int, entry: Entry) -> Line:
@@ -125,7 +137,26 @@ class Writer:
             case said.TimeoutNow():
                 return found
 
-    def lines(self, node: NodeId, x: Step) -> list[Line]:
+    def lines(self, node: NodeId, x: Event) -> Iterator[Line]:
+        s = name_of(node)
+        match x:
+            case Step():
+                if x.founders is not None:
+                    self.reads.started(node, x.now)
+                elif self.timed:
+                    yield from self.reads.tick(node, x.now)
+                yield from self.stepped(node, x)
+            case Fed():
+                v = self.entry(x.index, x.entry)["value"]
+                yield line("execute", s=s, v=v) | {"state": {"executed_to": {s: x.index}}}
+            case Loaded():
+                yield line("restore", s=s, n=x.index)
+            case Ran():
+                pass  # for the log of sessions
+            case _:
+                yield from self.reads.noted(node, x)
+
+    def stepped(self, node: NodeId, x: Step) -> list[Line]:
         s, old, new = name_of(node), self.known.get(node, Known()), x.after
         self.known[node] = new
         state: Line = {
@@ -137,6 +168,7 @@ class Writer:
         }
         if x.founders is None:
             lines = [*self.given(node, old, x), *self.following(node, old, x)]
+            lines += self.reads.stepped(node, old, x)
             if not lines and new == old:
                 return []
         else:
@@ -158,6 +190,8 @@ class Writer:
         if x.received is not None:
             sender, m = x.received
             heard = self.message(sender, node, m)
+            if isinstance(m, said.AppendReply):
+                self.match[sender, m.term] = max(self.match[sender, m.term], m.match)
             if isinstance(m, said.TimeoutNow):
                 if new.term > old.term:
                     yield line("handle_timeout_now", m=heard, t=f"t{new.term}")
@@ -196,7 +230,9 @@ class Writer:
                     )
                 yield line("client_request", s=s, v=self.entry(index, entry)["value"])
             if new.commit > old.commit:
-                yield line("advance_commit", s=s, n=new.commit)
+                have = [r for r in new.voters if r == node or self.match[r, new.term] >= new.commit]
+                q = "{" + ", ".join(map(name_of, sorted(have))) + "}"
+                yield line("advance_commit", s=s, q=q, n=new.commit)
         for to, m in x.sent:
             r = name_of(to)
             match m:

@@ -10,7 +10,7 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 
 from ...cluster.trace import Deed
-from .groups import COMMANDS, Line, line
+from .lines import COMMANDS, Line, line
 
 __all__ = ["move_logs"]
 

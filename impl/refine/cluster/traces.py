@@ -15,11 +15,13 @@ from ....model_check.files import lines_of
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.explain import Unexplained, explain
 from ....spec.lang.errors import UsageError
-from ...cluster.trace import Page, Step
+from ...cluster.trace import Asked, Event, Page, Step
 from ...core import NodeId
 from ...host.live.address import name_of
-from .groups import Line, group_log
+from .groups import group_log
+from .lines import Line
 from .moves import move_logs
+from .sessions import session_log
 
 __all__ = ["Nonconforming", "explained", "logs_of", "pages_of", "write_logs"]
 
@@ -49,7 +51,7 @@ def pages_of(path: Path) -> list[Page]:
 
 def happened(pages: Sequence[Page]) -> Iterator[Page]:
     """Of a turn that a crash kept from the disk, no more has happened than what others saw: the
-    steps of a leader up to the last that sent something early."""
+    steps of a leader up to the last that sent something early, and questions for a read index."""
     for page, following in zip_longest(pages, pages[1:]):
         if following is None or following.stored == page.stored + page.stores:
             yield page
@@ -58,33 +60,38 @@ def happened(pages: Sequence[Page]) -> Iterator[Page]:
             raise UsageError(
                 f"the trace of {name_of(page.node)} has a gap, or its disk was changed"
             )
-        last = {x.group: n for n, x in enumerate(page.steps) if x.early or x.founders is not None}
-        yield replace(
-            page, steps=[x for n, x in enumerate(page.steps) if n <= last.get(x.group, -1)]
-        )
+        steps = list(enumerate(page.steps))
+        last = {x.group: n for n, x in steps if starts(x) or (isinstance(x, Step) and x.early)}
+        kept = [x for n, x in steps if n <= last.get(x.group, -1) or isinstance(x, Asked)]
+        yield replace(page, steps=kept)
+
+
+def starts(x: Event) -> bool:
+    return isinstance(x, Step) and x.founders is not None
 
 
 def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
     """By name, each with its head. **Errors** UsageError unless these are the traces of all servers
     of a cluster, from its first day."""
     pages = [page for trace in traces for page in happened(trace)]
-    groups: dict[int, dict[NodeId, list[Step]]] = {}
+    groups: dict[int, dict[NodeId, list[Event]]] = {}
     traced = {trace[0].node for trace in traces}
     if len(traced) < len(traces):
         raise UsageError("two traces are of the same server")
     for page in pages:
         for step in page.steps:
             steps = groups.setdefault(step.group, {}).setdefault(page.node, [])
-            if not steps and (step.founders is None or step.after.term):
+            if not steps and (not isinstance(step, Step) or not starts(step) or step.after.term):
                 raise UsageError(
                     f"the trace of {name_of(page.node)} does not begin with a new store"
                 )
-            if step.received is not None and step.received[0] not in traced:
+            if isinstance(step, Step) and step.received and step.received[0] not in traced:
                 raise UsageError(f"the trace of {name_of(step.received[0])} is needed too")
             steps.append(step)
     if not groups:
         raise UsageError("there is no step in these traces")
     logs = {f"group-{group}": group_log(steps) for group, steps in sorted(groups.items())}
+    logs |= {f"sessions-{g}": log for g in sorted(groups) if (log := session_log(groups[g]))}
     moves = move_logs(deed for page in pages for deed in page.deeds)
     return logs | {f"moves-{n}": log for n, log in enumerate(moves, 1)}
 

@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import islice, product
 from typing import Any, get_args
 
 from ....spec.lang.errors import UsageError
@@ -56,6 +57,7 @@ class Unexplained:
 
 Way = tuple[Any, ...]
 """How a state was reached: the names of the actions, the last first, each with the way before."""
+Reached = list[tuple[Snapshot, Way]]
 
 
 @dataclass
@@ -216,7 +218,7 @@ def explain(
     """
     check_unseen(model, unseen)
     search = Search(model, hidden, unseen)
-    states: dict[Snapshot, Way] = dict.fromkeys(search.execution.initial(), ())
+    states: Reached = [(state, ()) for state in search.execution.initial()]
     lines = list(lines)
     for line in lines:
         search.sensible(line)
@@ -225,8 +227,9 @@ def explain(
         found, tried = _narrowed(search, line, states)
         if not found:
             return Unexplained(line, count, _why(search, line, tried))
-        states = dict(zip(search.execution.settled(found), found.values(), strict=True))
-    ways = next(iter(states.values()), ())
+        settled = search.execution.settled([state for state, _ in found])
+        states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
+    ways = states[0][1] if states else ()
     taken: Counter[str] = Counter()
     hidden_count = 0
     while ways:
@@ -237,20 +240,26 @@ def explain(
     return Explained(count, len(states), hidden_count, taken)
 
 
-def _narrowed(
-    search: Search, line: Line, states: dict[Snapshot, Way]
-) -> tuple[dict[Snapshot, Way], list[Snapshot]]:
-    """The states after a line; and those in which a step as told was looked for."""
-    level, seen = states, dict(states)
+def _narrowed(search: Search, line: Line, states: Reached) -> tuple[Reached, list[Snapshot]]:
+    """The states after a line; if there is none, those in which a step as told was looked for.
+    Mostly one state leads to one, and then none is hashed."""
+    level, seen = states, dict[Snapshot, Way]()
     for depth in range(search.hidden + 1):
-        found: dict[Snapshot, Way] = {}
-        for state, way in level.items():
-            for name, new in search.after(line, state):
-                found.setdefault(new, (name, False, way))
-        if found or depth == search.hidden:
-            return found, list(seen)
+        found: Reached = [
+            (new, (name, False, way)) for old, way in level for name, new in search.after(line, old)
+        ]
+        if len(found) > 1:
+            distinct: dict[Snapshot, Way] = {}
+            for state, way in found:
+                distinct.setdefault(state, way)
+            found = list(distinct.items())
+        if found:
+            return found, []
+        seen = seen or dict(states)
+        if depth == search.hidden:
+            break
         further: dict[Snapshot, Way] = {}
-        for state, way in level.items():
+        for state, way in level:
             for name, new in search.hidden_steps(state):
                 if new not in seen:
                     further[new] = seen[new] = (name, True, way)
@@ -259,8 +268,8 @@ def _narrowed(
                 f"{line.place}: more than {MOST_STATES:,} states are possible here; say more in "
                 "the log, or let fewer actions go unseen"
             )
-        level = further
-    return {}, list(seen)
+        level = list(further.items())
+    return [], list(seen)
 
 
 def _why(search: Search, line: Line, states: Sequence[Snapshot]) -> tuple[str, ...]:
@@ -272,7 +281,7 @@ def _why(search: Search, line: Line, states: Sequence[Snapshot]) -> tuple[str, .
             best = min(best, (len(wrong), wrong), key=lambda x: x[0])
             continue
         for name in line.steps:
-            for arguments in search.candidates(name, state):
+            for arguments in islice(search.candidates(name, state), MOST_STATES):
                 unlike = search.unlike(line, name, arguments)
                 call = render_call(name, arguments)
                 if unlike:
@@ -280,6 +289,12 @@ def _why(search: Search, line: Line, states: Sequence[Snapshot]) -> tuple[str, .
                 else:
                     rank = _refused(search, line, state, name, arguments, call)
                 best = min(best, rank, key=lambda x: x[0])
+    if best[0] >= 60:  # nothing that was tried is the step itself, which a guard may refuse
+        for state, name in product(states[:1], line.steps):
+            for arguments in islice(search.candidates(name, state, line), 1):
+                if not search.unlike(line, name, arguments):
+                    call = render_call(name, arguments)
+                    return (*best[1], *_refused(search, line, state, name, arguments, call)[1])
     return tuple(best[1])
 
 

@@ -8,7 +8,7 @@ import ast
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, get_args, get_origin
+from typing import Any, get_args
 
 from ....spec.lang.execute import Execution, Snapshot, Source, has_type, natural_domain
 from ....spec.lang.model import Model
@@ -114,6 +114,11 @@ def holds(held: Held, choice: Choice) -> bool:
     return any(map(choice.fits, choice.among(held)))
 
 
+def _elements(frozen: Held | tuple[Held, object]) -> Held:
+    """Of a set, a bag or a network in a snapshot."""
+    return frozen[0] if isinstance(frozen, tuple) else frozen
+
+
 def _guards(
     body: Iterable[ast.stmt], names: frozenset[str]
 ) -> Iterator[tuple[frozenset[str], Source]]:
@@ -128,38 +133,70 @@ def _guards(
                 return
 
 
+class _Thawing:
+    """A field that is taken out of the snapshot when it is first looked at."""
+
+    def __init__(self, name: str, place: int, kind: Any, keys: list[Any]) -> None:
+        self.name, self.place, self.kind, self.keys = name, place, kind, keys
+
+    def __get__(self, state: Any, _: object = None) -> Any:
+        if state is None:
+            return self
+        value: Any
+        value = frozen = state._snapshot[self.place]
+        if self.kind is Map:
+            value = Map.__new__(Map)
+            value._entries = dict(zip(self.keys, frozen, strict=True))
+        elif self.kind is Set:
+            value = Set.__new__(Set)
+            value._elements = frozen.copy()
+        elif self.kind is Bag:
+            value = Bag.__new__(Bag)
+            value._counts = frozen.copy()
+        elif self.kind is Network:
+            value = Network()
+            value._bag, value._queues = frozen[0].copy(), dict(frozen[1])
+        state.__dict__[self.name] = value
+        return value
+
+
 class Follower(Execution):
     """Runs a model. All states that are still possible are to be given to :meth:`settled` after
-    each line; none from before may be used then."""
+    each line; none from before may be used then. A step costs by the fields that it looks at."""
 
     def __init__(self, model: Model) -> None:
         super().__init__(model)
-        self._kinds = [(name, get_origin(t)) for name, (t, _) in self.fields.items()]
         self._shared = {name: Shared() for name, kind in self._kinds if kind in (Set, Bag, Network)}
         self._plans: dict[Any, _Plan] = {}
+        self._place = {name: place for place, name in enumerate(self.fields)}
+        lazy = {
+            name: _Thawing(name, self._place[name], kind, self._keys.get(name, []))
+            for name, kind in self._kinds
+        }
+        about = {"__slots__": ("_snapshot",), "__module__": self.protocol.__module__}
+        self._lazy: Any = type(self.protocol.__name__, (self.protocol,), lazy | about)
 
     # ------------------------------------------------------------------------------ states
     def freeze(self, state: Protocol, restarts: int = 0) -> Snapshot:
-        frozen: list[Any] = []
-        for name in self.fields:
-            value = getattr(state, name)
+        frozen: list[Any] = [*getattr(state, "_snapshot", self.fields)]
+        for name, value in vars(state).items():
+            place = self._place[name]
             match value:
                 case Map():
-                    entries = dict(value.items())
-                    keys = self._keys[name]
+                    entries, keys = value._entries, self._keys[name]
                     if len(entries) != len(keys):
                         return super().freeze(state, restarts)  # which says what is missing
-                    frozen.append(tuple(map(entries.__getitem__, keys)))
+                    frozen[place] = tuple(map(entries.__getitem__, keys))
                 case Set():
-                    frozen.append(self._held(name, value._elements))
+                    frozen[place] = self._held(name, value._elements)
                 case Bag():
-                    frozen.append(self._held(name, value._counts))
+                    frozen[place] = self._held(name, value._counts)
                 case Network():
-                    frozen.append((self._held(name, value._bag), frozenset(value._queues.items())))
+                    frozen[place] = self._held(name, value._bag), frozenset(value._queues.items())
                 case _:
-                    frozen.append(value)
+                    frozen[place] = value
         if self.counts_restarts:
-            frozen.append(restarts)
+            frozen[len(self.fields) :] = [restarts]
         return Possible(frozen)
 
     def _held(self, name: str, found: Any) -> Held:
@@ -171,32 +208,17 @@ class Follower(Execution):
         )
 
     def thaw(self, snapshot: Snapshot) -> Protocol:
-        state = self.protocol.__new__(self.protocol)
-        values = state.__dict__
-        for (name, kind), frozen in zip(self._kinds, snapshot, strict=False):
-            value: Any = frozen
-            if kind is Map:
-                value = Map.__new__(Map)
-                value._entries = dict(zip(self._keys[name], frozen, strict=True))
-            elif kind is Set:
-                value = Set.__new__(Set)
-                value._elements = frozen.copy()
-            elif kind is Bag:
-                value = Bag.__new__(Bag)
-                value._counts = frozen.copy()
-            elif kind is Network:
-                value = Network()
-                value._bag, value._queues = frozen[0].copy(), dict(frozen[1])
-            values[name] = value
+        state: Protocol = object.__new__(self._lazy)
+        object.__setattr__(state, "_snapshot", snapshot)
         return state
 
     def settled(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
         """These states, of which one is the state now; no other may be used any more."""
         found = [Possible(state) for state in states]  # with hashes of their own
-        for place, name in enumerate(self.fields):
-            if name in self._shared:
-                parts = [state[place] for state in found]
-                settle([x[0] if isinstance(x, tuple) else x for x in parts])
+        for name in self._shared:
+            place = self._place[name]
+            if found and _elements(found[0][place]).own:
+                settle([_elements(state[place]) for state in found])
         return found
 
     # ----------------------------------------------------------------------------- choices
@@ -223,6 +245,8 @@ class Follower(Execution):
         """The choices that :meth:`choices` has and that may be as is said; some of others may be
         among them, which the action then refuses."""
         plan = self.plan(method)
+        if all(name in said and said[name].only for name in plan.names):
+            return iter([tuple([said[name].only[0] for name in plan.names])])
         looked_at: list[Protocol] = []
 
         def possible(chosen: dict[str, Any], last: str) -> bool:

@@ -15,7 +15,7 @@ from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...answers.nearest import instead
-from .plain import named
+from .plain import named, shape
 
 __all__ = ["nonsense", "of_action"]
 
@@ -38,7 +38,7 @@ def of_action(
 def nonsense(said: Any, annotation: Any, place: str) -> Iterator[str]:
     """What of ``said`` no value of this type can be; nothing if some value can be so. Call inside
     the universe."""
-    origin, parts = get_origin(annotation), get_args(annotation)
+    origin, parts = shape(annotation)
     if origin in (Union, UnionType):
         yield from _of_none(said, parts, place)
     elif origin is Map:

@@ -17,6 +17,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 from enum import Enum
+from functools import lru_cache
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin
 
@@ -25,7 +26,7 @@ from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
 from ...answers.rendering import is_record, parts_of, render, render_key
 
-__all__ = ["conflicts", "exact", "fits", "named", "plain"]
+__all__ = ["conflicts", "exact", "fits", "named", "plain", "shape"]
 
 
 _names: dict[Any, tuple[Universe | None, dict[str, Any]]] = {}
@@ -35,18 +36,24 @@ def named(*sorts: type[Any]) -> dict[str, Any]:
     """The elements of a sort by their names; of several sorts, the keys of a map from them. Kept
     for the universe in force: a log names elements in each line."""
     known = _names.get(sorts)
-    universe = None if all(issubclass(sort, Enum) for sort in sorts) else current_universe()
-    if known is None or known[0] is not universe:
+    if known is None or not (known[0] is None or known[0] is current_universe()):
+        universe = None if all(issubclass(sort, Enum) for sort in sorts) else current_universe()
         keys = elements(sorts[0]) if len(sorts) == 1 else itertools.product(*map(elements, sorts))
         known = _names[sorts] = universe, {render_key(key): key for key in keys}
     return known[1]
 
 
+@lru_cache(maxsize=1024)
+def shape(annotation: Any) -> tuple[Any, tuple[Any, ...]]:
+    """The origin and the arguments of a type."""
+    return get_origin(annotation), get_args(annotation)
+
+
 def exact(said: Any, annotation: Any) -> tuple[Any, ...]:
     """The only value of this type that a log can mean, in a tuple; empty if it may mean several, or
     if that is not found out here. Call inside the universe."""
-    parts = get_args(annotation)
-    match get_origin(annotation):
+    outer, parts = shape(annotation)
+    match outer:
         case origin if origin in (Union, UnionType):
             if said is None:
                 return (None,) if NoneType in parts else ()
@@ -97,14 +104,19 @@ def plain(value: Any) -> Any:
             return render(value)
 
 
+@lru_cache(maxsize=64)
+def _by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
+    return {render_key(key): key for key in keys}
+
+
 def conflicts(said: Any, value: Any, place: str) -> Iterator[str]:
     """What of ``said`` is not so; nothing if it fits the value."""
     match value:
         case Map() if isinstance(said, dict):
-            entries = {render_key(key): x for key, x in value.items()}
+            keys = _by_name(tuple(value._entries))
             for key, x in said.items():
-                if key in entries:
-                    yield from conflicts(x, entries[key], f"{place}[{key}]")
+                if key in keys:
+                    yield from conflicts(x, value[keys[key]], f"{place}[{key}]")
                 else:
                     yield f"{place} has no {key}"
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):

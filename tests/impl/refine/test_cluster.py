@@ -21,6 +21,7 @@ def test_random_runs():
     counts = sum((Run(seed, traced=seed < 2).judged() for seed in range(12)), Counter())
     happened = {"crashes", "outages", "pauses", "cuts", "jumps", "joins", "removals", "moves"}
     assert happened | {"handle_part", "handle_install_snapshot", "adopt", "drop"} <= counts.keys()
+    assert {"take", "take_by_lease", "answer", "execute", "skip", "restore"} <= counts.keys()
 
 
 async def at_once(_):

@@ -1,0 +1,16 @@
+"""The lines of a log, as ``ballotproof conform`` reads them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+__all__ = ["COMMANDS", "Line", "line"]
+
+Line = dict[str, Any]
+
+COMMANDS = 61
+"""So many commands are told apart, by their checksums."""
+
+
+def line(step: str, **arguments: object) -> Line:
+    return {"step": step, "with": arguments, "state": {}}

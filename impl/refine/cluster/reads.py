@@ -1,0 +1,104 @@
+"""Rounds, leases, reads and the state machine of one group, as lines of :mod:`spec.raft.deployed`.
+
+Each server's clock is taken as it is, but starts at 0 and stands still while the server is down.
+So a log shows that each server keeps its lease and its promises by its own clock. That clocks run
+at nearly the same speed is an assumption, which no trace can show.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right, insort
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+
+from ...cluster.trace import Asked, Known, Served, Step, Told
+from ...core import NodeId
+from ...host.live.address import name_of
+from ...raft.messages import AppendReply, SnapshotReply
+from ...raft.server import Role
+from .lines import Line, line
+
+__all__ = ["Reads"]
+
+
+class Reads:
+    def __init__(self) -> None:
+        self.clock: Counter[NodeId] = Counter()
+        self.offset: dict[NodeId, int] = {}
+        self.began: dict[tuple[int, int], int] = {}
+        self.echoes: set[tuple[NodeId, int, int]] = set()
+        self.echoed: Counter[tuple[NodeId, int]] = Counter()
+        self.pending: dict[tuple[NodeId, int], Line] = {}
+        self.asked: Counter[NodeId] = Counter()
+        self.numbers: dict[tuple[NodeId, int], int] = {}
+        # since the server's last start
+        self.moments: dict[NodeId, list[int]] = defaultdict(list)
+        self.told: dict[NodeId, list[tuple[int, int]]] = defaultdict(list)
+
+    def started(self, node: NodeId, now: int) -> None:
+        self.offset[node] = self.clock[node] - now
+        self.moments[node], self.told[node] = [], []
+
+    def tick(self, node: NodeId, now: int) -> Iterator[Line]:
+        if (now := now + self.offset[node]) != self.clock[node]:
+            self.clock[node] = now
+            yield line("tick", s=name_of(node), now=now)
+
+    def round(self, term: int, number: int) -> Line:
+        return {"term": f"t{term}", "number": number, "began": self.began.get((term, number), 0)}
+
+    def stepped(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
+        """A round is echoed by many messages; only the first changes anything."""
+        s, new = name_of(node), x.after
+        for _, m in x.sent:
+            if isinstance(m, AppendReply | SnapshotReply) and m.round:
+                if (node, m.term, m.round) not in self.echoes:
+                    self.echoes.add((node, m.term, m.round))
+                    yield line("echo", s=s, m=self.round(m.term, m.round))
+        if new.role is Role.LEADER:
+            yield from self.leading(node, old, x)
+        for name, index in x.ready:
+            yield line("grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index})
+
+    def leading(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
+        s, new, term = name_of(node), x.after, f"t{x.after.term}"
+        if x.received is not None:
+            sender, m = x.received
+            if isinstance(m, AppendReply | SnapshotReply) and m.term == new.term:
+                if m.round > self.echoed[sender, m.term]:
+                    self.echoed[sender, m.term] = m.round
+                    echo = {"source": name_of(sender), "term": term, "number": m.round}
+                    yield line("handle_echo", s=s, m=echo)
+        if x.took is not None:
+            name, asker, question = x.took
+            r, n = name_of(asker), self.numbers.get((asker, question), 0)
+            leased = new.round == old.round and name in dict(x.ready)
+            self.pending[node, name] = {
+                "question": {"server": r, "number": n},
+                "term": term,
+                "round": 0 if leased else old.round + 1,
+            }
+            yield line("take_by_lease" if leased else "take", s=s, r=r, n=n)
+        for number in range(old.round + 1, new.round + 1):
+            self.began[new.term, number] = self.clock[node]
+            yield line("begin_round", s=s)
+        if new.confirmed > old.confirmed:
+            yield line("confirm", s=s, m=self.round(new.term, new.confirmed))
+
+    def noted(self, node: NodeId, x: Asked | Told | Served) -> Iterator[Line]:
+        s, told, moments = name_of(node), self.told[node], self.moments[node]
+        match x:
+            case Asked():
+                self.numbers[node, x.name] = self.asked[node] = self.asked[node] + 1
+                moments.append(x.moment)
+                yield line("ask", s=s)
+            case Told():
+                insort(told, (self.numbers.get((node, x.name), 0), x.index))
+            case Served():
+                # The best excuse that the server has: the least index for a question since the read
+                # came; or else the last one before, which will not be explained.
+                n = self.asked[node] - len(moments) + bisect_right(moments, x.came) + 1
+                since = told[bisect_right(told, (n, -1)) :] or told[-1:] or [(n, 0)]
+                number, index = min(since, key=lambda grant: grant[1])
+                grant = {"question": {"server": s, "number": number}, "index": index}
+                yield line("answer", g=grant, n=n) | {"state": {"executed_to": {s: x.index}}}

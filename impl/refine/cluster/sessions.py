@@ -1,0 +1,52 @@
+"""What the state machines of one group did, as a log of :mod:`spec.raft.pipelined_sessions`.
+
+First comes the group's log, from which the specification finds out which commands take effect. Then
+comes what each server has done with each of them.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Mapping, Sequence
+
+from ...cluster.trace import Event, Loaded, Ran, Step
+from ...core import NodeId
+from ...host.live.address import name_of
+from .lines import Line, line
+
+__all__ = ["session_log"]
+
+
+def session_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
+    """The head, and then the lines; nothing if no session was opened."""
+    every = [x for some in events.values() for x in some if isinstance(x, Ran)]
+    if not every:
+        return []
+    names = sorted({name for x in every for name in (x.session, *x.ended)})
+    clients = {name: f"c{n}" for n, name in enumerate(names, 1)}
+    lines, places = list[Line](), list[int]()
+    for index, ran in sorted({x.index: x for x in every}.items()):
+        if ran.number:
+            places.append(index)
+            lines.append(line("commit", c=clients[ran.session], n=ran.number, oldest=ran.oldest))
+        else:
+            lines += [line("end", c=clients[name]) for name in ran.ended]
+            lines.append(line("open", c=clients[ran.session]))
+    for node, some in events.items():
+        s = name_of(node)
+        for x in some:
+            if isinstance(x, Step) and x.founders is not None:
+                lines.append(line("restore", s=s, n=0))
+            elif isinstance(x, Loaded):
+                lines.append(line("restore", s=s, n=bisect_right(places, x.index)))
+            elif isinstance(x, Ran) and x.number:
+                place = bisect_right(places, x.index)
+                it = {"place": place, "client": clients[x.session], "number": x.number}
+                lines += [line("execute", s=s, x=it)] * min(x.times, 2) or [line("skip", s=s, x=it)]
+    head = {
+        "spec": "raft.pipelined_sessions",
+        "sizes": {"Server": max(events) + 1, "Client": len(clients)},
+        "constants": {"numbers": max(x.number for x in every), "max_log": len(places)},
+        "unseen": [],
+    }
+    return [head, *lines]
