@@ -67,24 +67,31 @@ def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
 
 
 def causal(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Event]]:
-    """If all wait for what nobody has sent, one goes on, and its line will not be explained."""
-    left = {node: deque(some) for node, some in steps.items() if some}
-    sent: set[object] = {None}
-    askers: dict[tuple[NodeId, int], tuple[NodeId, int]] = {}
+    """Nobody waits for what is never sent, and if all wait for each other one goes on; these lines
+    will not be explained."""
+    left = {node: deque(sending(node, some)) for node, some in steps.items() if some}
+    unsent = {m for some in left.values() for _, sent in some for m in sent}
     while left:
-        ready = [n for n, q in left.items() if awaited(n, q[0]) in sent]
+        ready = [n for n, q in left.items() if awaited(n, q[0][0]) not in unsent]
         for node in ready or [min(left)]:
-            x = left[node].popleft()
-            if isinstance(x, Asked):
-                sent.add((node, x.name))
-            elif isinstance(x, Step):
-                if x.took is not None:
-                    askers[node, x.took[0]] = x.took[1:]
-                sent.update((to, node, m) for to, m in x.sent)
-                sent.update((askers.get((node, name)), index) for name, index in x.ready)
+            x, sent = left[node].popleft()
+            unsent.difference_update(sent)
             yield node, x
             if not left[node]:
                 del left[node]
+
+
+def sending(node: NodeId, events: Sequence[Event]) -> Iterator[tuple[Event, list[object]]]:
+    """Each with what others may wait for."""
+    askers: dict[int, tuple[NodeId, int]] = {}
+    for x in events:
+        sent: list[object] = [(node, x.name)] if isinstance(x, Asked) else []
+        if isinstance(x, Step):
+            if x.took is not None:
+                askers[x.took[0]] = x.took[1:]
+            sent += [(to, node, m) for to, m in x.sent]
+            sent += [(askers.get(name), index) for name, index in x.ready]
+        yield x, sent
 
 
 def awaited(node: NodeId, x: Event) -> object:

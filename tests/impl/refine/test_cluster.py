@@ -3,14 +3,19 @@
 from collections import Counter
 
 import pytest
+from msgspec import msgpack
 from msgspec.structs import replace
 
 from ballotproof.impl.cluster.commands import Install
 from ballotproof.impl.cluster.machine import Machine
+from ballotproof.impl.cluster.messages import Forward, TellIndex
+from ballotproof.impl.cluster.node import Node
 from ballotproof.impl.cluster.replica import Replica
+from ballotproof.impl.cluster.settings import Tuning
+from ballotproof.impl.cluster.tasks import parked
 from ballotproof.impl.cluster.watches import Watch
 from ballotproof.impl.host.simulator.cluster import World
-from ballotproof.impl.raft import check_quorum, sessions, step
+from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.refine.cluster.soak import Run
 from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
@@ -95,3 +100,92 @@ def test_a_trace_shows_a_mistake(monkeypatch, where, name, mistake, said):
     monkeypatch.setattr(where, name, mistake)
     with pytest.raises(Nonconforming, match=said):
         short_run()
+
+
+def reading_run(leases):
+    """A write that reaches the leader twice, with a snapshot and a restart in between; reads that
+    overlap; and one at a leader whose lease is over. No client could tell a mistake from it."""
+    tuning = Tuning(heartbeat_ms=1000, election_ms=3000, lease_reads=leases)
+    world, frames = World(2, tuning=tuning, traced=True), []
+    leader = world.leader()
+    other = 1 - leader
+    world.call(other, "kv/range", key=b"a")
+    world.until(lambda: len(world.up[other].node.directory.voters()) == 2)
+    world.run(1000)
+    world.tap = lambda _, __, letters: frames.extend(letters)
+    world.call(other, "kv/put", key=b"b")
+    world.up[other].node.first.compact()
+    world.run(1000)
+    world.crash(other)
+    world.start(other)
+    world.up[leader].node.inbox.append((other, [x for x in frames if isinstance(x[1], Forward)]))
+    world.run(1100)
+    for _ in range(2):
+        world.ask(other, "kv/range", {"key": b"a"})
+        world.run(1)
+    world.run(10)
+    world.cuts = {(leader, other)}
+    world.run(2500)
+    world.ask(leader, "kv/range", {"key": b"a"})
+    world.run(10)
+    return explained(logs_of(list(world.pages.values())))
+
+
+@pytest.mark.parametrize("leases", [False, True])
+def test_reads_and_a_repeated_command_conform(leases):
+    taken = reading_run(leases)
+    assert (taken["answer"], taken["skip"], taken["take_by_lease"] > 0) == (3, 2, leases)
+
+
+def joining(self):
+    return parked(next((x.tasks for x in self.questions.values()), self.readers).append)
+
+
+def impatient(self, sender, note, receive=Replica.receive):
+    receive(self, sender, replace(note, index=0) if isinstance(note, TellIndex) else note)
+
+
+def under_way(s, new, keep=reads.with_pending):
+    return keep(s, replace(new, round=s.reads.confirmed + 1))
+
+
+def without_sessions(self):
+    table = sessions.Sessions(open=tuple(replace(x, responses=()) for x in self.state.table.open))
+    return msgpack.encode((replace(self.state, table=table), self.keys.saved()))
+
+
+def twice(self, run, results, data, batch=Machine._batch):
+    batch(self, run, [], data)
+    return batch(self, run, results, data)
+
+
+MISTAKES = {
+    "reads ask nobody": (Replica, "current", at_once, "answer"),
+    "a read joins a question under way": (Replica, "current", joining, "answer"),
+    "a follower does not wait for the index": (Replica, "receive", impatient, "answer"),
+    "a round under way confirms": (reads, "with_pending", under_way, "confirmed.s. >= p.round"),
+    "the leader asks nobody": (reads, "leased", lambda *_: True, "grant|has_lease"),
+    "a lease never ends": (reads, "leased", lambda s, _: s.reads.lease is not None, "has_lease"),
+    "sessions forget": (sessions, "used", lambda s, *_: replace(s, responses=()), "effective"),
+    "a snapshot forgets what sessions did": (Machine, "snapshot", without_sessions, "effective"),
+    "commands run twice": (Machine, "_batch", twice, "sessions-0:.*execute"),
+}
+
+
+@pytest.mark.parametrize("what", MISTAKES)
+def test_a_trace_shows_a_mistake_of_reads_or_sessions(monkeypatch, what):
+    *mistake, said = MISTAKES[what]
+    monkeypatch.setattr(*mistake)
+    with pytest.raises(Nonconforming, match=said):
+        reading_run(leases="lease" in what)
+
+
+def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
+    """A follower that stands after a third of the time could be elected while the lease lasts."""
+    monkeypatch.setattr(Node, "drawn", lambda node, _, timer: timer.least // 3 + 10 * node.me)
+    world = World(tuning=Tuning(heartbeat_ms=300, lease_reads=True), traced=True)
+    world.call(0, "kv/put", key=b"a")
+    world.crash(world.leader())
+    world.leader()
+    with pytest.raises(Nonconforming, match=r"timeout.*self\.promised"):
+        explained(logs_of(list(world.pages.values())))
