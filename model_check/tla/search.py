@@ -207,8 +207,7 @@ class Search:
         if self.orbits is not None:
             self.known.update(dict.fromkeys(self.orbits.alike(state), number))
         for exchange in self.exchanges:
-            other = exchange(state)
-            self.known.setdefault(self.seen(other), number)
+            self.known.setdefault(exchange(key), number)
         self.states.append(state)
         self.parents.append(parent)
         self.judge(state, parent)

@@ -109,9 +109,15 @@ define i64 @broken(i64 %i) {
 
 
 def to_llvm(
-    source: str, exported: tuple[str, ...], *, checked: bool = False, inlined: tuple[str, ...] = ()
+    source: str,
+    exported: tuple[str, ...],
+    *,
+    checked: bool = False,
+    inlined: tuple[str, ...] = (),
+    given: dict[str, str] | None = None,
 ) -> str:
     """The program as LLVM assembly. Functions that are ``inlined`` are so however long they are.
+    It may call those that are ``given`` in assembly.
 
     With ``checked``, every index is tested: into a memory against the number of words that stands
     before it (at index -1), into a table against its size; and so are the distances of shifts, and
@@ -120,6 +126,8 @@ def to_llvm(
     then on place 0 is taken instead, and no loop goes on.
     """
     module = _Module(source, checked)
+    module.given = given or {}
+    module.parts += module.given.values()
     module.needed += [name for name in exported if name in module.functions]
     for name in module.needed:  # grows while it is read: what nobody calls is not translated
         text, line = module.functions[name]
@@ -139,6 +147,7 @@ class _Module:
         self.tables: dict[str, int] = {}  # their sizes
         self.functions: dict[str, tuple[str, int]] = {}  # their texts, and the lines before each
         self.needed: list[str] = []
+        self.given: dict[str, str] = {}
         line = 0
         for text in STATEMENT.split(source):
             if text.startswith("def "):
@@ -376,9 +385,8 @@ class _Function:
                 if self.module.checked:
                     self.tested("ule", args[0], args[1], e, Breach.VALUE)
                 return "0"
-            case "invoke":  # a function by its address, which only machine code has
-                function = pure(f"inttoptr i64 {args[0]} to ptr")
-                return out.anew(f"call i64 {function}(i64 {args[1]}, i64 {args[2]})")
+            case _ if name in self.module.given:
+                return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
             case "wmul":
                 return pure(f"mul i64 {args[0]}, {args[1]}")
             case "prefetch":

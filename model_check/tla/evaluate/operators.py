@@ -114,6 +114,10 @@ def subset(a: Any, b: Any) -> bool:
     return bool(a <= b)
 
 
+def without(a: Any, b: Any) -> Any:
+    return a - b
+
+
 def between(low: int, x: Value, high: int) -> bool:
     return x.__class__ is not ModelValue and bool(low <= x <= high)
 
@@ -142,7 +146,7 @@ HELPERS: dict[str, Any] = {
     "domain": domain, "frozenset": frozenset, "function": function, "interval": interval,
     "no_case": no_case, "power": power, "put": put, "range": range, "recursive": recursive,
     "remainder": remainder, "spread": spread, "subset": subset, "tuple": tuple, "union": union,
-    "between": between,
+    "between": between, "without": without,
 }  # fmt: skip
 
 
@@ -223,7 +227,7 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("\\subseteq", 2): called("subset"),
     ("\\cup", 2): computed(ast.BitOr),
     ("\\cap", 2): computed(ast.BitAnd),
-    ("\\", 2): computed(ast.Sub),
+    ("\\", 2): called("without"),
     ("+", 2): computed(ast.Add),
     ("-", 2): computed(ast.Sub),
     ("*", 2): computed(ast.Mult),

@@ -29,10 +29,13 @@ class Heap:
         self.room = room
         self.held: dict[int, NativeMemory] = {}
         values = min(room // 16, (1 << 31) - 1)
-        self.m = self.allocate((at.HEAP + values) // 2 + 1)
+        self.m = self.allocate((at.HEAP + values) // 2 + at.SLACK)
         whole = self.held[self.m].view(0, 8 * len(self.held[self.m]))
         self.words, self.halves = whole.cast("q"), whole.cast("i")
-        self.words[at.TOP] = at.STACK
+        self.words[at.STACK] = self.allocate(at.STACK_BYTES // 8)
+        self.words[at.DERIVED] = self.allocate(2 << at.DERIVED_BITS)
+        self.draft = self.allocate(at.LONGEST // 2 + at.SLACK)
+        self.drafted = self.held[self.draft].view(0, 4 * at.LONGEST + at.ITEMS).cast("i")
         self.words[at.HEAP_USED], self.words[at.HEAP_ROOM] = at.FIRST_VALUE, values
         for table in (at.VALUES, at.KNOWN):
             self.words[table] = self.allocate(1 << FIRST_BITS)
@@ -55,12 +58,11 @@ class Heap:
     def release(self, address: int) -> None:
         self.held.pop(address, None)
 
-    def made(self, kind: int, items: Sequence[int], domain: int = 0) -> int:
+    def made(self, shape: int, items: Sequence[int]) -> int:
         if len(items) > at.LONGEST:
             raise Unfit(f"a value of more than {at.LONGEST:,} parts")
-        top = self.words[at.TOP]
-        self.halves[top : top + len(items)] = array("i", items)
-        found = function("made")(self.m, kind, len(items), domain)
+        self.drafted[: len(items) + 2] = array("i", [shape, len(items), *items])
+        found = function("made")(self.m, at.DRAFT, self.draft)
         if found == at.BAD:
             raise MemoryError
         return found
@@ -81,7 +83,7 @@ class Heap:
         if kind is Function:
             pairs = sorted([(self.number(k), self.number(v)) for k, v in value.items()])
             domain = self.made(at.SET, [k for k, _ in pairs])
-            return self.made(at.FUNCTION, [v for _, v in pairs], domain)
+            return self.made(domain, [v for _, v in pairs])
         if listable(value):
             return self.made(at.SET, sorted({self.number(x) for x in value}))
         if kind is LazyFunction and listable(value.domain):
@@ -98,8 +100,8 @@ class Heap:
         return found
 
     def items(self, number: int) -> list[int]:
-        start = at.HEAP + number + 3
-        return self.halves[start : start + self.halves[start - 2]].tolist()
+        start = at.HEAP + number + 2
+        return self.halves[start : start + self.halves[start - 1]].tolist()
 
     def value(self, number: int) -> Value:
         if number & 1:
@@ -125,8 +127,8 @@ class Heap:
                 return frozenset(items)
             case at.TUPLE:
                 return tuple(items)
-            case at.FUNCTION:
-                keys = map(self.value, self.items(self.halves[at.HEAP + number + 2]))
+            case domain if domain > at.FUNCTION:
+                keys = map(self.value, self.items(domain))
                 return Function(zip(keys, items, strict=True))
             case _:
                 raise Unfit("an expression without a value")

@@ -17,15 +17,19 @@ from .kernel import layout
 __all__ = ["address", "function"]
 
 KERNEL = Path(__file__).with_name("kernel")
-FILES = ("values", "control", "operators", "states", "cycles")
+FILES = ("values", "operators", "control", "loops", "recall", "states", "cycles")
+OTHERS = (__file__, KERNEL / "layout.py", KERNEL / "words.py", KERNEL.with_name("instructions.py"))
 CALLED = {
-    "made": 4, "run": 2, "begin": 3, "expand": 3, "mark_action": 4, "mark_atom": 4, "accepts": 2,
+    "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
+    "mark_action": 4, "mark_atom": 4, "accepts": 2,
 }  # fmt: skip
 """What Python calls, with the number of arguments."""
 
 APART = (
-    "entered", "sort", "sort_many", "made_set", "made_function", "numbers", "united", "in_order",
-    "compared", "rebuilt", "learned", "enlarge", "least", "viewed", "is_fair", "descend",
+    "grow", "settle", "sort", "sort_many", "drafted_set", "numbers", "united", "derived",
+    "compared", "exchanged", "computed", "into", "operands", "having", "bodies", "collect", "sweep",
+    "learn", "enlarge", "seat", "screened", "asked", "look_up", "linked", "taken", "is_fair",
+    "descend", "shape_for",
 )  # fmt: skip
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 
@@ -45,20 +49,46 @@ def function(name: str) -> Callable[..., int]:
 @cache
 def engine() -> Any:
     source = "\n".join((KERNEL / f"{name}.py").read_text(encoding="utf-8") for name in FILES)
-    others = [Path(file).read_text(encoding="utf-8") for file in (__file__, KERNEL / "layout.py")]
+    others = [Path(file).read_text(encoding="utf-8") for file in OTHERS]
     kept, name = Cache(folder()), key([*objects.identity(), source, *others])
     if (code := kept.get(name)) is not None:
         return objects.loaded(code)
     from ...native.machine.emit import to_llvm  # noqa: PLC0415  # only the first time
+    from .instructions import INSTRUCTIONS  # noqa: PLC0415  # likewise
 
+    source += "".join(node_of(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source))
     functions = [d for d in ast.parse(source).body if isinstance(d, ast.FunctionDef)]
     text = "\n".join(ast.unparse(_Plain().visit(d)) for d in functions)
     exported = (*CALLED, *APART, *re.findall(r"def (do_\w+)", source))
     made, code = objects.machine_code(
-        to_llvm(text, exported, inlined=tuple(d.name for d in functions))
+        to_llvm(text, exported, inlined=tuple(d.name for d in functions), given=INSTRUCTIONS)
     )
     kept.put(name, code)
     return made
+
+
+def node_of(name: str, parameters: str) -> str:
+    """The text of the node that computes an operator in each lane."""
+    names = re.findall(r"(\w+):", parameters)
+    operands = [x for x in names if x in "abc"]
+    meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
+    columns = "; ".join(
+        f"{x} = operand(m, n, {i}, lanes, count, free + {i} * COLUMN)"
+        for i, x in enumerate(operands)
+    )
+    drafts = "to" in names
+    return f"""
+def do_{name}(m, n, lanes, count, out, free):
+    {columns}
+    x = ld(n, X)
+    {"queue = free + 3 * COLUMN; waiting = no_drafts(queue)" * drafts}
+    for i in range(count):
+        lane = ld32(lanes, i)
+        v = op_{name}({", ".join(meant.get(x, x) for x in names)})
+        sto32(out, lane, v)
+        {"if v == DRAFT: waiting = queued(m, queue, waiting, lane, out)" * drafts}
+    {"settle(m, queue, waiting, out)" * drafts}
+"""
 
 
 class _Plain(ast.NodeTransformer):

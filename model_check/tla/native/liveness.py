@@ -52,8 +52,8 @@ class Cycles:
         self.fresh(at.TAKEN, words[at.EDGES_USED])
         anything, bit = self.heap.number(ANYTHING), 1
         for fair in self.fairness:
-            enabled = search.call(
-                "mark_action", search.operand(search.machine.action(fair)), bit, anything
+            enabled = search.runner.call(
+                "mark_action", search.action(search.machine.action(fair)), bit, anything
             )
             if enabled < 0:
                 return False
@@ -74,14 +74,14 @@ class Cycles:
         self.fresh(at.TRUTHS, words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.reader.atoms[number]
-            atom = search.operand(search.machine.function(formula, steps=of_step))
-            if not search.call("mark_atom", atom, bit, of_step):
+            atom = search.truth(search.machine.function(formula, steps=of_step))
+            if not search.runner.call("mark_atom", atom, bit, of_step):
                 return True
         words[at.FIRST_MOVE] = search.program.written(first)
         words[at.MOVES] = search.program.written(table)
         for register, size in ((at.RANKS, nodes // 2), (at.OPEN, nodes // 2), (at.PATH, 2 * nodes)):
             self.fresh(register, size)
-        return bool(search.call("accepts", search.found.initial))
+        return bool(search.runner.call("accepts", search.found.initial))
 
 
 def automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Mapping, Sequence
-from itertools import chain
 
 from ..evaluate import natives, operators, sets, values
 from ..evaluate.haste import Outgrown, hastily
@@ -51,7 +50,7 @@ def is_a(t: Terms, x: Term, *kinds: int) -> Term:
 
 def equal(t: Terms, a: Term, b: Term) -> Term:
     if a.op == b.op == "tuple" and len(a.args) == len(b.args):
-        return t("pairwise", *chain(*zip(a.args, b.args, strict=True)))
+        return t("pairwise", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
     return t("equal", a, b)
 
 
@@ -88,24 +87,32 @@ def contains(t: Terms, s: Term, x: Term) -> Term:
     return t.let(x, lambda named: fits(t, opened(t, s), named))
 
 
+def is_range(s: Value, low: int) -> bool:
+    return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
+
+
 def fits(t: Terms, s: Term, x: Term) -> Term:
     match s.op, s.args:
         case "subsets", (of,):
             return t.both(is_a(t, x, at.SET), subset(t, x, of))
         case "sequences", (of,):
-            return t.both(is_a(t, x, at.TUPLE), subset(t, t("range", x), of))
+            return t.both(is_a(t, x, at.TUPLE), values_in(t, x, of))
         case "cup", (a, b):
             return t.junction("or", [contains(t, a, x), contains(t, b, x)])
         case "minus", (a, b):
             return t.both(contains(t, a, x), t.negated(contains(t, b, x)))
         case "product", (of,):
             if of.op == "function":
-                domain, parts = of.args[0], [subset(t, t("range", x), of.args[1])]
+                domain, parts = of.args[0], [values_in(t, x, of.args[1])]
             else:
                 keys: Sequence[Value] = of.data or range(1, len(of.args) + 1)
                 domain = t.constant(frozenset(keys))
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
                 parts = [contains(t, part, t.applied(x, key)) for key, part in pairs]
+            if domain.known and not domain.described and is_range(domain.value, 1):
+                size = t("size", x, data=(at.TUPLE,))
+                same = t("equal", size, t.constant(len(domain.value)))
+                return t.both(is_a(t, x, at.TUPLE), same, *parts)
             same = t("equal", t("domain", x), domain)
             return t.both(is_a(t, x, at.TUPLE, at.FUNCTION), same, *parts)
         case _ if isinstance(s.value, sets.Integers):
@@ -122,6 +129,10 @@ def subset(t: Terms, a: Term, b: Term) -> Term:
     return t("subset", a, b)
 
 
+def values_in(t: Terms, f: Term, s: Term) -> Term:
+    return t.loop("all_values", f, lambda x: contains(t, s, x))
+
+
 def cap(t: Terms, a: Term, b: Term) -> Term:
     if a.described:
         a, b = b, a
@@ -136,6 +147,7 @@ def minus(t: Terms, a: Term, b: Term) -> Term:
 
 DIRECT: dict[object, str] = {
     operator.lt: "less", operator.le: "at_most", operator.add: "plus", operator.mul: "times",
+    operator.sub: "subtract",
     operator.floordiv: "quotient", operator.or_: "cup", operators.remainder: "remainder",
     operators.put: "put", operators.union: "union", values.domain: "domain",
     sets.interval: "interval", sets.Subsets: "subsets", sets.Sequences: "sequences",
@@ -150,11 +162,11 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     operator.ne: lambda t, a, b: t.negated(equal(t, a, b)),
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),
-    operator.neg: lambda t, a: t("minus", t.constant(0), a),
+    operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: Terms.negated,
     operator.contains: contains,
     operator.and_: cap,
-    operator.sub: minus,
+    operators.without: minus,
     operators.subset: subset,
     operators.both_ways: lambda t, a, b: t("equal", t.negated(a), t.negated(b)),
     values.apply: Terms.applied,

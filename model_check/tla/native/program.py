@@ -9,11 +9,12 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Iterator, Sequence
+from ctypes import memmove
 
 from ..evaluate.values import Value, in_order
 from .heap import Heap, Unfit
 from .kernel import layout as at
-from .kernel.words import sto
+from .kernel.words import ld32, sto
 from .library import address
 from .operators import opened
 from .terms import LOOPS, Procedure, Term, Terms, slots_of
@@ -21,97 +22,171 @@ from .terms import LOOPS, Procedure, Term, Terms, slots_of
 __all__ = ["Program"]
 
 CHUNK = 1 << 16
-FIRST_RESULTS = 16
+FIRST_RESULTS = 64
 MOST_PATHS = 3
 """A variable of which more parts are read is a key as a whole."""
 MOST_GUARDS = 30
 
 Keys = tuple[Term, ...]
 
+TRUTHS = frozenset({
+    "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
+    "has", "any", "all", "all_values", "key", "bad",
+})  # fmt: skip
+"""Terms that are TRUE, FALSE or without a value."""
+
+SETS, TUPLES, FUNCTIONS = (256 << kind for kind in (at.SET, at.TUPLE, at.FUNCTION))
+MADE_OF = {
+    "any": at.ANY | SETS, "all": at.ALL | SETS, "all_values": at.ALL | TUPLES | FUNCTIONS,
+    "choose": at.CHOOSE | TUPLES, "filter": at.FILTER | SETS, "select_seq": at.FILTER | TUPLES,
+    "image": at.IMAGE | SETS, "function": at.MAP | SETS,
+}  # fmt: skip
+WORK = {
+    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 3, "has": 3, "loop": 6, "put": 6,
+    "with": 12, "cup": 25, "sifted": 20, "subset": 12, "merge": 50, "ordered": 6, "exchanged": 8,
+    "watched": 50, "built": 4, "python": 10_000,
+}  # fmt: skip
+"""Rough nanoseconds for a lane where that is not one, without what the kernel counts itself."""
+
 
 class Program:
-    def __init__(self, heap: Heap, terms: Terms) -> None:
-        self.heap, self.t = heap, terms
+    """``watched`` has, by the line of a choice, the address of a word that says whether it has
+    depended on the order of values that SYMMETRY exchanges."""
+
+    def __init__(self, heap: Heap, terms: Terms, width: int) -> None:
+        self.heap, self.t, self.width = heap, terms, width
         self.operands: dict[Term, int] = {}
         self.remembered: dict[Term, int] = {}
+        self.actions: dict[Term, int] = {}
         self.constants: dict[int, int] = {}
         self.procedures: dict[Procedure, int] = {}
         self.paths: dict[Term, frozenset[Term]] = {}
         self.python: list[Term] = []
+        self.watched: dict[int, int] = {}
         self.chunk, self.used = 0, CHUNK
-        arena = min(heap.room // 128, 1 << 26)
-        heap.words[at.ARENA] = heap.allocate(arena)
-        heap.words[at.ARENA_END] = heap.words[at.ARENA] + 8 * arena
-        heap.words[at.FORGET] = address("do_forget")
+        words, arena = heap.words, min(heap.room // 128, 1 << 26)
+        words[at.ARENA] = heap.allocate(arena)
+        words[at.ARENA_END] = words[at.ARENA] + 8 * arena
+        words[at.TWINS] = self.reserved(2 * at.LANES)
+        words[at.EVERY] = self.copied(array("i", range(at.LANES)).tobytes())
+        words[at.SLOTS + 2 * width] = words[at.EVERY]
+        columns = self.reserved(2 * width * at.COLUMN // 8)
+        for i in range(2 * width):
+            words[at.SLOTS + i] = columns + i * at.COLUMN
+        self.constant(at.BAD)
+
+    def reserved(self, words: int) -> int:
+        """The address of so many words, all 0."""
+        if self.used + words >= CHUNK:
+            self.chunk, self.used = self.heap.allocate(max(CHUNK, words)), 0
+        self.used += words
+        return self.chunk + 8 * (self.used - words)
+
+    def copied(self, data: bytes) -> int:
+        place = self.reserved(len(data) // 8)
+        memmove(place, data, len(data))
+        return place
 
     def written(self, words: Sequence[int]) -> int:
-        """The address of a copy."""
-        if self.used + len(words) > CHUNK:
-            self.chunk, self.used = self.heap.allocate(max(CHUNK, len(words))), 0
-        start = 8 * self.used
-        self.heap.held[self.chunk].view(start, 8 * len(words))[:] = array("q", words).tobytes()
-        self.used += len(words)
-        return self.chunk + start
+        return self.copied(array("q", words).tobytes())
 
+    def laid(self, op: str, operands: Sequence[int], *data: int) -> int:
+        """A node."""
+        if len(operands) > at.MOST_OPERANDS:
+            raise Unfit(f"an expression of more than {at.MOST_OPERANDS:,} parts")
+        head = address(f"do_{op}"), len(operands), WORK.get(op, 1)
+        return self.written([*head, *(*data, 0, 0, 0)[:3], *operands])
+
+    # ------------------------------------------------------------------------------ values
     def operand(self, term: Term, around: Keys | None = None) -> int:
         """``around`` are the keys by which a term that it is a part of is remembered already."""
-        if term.path or term.acts or term.cost < 4:
+        if term.path or term.acts or term.cost < 3:
             return self.computed(term, None)
         if term in self.remembered:
             return self.remembered[term]
         keys = self.keys(term)
-        lookup = 2 + sum(0.5 + key.cost for key in keys)
-        if term.cost < 1.5 * lookup or (keys == around and term.uses < 2):
+        lookup = 1 + sum(0.5 + key.cost for key in keys)
+        if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
             return self.computed(term, around)
-        self.remembered[term] = self.recalling(self.computed(term, keys), keys, term.cost / lookup)
+        operands = [self.computed(term, keys), *map(self.operand, keys or [self.t.true])]
+        table, books = self.reserved(FIRST_RESULTS * len(operands) // 2), self.reserved(at.BOOKS)
+        self.remembered[term] = self.laid("recall", operands, table, FIRST_RESULTS - 1, books)
         return self.remembered[term]
 
-    def recalling(self, operand: int, keys: Keys, gain: float) -> int:
-        code = address(f"do_recall_{len(keys)}" if 0 < len(keys) < 4 else "do_recall")
-        operands = [operand, *[self.computed(key, None) for key in keys]]
-        table = self.written([0] * (FIRST_RESULTS * len(operands) // 2))
-        worth = int(4 * gain)
-        return self.written([code, len(operands), table, FIRST_RESULTS - 1, 0, *operands, 0, worth])
+    def truth(self, term: Term, around: Keys | None = None) -> int:
+        """An operand that is BAD unless it is TRUE or FALSE."""
+        found = self.operand(term, around)
+        return found if is_truth(term) else self.laid("truth", [found])
 
     def computed(self, term: Term, around: Keys | None) -> int:
         if term not in self.operands:
-            self.operands[term] = self.node(term, around)
+            found = self.node(term, around)
+            if term.path and term.args and not term.slots >> 2 * self.width:
+                found = self.laid("shared", [found], self.reserved(at.COLUMN // 8))
+            self.operands[term] = found
         return self.operands[term]
 
     def node(self, term: Term, around: Keys | None) -> int:
         op, args, data = term.op, term.args, term.data
+        truths = 0  # so many of the operands
         match op:
             case "slot":
                 return int(at.SLOTS + data[0])
             case "constant":
-                listed = opened(self.t, term)
-                return (
-                    self.constant(self.number(term.value))
-                    if listed is term
-                    else self.operand(listed)
-                )
+                if (listed := opened(self.t, term)) is not term:
+                    return self.operand(listed)
+                return self.constant(self.number(term.value))
             case "bad" | "sequences":
                 return self.constant(at.BAD)
-            case "or" if term.acts and (selected := self.selected(args)) is not None:
-                return self.operand(selected)
+            case "and" | "or":
+                op, data, truths = "junction", (at.TRUE if op == "and" else at.FALSE,), len(args)
+            case "not" | "if":
+                truths = 1
+            case "open":
+                truths = len(args)
+            case "equal" if args[1].known and not args[1].described:
+                if (number := self.number(args[1].value)) > at.TRUE and not number & 1:
+                    op, args, data = "same", args[:1], (number,)
+            case "field":
+                args, data = args[:1], (self.number(args[1].value), -1)
+            case "cup" if (only := self.only(args[1])) is not None:
+                op, args = "with", (args[0], only)
+            case "cap" | "minus":
+                op, data = "sifted", (op == "cap",)
+            case "set" | "tuple":
+                op, data = "built", (at.SET if op == "set" else at.TUPLE,)
             case "record":
                 fields = dict(zip(map(self.heap.number, data), args, strict=True))
                 args = tuple(fields[key] for key in sorted(fields))
-                data = (self.heap.made(at.SET, sorted(fields)),)
+                op, data = "built", (self.heap.made(at.SET, sorted(fields)),)
             case "call":
                 data = (at.SLOTS + data[0].first, self.procedure(data[0]))
             case "python":
                 args, data = tuple(a for a in args if not a.known), (len(self.python),)
                 self.python.append(term)
+            case "watched":
+                data = (self.watched.setdefault(data[0], self.reserved(1)),)
             case "let":
                 data = (at.SLOTS + data[0], data[1])
             case _ if op in LOOPS:
-                sieve = self.written([0] * (1 << at.SIEVE_BITS - 1)) if len(args) > 2 else 0
-                data, around = (at.SLOTS + data[0], sieve), None
+                body = self.operand if op in ("image", "function") else self.truth
+                return self.loop(term, body(args[1]), MADE_OF[op])
             case _:
                 pass
-        operands = [self.operand(arg, around) for arg in args]
-        return self.written([address(f"do_{op}"), len(args), *(*data, 0, 0, 0)[:3], *operands])
+        operands = [self.truth(arg, around) for arg in args[:truths]]
+        return self.laid(op, operands + [self.operand(x, around) for x in args[truths:]], *data)
+
+    def only(self, s: Term) -> Term | None:
+        """The element of a set that is written with one."""
+        if isinstance(s.value, frozenset) and len(s.value) == 1:
+            return self.t.constant(next(iter(s.value)))
+        return s.args[0] if s.op == "set" and len(s.args) == 1 else None
+
+    def loop(self, term: Term, body: int, what: int) -> int:
+        (slot,) = term.data
+        read = [at.SLOTS + i for i in slots_of(term.args[1].slots) if i != slot]
+        operands = self.operand(term.args[0]), body
+        return self.laid("loop", operands, at.SLOTS + slot, self.written([len(read), *read]), what)
 
     def number(self, value: Value) -> int:
         try:
@@ -125,11 +200,12 @@ class Program:
             return at.BAD
 
     def constant(self, number: int) -> int:
-        slot = self.constants.setdefault(number, at.CONSTANTS + len(self.constants))
-        if slot >= at.SLOTS_END:
-            raise Unfit("too many constants")
-        self.heap.words[slot] = number
-        return slot
+        if number not in self.constants:
+            slot = self.constants[number] = at.CONSTANTS + len(self.constants)
+            if slot >= at.SLOTS_END:
+                raise Unfit("too many constants")
+            self.heap.words[slot] = self.copied(array("i", [number]).tobytes() * at.LANES)
+        return self.constants[number]
 
     def procedure(self, procedure: Procedure) -> int:
         if procedure not in self.procedures:
@@ -137,11 +213,10 @@ class Program:
             sto(place, 0, self.operand(procedure.body))
         return self.procedures[procedure]
 
-    def compute(self, which: int) -> int:
-        """What the kernel asks of Python, with the arguments on its stack."""
+    def compute(self, which: int, place: int) -> int:
+        """What the kernel asks of Python, with the arguments at an address."""
         heap, term = self.heap, self.python[which]
-        top = heap.words[at.TOP]
-        given = iter(heap.halves[top : top + len(term.args)].tolist())
+        given = (ld32(place, i) for i in range(len(term.args)))
         try:
             args = [a.value if a.known else heap.value(next(given)) for a in term.args]
             return heap.number(term.data[0](*args))
@@ -153,7 +228,7 @@ class Program:
     # -------------------------------------------------------------------------------- keys
     def keys(self, term: Term) -> Keys:
         """Paths whose values determine that of the term."""
-        if term.op == "closed":
+        if term.op == "open":
             return tuple(map(self.t.slot, slots_of(term.slots)))
         by_root: dict[Term, list[Term]] = {}
         for path in self.read(term):
@@ -187,25 +262,60 @@ class Program:
             self.paths[term] = frozenset(found)
         return self.paths[term]
 
-    # ------------------------------------------------------------------------------ guards
-    def selected(self, actions: Sequence[Term]) -> Term | None:
+    # ----------------------------------------------------------------------------- actions
+    def action(self, term: Term) -> int:
+        if term not in self.actions:
+            self.actions[term] = self.acting(term)
+        return self.actions[term]
+
+    def acting(self, term: Term) -> int:
+        args, data = term.args, term.data
+        match term.op:
+            case _ if not term.acts:  # it is false, or a mistake
+                return self.laid("when", [self.truth(term), self.laid("fail", [])])
+            case "step":
+                return self.laid(
+                    "step", [*map(self.operand, args)], data[0], self.written(data[1:])
+                )
+            case "and":
+                return self.laid("when", [self.truth(args[0]), self.action(self.t.both(*args[1:]))])
+            case "if":
+                return self.laid("when", [self.truth(args[0]), *map(self.action, args[1:])])
+            case "let":
+                operands = self.operand(args[0]), self.action(args[1])
+                return self.laid("let", operands, at.SLOTS + data[0], data[1], True)
+            case "any":
+                return self.loop(term, self.action(args[1]), at.EACH | SETS)
+            case _:
+                assert term.op == "or"
+                starts = range(0, len(args), MOST_GUARDS)
+                parts = [self.selected(args[i : i + MOST_GUARDS]) for i in starts]
+                return parts[0] if len(parts) == 1 else self.laid("either", parts)
+
+    def selected(self, actions: Sequence[Term]) -> int:
         """A disjunction in which first guards that read the same slots are computed together."""
         t = self.t
-        if len(actions) > MOST_GUARDS:
-            starts = range(0, len(actions), MOST_GUARDS)
-            return t("or", *[t("or", *actions[i : i + MOST_GUARDS]) for i in starts])
         groups: dict[int, list[int]] = {}
         for i, action in enumerate(actions):
-            if action.op == "and" and not action.args[0].acts:
+            if action.op == "and" and action.acts:
                 groups.setdefault(action.args[0].slots, []).append(i)
-        rests, closed = list(actions), []
+        rests, opens, guarded = list(actions), list[int](), 0
         for group in groups.values():
-            if len(group) > 1:
-                guards = [actions[i].args[0] for i in group]
-                closed.append(t("closed", *guards, data=(sum(1 << i for i in group),)))
+            if len(group) > 2:
+                bits = sum(1 << i for i in group)
+                guarded |= bits
+                guards = t("open", *[actions[i].args[0] for i in group], data=(bits,))
+                opens.append(self.operand(guards))
                 for i in group:
                     rests[i] = t.both(*actions[i].args[1:])
-        return t("select", *rests, *closed, data=(len(rests),)) if closed else None
+        operands = [*map(self.action, rests), *opens]
+        return self.laid("select" if opens else "either", operands, len(rests), guarded)
+
+
+def is_truth(term: Term) -> bool:
+    if term.op in ("let", "if"):
+        return all(map(is_truth, term.args[1:]))
+    return term.op in TRUTHS or isinstance(term.value, bool)
 
 
 def is_plain(path: Term) -> bool:

@@ -6,9 +6,7 @@ claim that seems broken. So every error and every counterexample is the evaluato
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
-from ctypes import c_void_p, cast
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -17,20 +15,18 @@ from ...explore.claims import Kind
 from ...explore.search import Why
 from ..evaluate.machine import State
 from ..evaluate.values import function as function_of
-from ..search import Broken, Enough, Search
+from ..search import NO_PARENT, Broken, Enough, Search
 from .heap import Heap, Unfit
 from .kernel import layout as at
-from .kernel.states import buffered, stored
-from .kernel.words import BINARY, ld, ld32, sto32
-from .library import function
-from .program import Program
-from .specialise import Specialiser
+from .kernel.words import ld, ld32, sto32
+from .keys import key_of, parts_of
+from .runner import Runner
+from .terms import Term
 
 __all__ = ["NativeSearch"]
 
 T = TypeVar("T")
 MOST_NUMBERS = (1 << 31) - 2
-BETWEEN_LOOKS_S = 0.05
 
 
 class Column(Sequence[T]):
@@ -52,50 +48,47 @@ class NativeSearch(Search):
 
     def __init__(self, room: int, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
-        self.error: BaseException | None = None
         self.asked = 0  # how often the evaluator had to stand in
-        self.batch = 16
-        self.callback = BINARY(self.ask)
-        self.heap = heap = Heap(room)
-        heap.words[at.ASK] = cast(self.callback, c_void_p).value or 0
-        self.specialiser = Specialiser(self.machine.x)
-        self.program = Program(heap, self.specialiser.t)
-        self.width = len(self.machine.names)
+        self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
+        self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
+        self.width, heap = len(self.machine.names), runner.heap
         self.lay_out()
         self.found.engine = "native"
-        self.found.states = Column(heap, lambda v: self.state_at(stored(heap.m, v)))
-        self.found.parents = Column(heap, lambda v: ld32(stored(heap.m, v), -1))
+        self.found.states = Column(heap, lambda v: self.state_at(self.stored(v)))
+        self.found.parents = Column(heap, lambda v: ld32(self.stored(v), -1))
         if self.found.edges is not None:
             self.found.edges = Column(heap, self.targets)
 
-    def operand(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> int:
+    def term(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
         if self.machine.x.impure:
             raise Unfit(self.machine.x.impure)
-        return self.program.operand(self.specialiser.root(of, labelled=labelled))
+        return self.specialiser.root(of, labelled=labelled)
+
+    def truth(self, of: Callable[..., Any] | None) -> int:
+        return self.program.truth(self.term(of))
+
+    def action(self, of: Callable[..., Any], *, labelled: bool = False) -> int:
+        return self.program.action(self.term(of, labelled=labelled))
 
     def lay_out(self) -> None:
         heap, words = self.heap, self.heap.words
         successors, labels = self.machine.successors()
-        words[at.NEXT] = self.operand(successors, labelled=True)
-        words[at.HOLDS], words[at.WITHIN] = self.operand(self.holds), self.operand(self.within)
+        words[at.NEXT] = self.action(successors, labelled=True)
+        words[at.HOLDS], words[at.WITHIN] = self.truth(self.holds), self.truth(self.within)
         if self.allowed or self.steps_hold:
-            words[at.ALLOWED] = self.operand(self.allowed)
-            words[at.STEP_HOLDS] = self.operand(self.steps_hold)
-        if self.view:
-            words[at.VIEW] = self.operand(self.view)
-        if self.group:
-            words[at.EXCHANGES] = heap.number(((), *map(function_of, self.group)))
-            words[at.EXCHANGED] = heap.allocate(2 << at.EXCHANGED_BITS)
-            words[at.CANDIDATES] = heap.allocate(len(self.group) + 1)
+            words[at.ALLOWED] = self.truth(self.allowed)
+            words[at.STEP_HOLDS] = self.truth(self.steps_hold)
+        words[at.EXCHANGES] = heap.number(((), *map(function_of, self.group)))
         words[at.DEADLOCK], words[at.WIDTH] = self.deadlock, self.width
         words[at.KEY] = self.width if self.view or self.group else 0
-        words[at.KEY_WIDTH] = 1 if self.view else self.width
+        words[at.KEY_WIDTH] = len(self.told_by())
         record = words[at.RECORD] = words[at.KEY] + words[at.KEY_WIDTH]
         most = MOST_NUMBERS if self.limits.states is None else self.limits.states
         words[at.MOST_STATES] = min(most, MOST_NUMBERS)
-        words[at.COUNTS] = heap.allocate(4 * len(labels) + 1)
+        words[at.COUNTS] = heap.allocate(4 * len(labels) + 4)
         self.share(at.STORE, at.STORE_ROOM, record + 1, 4)
         self.share(at.STEPS, at.STEPS_ROOM, record + at.STEP_HEAD, 16)
+        words[at.ORDER] = heap.allocate(words[at.STEPS_ROOM] // 2 + at.SLACK)
         if self.found.edges is not None:
             self.share(at.EDGES, at.EDGES_ROOM, 1, 16)
             words[at.FIRST_EDGE] = heap.allocate(
@@ -106,7 +99,31 @@ class NativeSearch(Search):
         """Set a part of the memory aside for things of so many half words each."""
         heap = self.heap
         heap.words[room] = min(heap.room // part // (4 * halves), MOST_NUMBERS)
-        heap.words[register] = heap.allocate(heap.words[room] * halves // 2 + 1)
+        heap.words[register] = heap.allocate(heap.words[room] * halves // 2 + at.SLACK)
+
+    def told_by(self) -> Sequence[Term]:
+        """The parts of a key, before SYMMETRY."""
+        return parts_of(self.term(self.view)) if self.view else self.specialiser.now
+
+    def lay_out_keys(self) -> None:
+        """The first step in the buffer is an initial state."""
+        heap, t, now = self.heap, self.specialiser.t, self.specialiser.now
+        first = dict(zip(now, self.state_at(self.buffered(0)), strict=True))
+        exchanges = heap.value(heap.words[at.EXCHANGES])
+        key = key_of(t, self.told_by(), exchanges, first)
+        if self.view and self.within:
+            # A state outside stands for no other: its key is of a kind that no view has.
+            alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (heap.words[at.KEY_WIDTH] - 1)
+            key = t("if", self.term(self.within), key, t("key", *alone))
+        heap.words[at.KEYS] = self.program.operand(key)
+
+    def stored(self, number: int) -> int:
+        words = self.heap.words
+        return words[at.STORE] + 4 * (number * (words[at.RECORD] + 1) + 1)
+
+    def buffered(self, number: int) -> int:
+        words = self.heap.words
+        return words[at.STEPS] + 4 * (number * (words[at.RECORD] + at.STEP_HEAD) + at.STEP_HEAD)
 
     def state_at(self, place: int) -> State:
         return tuple([self.heap.value(ld32(place, i)) for i in range(self.width)])
@@ -116,43 +133,39 @@ class NativeSearch(Search):
         return [ld32(edges, e) for e in range(ld(first, v), ld(first, v + 1))]
 
     # ------------------------------------------------------------------------------ search
-    def call(self, name: str, *args: int) -> int:
-        """A function of the kernel; what was raised while it asked something is raised now."""
-        found = function(name)(self.heap.m, *args)
-        if self.error is not None:
-            raise self.error
-        if found == at.NO_ROOM or self.heap.words[at.FULL]:
-            raise MemoryError
-        return found
-
     def begin(self) -> None:
         words = self.heap.words
-        if self.call("run", self.operand(self.machine.starts())) != at.FALSE:
+        if not self.runner.call("acted", self.action(self.machine.starts()), 0, 1):
             self.asked += 1
-            self.buffer([(0, state) for state in self.machine.initial()])
+            steps: list[tuple[int, State]] = []
+            self.machine.starts()(lambda state: steps.append((0, state)))
+            self.buffer(steps)
+        if words[at.STEPS_USED] and (self.view or self.group):
+            self.lay_out_keys()
         try:
-            self.through("begin", 0, words[at.STEPS_USED])
+            self.through("emptied", NO_PARENT, 1)
         finally:
             self.found.initial = words[at.STATES]
         self.found.levels.append(self.found.initial)
 
     def level(self, first: int, end: int) -> None:
+        self.look()
         self.through("expand", first, end)
 
-    def through(self, name: str, first: int, end: int) -> None:
-        """In batches, between which the clock is looked at."""
-        while first < end:
-            start, count = time.monotonic(), min(self.batch, end - first)
-            try:
-                if self.call(name, first, first + count) == at.TOO_MANY:
-                    self.found.stopped = Why.STATES
-                    raise Enough
-            finally:
-                self.tally()
-            first += count
-            quick = time.monotonic() - start < BETWEEN_LOOKS_S
-            self.batch = min(2 * count, 1 << 13) if quick else max(count // 2, 1)
-            self.look()
+    def through(self, name: str, *args: int) -> None:
+        try:
+            why = self.runner.call(name, *args)
+        finally:
+            self.tally()
+        if why == at.NO_ROOM:
+            raise MemoryError
+        if why == at.TOO_MANY:
+            self.found.stopped = Why.STATES
+            raise Enough
+
+    def look(self) -> None:
+        self.tally()
+        super().look()
 
     def tally(self) -> None:
         found, words = self.found, self.heap.words
@@ -162,25 +175,9 @@ class NativeSearch(Search):
         found.transitions, found.outside = sum(found.taken), words[at.OUTSIDE]
 
     # --------------------------------------------------------------- what the kernel asks
-    def ask(self, what: int, of: int) -> int:
-        """No exception passes through machine code: it is kept, and the answer is 0."""
-        try:
-            return 0 if self.error else self.answer(what, of)
-        except BaseException as error:
-            self.error = error
-            return 0
-
     def answer(self, what: int, of: int) -> int:
         heap = self.heap
-        if heap.words[at.FULL]:
-            raise MemoryError
         match what:
-            case at.COMPUTE:
-                return self.program.compute(of)
-            case at.ALLOCATE:
-                return heap.allocate(of) if 8 * of <= heap.room // 6 else 0
-            case at.RELEASE:
-                heap.release(of)
             case at.NEXT | at.DEADLOCK:
                 self.place = of, None
                 steps = self.machine.successors()[0](self.found.states[of])
@@ -200,19 +197,18 @@ class NativeSearch(Search):
         heap = self.heap
         self.asked += 1
         self.place = parent, target
-        state = tuple(map(heap.value, heap.words[at.SLOTS : at.SLOTS + self.width]))
         match what:
             case at.WITHIN:
-                return heap.number(self.within(state) is True)
+                return heap.number(self.within(target) is True)
             case at.ALLOWED:
-                return heap.number(self.allowed(state, target) is True)
-            case at.VIEW:
-                assert self.view is not None
-                return heap.number(self.view(state))
+                return heap.number(self.allowed(self.found.states[parent], target) is True)
+            case at.KEYS:
+                self.seen(target)  # if that is a mistake, it is raised
+                raise Unfit("this VIEW")
             case at.HOLDS:
                 self.judge(target, parent)
             case _:
-                self.judge_step(parent, state, target)
+                self.judge_step(parent, self.found.states[parent], target)
         return 1
 
     def buffer(self, steps: Sequence[tuple[int, State]]) -> None:
@@ -220,8 +216,9 @@ class NativeSearch(Search):
         if len(steps) > heap.words[at.STEPS_ROOM]:
             raise MemoryError
         for i, (label, state) in enumerate(steps):
-            place = buffered(heap.m, i)
-            sto32(place, -2, label)
+            place = self.buffered(i)
+            sto32(place, -2, 0)
+            sto32(place, -1, label)
             for j, value in enumerate(state):
                 sto32(place, j, heap.number(value))
         heap.words[at.STEPS_USED] = len(steps)
@@ -237,9 +234,9 @@ class NativeSearch(Search):
             path.append(same[0])
         super().breaks(replace(broken, path=tuple(path)))
         if broken.kind is Kind.INVARIANT:
-            self.heap.words[at.HOLDS] = self.operand(self.holds)
+            self.heap.words[at.HOLDS] = self.truth(self.holds)
         elif broken.kind is Kind.STEP_INVARIANT:
-            self.heap.words[at.STEP_HOLDS] = self.operand(self.steps_hold)
+            self.heap.words[at.STEP_HOLDS] = self.truth(self.steps_hold)
 
 
 def disagreement(about: str) -> InternalError:

@@ -60,7 +60,7 @@ class Specialiser:
     def __init__(self, x: Expressions) -> None:
         self.x = x
         self.width = width = len(x.root.variables)
-        self.t = t = Terms(2 * width)
+        self.t = t = Terms(2 * width + 1)
         self.now = tuple(map(t.slot, range(width)))
         self.then = tuple(map(t.slot, range(width, 2 * width)))
         self.copies = 1
@@ -136,7 +136,9 @@ class Specialiser:
         if self.labelled:
             assert isinstance(e, ast.Tuple)
             label, e = ast.literal_eval(e.elts[0]), e.elts[1]
-        return self.t("step", *self.state(e, names), data=(label,))
+        changed = {i: x for i, x in enumerate(self.state(e, names)) if x is not self.now[i]}
+        origin = self.t.slot(2 * self.width)
+        return self.t("step", origin, *changed.values(), data=(label, *changed))
 
     # ------------------------------------------------------------------------- expressions
     def term(self, e: ast.expr, names: Names) -> Term:
@@ -241,7 +243,7 @@ class Specialiser:
             return self.of(new, f, names)
         t, key = self.t, keys[0]
         inner = self.altered(t.applied(f, key), keys[1:], new, names)
-        return t("if", t("has", f, key), t("put", f, key, inner), f)
+        return t("put", f, key, inner, data=(1,))
 
     # ------------------------------------------------------------------------------- loops
     def collected(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
@@ -407,7 +409,7 @@ class Specialiser:
     def defined(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
-            lowest = max([2 * self.width, *map(depth_of, things)])
+            lowest = max([2 * self.width + 1, *map(depth_of, things)])
             with self.at_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
                     return self.recursive(code, things, lambda xs: self.body(None, code, xs))

@@ -1,7 +1,7 @@
 """What the kernel computes, as terms, of each of which there is one copy.
 
-A term ``x`` is computed by ``do_x`` of the kernel. Names are slots. An action is a formula too: a
-``step`` notes the state that it is given and is false, so that every way to make it true is tried.
+Names are slots. An action is a formula too: a ``step`` notes the state that it is given and is
+false, so that every way to make it true is tried.
 """
 
 from __future__ import annotations
@@ -16,8 +16,10 @@ from .kernel import layout as at
 
 __all__ = ["LOOPS", "Procedure", "Term", "Terms", "slots_of"]
 
-LOOPS = frozenset({"any", "all", "choose", "filter", "select_seq", "image", "function"})
-"""Their first argument is gone through; in the others, the slot ``data[0]`` has the element."""
+LOOPS = frozenset(
+    {"any", "all", "all_values", "choose", "filter", "select_seq", "image", "function"}
+)
+"""Their first argument is gone through; in the second, the slot ``data[0]`` has the element."""
 
 MOST_TERMS = 400_000
 ROUNDS = 6
@@ -25,8 +27,9 @@ ROUNDS = 6
 
 COSTS = {
     **dict.fromkeys(("set", "tuple", "record", "put", "append", "tail", "interval", "concat"), 8),
-    **dict.fromkeys(("cup", "cap", "range", "sub_seq", "filter", "image", "function"), 12),
-    "in": 2, "domain": 3, "minus": 3, "subset": 8, "merge": 30, "union": 30, "subsets": 200,
+    **dict.fromkeys(("cup", "cap", "minus", "range", "sub_seq", "filter", "image", "function"), 12),
+    "in": 2, "domain": 3, "ordered": 3, "least": 50, "exchanged": 10, "watched": 50,
+    "subset": 8, "merge": 30, "union": 30, "subsets": 200,
     "product": 200, "call": 200, "python": 5_000, "slot": 0, "constant": 0,
 }  # fmt: skip
 """Rough times of the nodes that do not take one unit, which is a few nanoseconds."""
@@ -35,7 +38,7 @@ COSTS = {
 class Term:
     """``slots`` has a bit for each that it reads. A ``path`` is a slot, or what applying paths and
     constants to each other gives: ``log[i].term``; or its size.
-    One that ``acts`` notes steps."""
+    One that ``acts`` notes steps, or their keys."""
 
     __slots__ = ("acts", "args", "cost", "data", "number", "op", "path", "slots", "uses", "value")
 
@@ -44,7 +47,7 @@ class Term:
         self.value: Value = None
         self.uses = 0
         slots = cost = 0
-        acts, path = op == "step", op in ("slot", "constant", "apply", "field", "size")
+        acts, path = op in ("step", "key"), op in ("slot", "constant", "apply", "field", "size")
         for arg in args:
             slots |= arg.slots
             cost += arg.cost
@@ -150,7 +153,10 @@ class Terms:
     def applied(self, f: Term, key: Term) -> Term:
         if isinstance(f.value, LazyFunction):
             return self.python(LazyFunction.apply, f, key)
-        return self("field" if key.known and type(key.value) is not int else "apply", f, key)
+        if f.op == "tuple" and type(key.value) is int and 0 < key.value <= len(f.args):
+            if all(part.op == "slot" for part in f.args):
+                return f.args[key.value - 1]
+        return self("field" if key.known and not key.described else "apply", f, key)
 
     # ------------------------------------------------------------------------------- names
     def inside(self, body: Callable[[Term], Term]) -> Term:
@@ -165,6 +171,8 @@ class Terms:
         """A body with a value that is computed once; unless ``needed`` it may have none."""
         if value.op in ("slot", "constant") or value.described or (value.path and not needed):
             return body(value)
+        if value.op == "tuple" and all(part.op == "slot" for part in value.args):
+            return body(value)
         return self("let", value, self.inside(body), data=(self.depth, int(not needed)))
 
     def lets(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
@@ -173,16 +181,22 @@ class Terms:
         return self.let(values[0], lambda x: self.lets(values[1:], lambda *xs: body(x, *xs)))
 
     def loop(self, op: str, over: Term, body: Callable[[Term], Term]) -> Term:
-        """One of the LOOPS. Its set gets a name, so that results are remembered by that."""
+        """One of the LOOPS. Its set gets a name, so that results are remembered by that. If the
+        body begins by asking about the element alone, as for the type of a message, the set is
+        sieved first: what is left is the same in many states."""
         if not over.path and not over.described:
             return self.let(over, lambda named: self.loop(op, named, body))
         made, slot = self.inside(body), self.depth
-        if op in ("image", "function"):
-            return self(op, over, made, data=(slot,))
+
+        def through(elements: Term, inside: Term) -> Term:
+            listed = self("ordered", elements) if op == "choose" else elements
+            return self(op, listed, inside, data=(slot,))
+
         joined = "or" if op == "all" else "and"
         parts = made.args if made.op == joined else (made,)
-        own = next((i for i, p in enumerate(parts) if p.acts or p.slots & ~(1 << slot)), len(parts))
-        if not own:
-            return self(op, over, made, data=(slot,))
+        own = next((i for i, p in enumerate(parts) if p.acts or p.slots & ~(1 << slot)), 0)
+        if not own or op not in ("any", "all", "choose", "filter"):
+            return through(over, made)
         sieve, rest = self.junction(joined, parts[:own]), self.junction(joined, parts[own:])
-        return self(op, over, rest, sieve, data=(slot,))
+        left = self("filter", over, self.negated(sieve) if op == "all" else sieve, data=(slot,))
+        return self("let", left, through(self.slot(slot), rest), data=(slot, 1))

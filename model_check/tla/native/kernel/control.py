@@ -1,346 +1,276 @@
-"""Nodes that decide what is computed: logic, bound names, loops, and results that are remembered.
+"""Nodes that decide what is computed, and for which lanes: logic, bound names, calls, actions.
 
-``do_x`` computes the node ``n`` of a term ``x``. Whoever binds a slot puts back what was there.
+``do_x`` computes the node ``n`` of a term ``x`` for a list of ``count`` rising ``lanes``. It writes
+these lanes of the column ``out`` and no others, and may use the stack from ``free`` on. Whoever
+binds a slot puts back what was there. The nodes of an action have no value: they note steps, or set
+FAILED.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .layout import BAD, COUNT, FALSE, OPERANDS, SET, TOP, TRUE, TUPLE, X, Y, Z
+from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
 from .values import (
+    argument,
     ask,
-    in_order,
+    drafted,
+    drafted_set,
     item,
-    kind,
-    made,
-    made_function,
-    made_set,
-    mixed,
-    reserved,
-    size,
+    items,
+    next_draft,
+    no_drafts,
+    queued,
+    settle,
 )
-from .words import ctz, invoke, ld, ld32, lshr, sto, sto32
+from .words import ctz, invoke_node, ld, ld32, sto, sto32
 
 
-def computed(m: int, x: int) -> int:
-    return ld(m, x) if x < at.SLOTS_END else invoke(ld(x, 0), m, x)
+def computed(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
+    """The column of an operand: ``out``, or one that has it already."""
+    if x < at.SLOTS_END:
+        return ld(m, x)
+    if not count:
+        return out
+    sto(m, at.WORK, ld(m, at.WORK) + count * ld(x, at.COST) + 8)
+    if ld(m, at.WORK) > ld(m, at.LOOK_AT):
+        sto(m, at.LOOK_AT, ld(m, at.WORK) + at.BETWEEN_LOOKS)
+        ask(m, at.LOOK, 0)
+    if ld(m, at.FULL) or free > ld(m, at.STACK) + at.STACK_FULL:
+        sto(m, at.FULL, 1)
+        return ld(m, at.CONSTANTS)  # which is BAD
+    other = invoke_node(ld(x, 0), m, x, lanes, count, out, free)
+    return other if other > 0 else out
 
 
-def run(m: int, x: int) -> int:
-    """The same, for Python to call."""
-    return computed(m, x)
+def operand(m: int, n: int, i: int, lanes: int, count: int, free: int) -> int:
+    """Its column, which takes the room of one at most."""
+    return computed(m, ld(n, OPERANDS + i), lanes, count, free, free + COLUMN)
 
 
-def operand(m: int, n: int, i: int) -> int:
-    return computed(m, ld(n, OPERANDS + i))
+def into(m: int, x: int, lanes: int, count: int, out: int, free: int) -> None:
+    found = computed(m, x, lanes, count, out, free)
+    if found != out:
+        for i in range(count):
+            sto32(out, ld32(lanes, i), ld32(found, ld32(lanes, i)))
 
 
-def stacked(m: int, n: int) -> int:
-    """Compute all operands, and leave them above the top of the stack; 0 if there is no room."""
-    top = reserved(m, ld(n, COUNT))
-    if top:
-        for i in range(ld(n, COUNT)):
-            sto32(m, top + i, operand(m, n, i))
-        sto(m, TOP, top)
-    return top
+def operands(m: int, n: int, first: int, lanes: int, count: int, free: int) -> int:
+    """List the columns of all operands from one on at ``free``; what is free after that."""
+    after = free + 8 * ld(n, COUNT)
+    for i in range(first, ld(n, COUNT)):
+        sto(free, i, operand(m, n, i, lanes, count, after))
+        after += COLUMN * (ld(free, i) == after)
+    return after
 
 
-# ------------------------------------------------------------------------------------- logic
-def do_and(m: int, n: int) -> int:
-    for i in range(ld(n, COUNT)):
-        v = operand(m, n, i)
-        if v != TRUE:
-            return v if v == FALSE else BAD
-    return TRUE
-
-
-def do_or(m: int, n: int) -> int:
-    for i in range(ld(n, COUNT)):
-        v = operand(m, n, i)
-        if v != FALSE:
-            return v if v == TRUE else BAD
-    return FALSE
-
-
-def do_not(m: int, n: int) -> int:
-    v = operand(m, n, 0)
-    return TRUE + FALSE - v if v in (TRUE, FALSE) else BAD
-
-
-def do_if(m: int, n: int) -> int:
-    v = operand(m, n, 0)
-    if v == TRUE:
-        return operand(m, n, 1)
-    return operand(m, n, 2) if v == FALSE else BAD
-
-
-def do_closed(m: int, n: int) -> int:
-    """An integer with those of the bits X whose guards, the operands, are false."""
-    bits = ld(n, X)
+def having(column: int, v: int, lanes: int, count: int, to: int) -> int:
+    """List the lanes that have a value; how many they are."""
     found = 0
-    for i in range(ld(n, COUNT)):
-        v = operand(m, n, i)
-        if v == FALSE:
-            found |= bits & -bits
-        elif v != TRUE:
-            return BAD
-        bits &= bits - 1
-    return 2 * found + 1
-
-
-def do_select(m: int, n: int) -> int:
-    """The disjunction of the first X operands, without those that the others say are closed."""
-    left = (1 << ld(n, X)) - 1
-    for i in range(ld(n, X), ld(n, COUNT)):
-        v = operand(m, n, i)
-        if v == BAD:
-            return BAD
-        left &= ~(v >> 1)
-    while left:
-        v = operand(m, n, ctz(left))
-        if v != FALSE:
-            return v if v == TRUE else BAD
-        left &= left - 1
-    return FALSE
-
-
-# ------------------------------------------------------------------------------------- names
-def do_let(m: int, n: int) -> int:
-    """The second operand with the first in slot X. With Y that may be BAD, if it is not used."""
-    v = operand(m, n, 0)
-    if v == BAD and not ld(n, Y):
-        return BAD
-    before = ld(m, ld(n, X))
-    sto(m, ld(n, X), v)
-    v = operand(m, n, 1)
-    sto(m, ld(n, X), before)
-    return v
-
-
-def do_call(m: int, n: int) -> int:
-    """The operand at the address Y, with the operands in the slots from X on."""
-    if ld(m, at.CALLS) >= at.DEEPEST or not stacked(m, n):
-        return BAD
-    top = reserved(m, ld(n, COUNT))
-    for i in range(ld(n, COUNT)):
-        before = ld(m, ld(n, X) + i)
-        sto(m, ld(n, X) + i, ld32(m, top + i))
-        sto32(m, top + i, before)
-    sto(m, at.CALLS, ld(m, at.CALLS) + 1)
-    v = computed(m, ld(ld(n, Y), 0))
-    if ld(m, at.CALLS) < at.DEEPEST:  # or else no call is tried any more in this state
-        sto(m, at.CALLS, ld(m, at.CALLS) - 1)
-    for i in range(ld(n, COUNT)):
-        sto(m, ld(n, X) + i, ld32(m, top + i))
-    sto(m, TOP, top)
-    return v
-
-
-def do_python(m: int, n: int) -> int:
-    """What the function number X of the evaluator makes of the operands."""
-    return ask(m, at.COMPUTE, ld(n, X)) if stacked(m, n) else BAD
-
-
-# ------------------------------------------------------------------------------------- loops
-def tested(m: int, n: int, v: int, usual: int) -> int:
-    """The body of a loop for an element. If there is a table Y, the third operand is the beginning
-    of the body, which reads the element alone; the table has elements for which that is all."""
-    if ld(n, Y):
-        place = lshr(mixed(0, v), 64 - at.SIEVE_BITS)
-        if ld32(ld(n, Y), place) == v:
-            return usual
-        sto(m, ld(n, X), v)
-        found = operand(m, n, 2)
-        if found == usual:
-            sto32(ld(n, Y), place, v)
-        if found != TRUE + FALSE - usual:
-            return found
-    sto(m, ld(n, X), v)
-    return operand(m, n, 1)
-
-
-def quantified(m: int, n: int, usual: int) -> int:
-    s = operand(m, n, 0)
-    if kind(m, s) != SET:
-        return BAD
-    before = ld(m, ld(n, X))
-    v = usual
-    for i in range(size(m, s)):
-        v = tested(m, n, item(m, s, i), usual)
-        if v != usual:
-            break
-    sto(m, ld(n, X), before)
-    return v if v in (TRUE, FALSE) else BAD
-
-
-def do_any(m: int, n: int) -> int:
-    return quantified(m, n, FALSE)
-
-
-def do_all(m: int, n: int) -> int:
-    return quantified(m, n, TRUE)
-
-
-def do_choose(m: int, n: int) -> int:
-    s = operand(m, n, 0)
-    if kind(m, s) != SET:
-        return BAD
-    s = in_order(m, s)
-    before = ld(m, ld(n, X))
-    found = BAD
-    for i in range(size(m, s)):
-        v = tested(m, n, item(m, s, i), FALSE)
-        if v != FALSE:
-            found = item(m, s, i) if v == TRUE else BAD
-            break
-    sto(m, ld(n, X), before)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        sto32(to, found, lane)
+        found += ld32(column, lane) == v
     return found
 
 
-def filtered(m: int, n: int, of: int) -> int:
-    s = operand(m, n, 0)
-    top = reserved(m, size(m, s)) if kind(m, s) == of else 0
-    if not top:
-        return BAD
-    before = ld(m, ld(n, X))
-    count = 0
-    for i in range(size(m, s)):
-        v = tested(m, n, item(m, s, i), FALSE)
-        if v != FALSE:
-            sto32(m, top + count, item(m, s, i) if v == TRUE else BAD)
-            count += 1
-    sto(m, ld(n, X), before)
-    sto(m, TOP, top)
-    return made(m, of, count, 0)
+# ------------------------------------------------------------------------------------- logic
+def do_junction(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The first operand that is not X, or the last."""
+    for i in range(ld(n, COUNT)):
+        if i:
+            count = having(out, ld(n, X), lanes, count, free)
+            lanes = free
+        if not count:
+            return
+        into(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
 
 
-def do_filter(m: int, n: int) -> int:
-    return filtered(m, n, SET)
+def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    into(m, ld(n, OPERANDS), lanes, count, out, free)
+    no = having(out, FALSE, lanes, count, free)
+    yes = having(out, TRUE, lanes, count, free + COLUMN)
+    into(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
+    into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
-def do_select_seq(m: int, n: int) -> int:
-    return filtered(m, n, TUPLE)
-
-
-def mapped(m: int, n: int) -> int:
-    """Leave the body for each element above the top of the stack; the set, or BAD."""
-    s = operand(m, n, 0)
-    top = reserved(m, size(m, s)) if kind(m, s) == SET else 0
-    if not top:
-        return BAD
-    before = ld(m, ld(n, X))
-    for i in range(size(m, s)):
-        sto(m, ld(n, X), item(m, s, i))
-        sto32(m, top + i, operand(m, n, 1))
-    sto(m, ld(n, X), before)
-    sto(m, TOP, top)
-    return s
-
-
-def do_image(m: int, n: int) -> int:
-    s = mapped(m, n)
-    return made_set(m, size(m, s)) if s else BAD
-
-
-def do_function(m: int, n: int) -> int:
-    s = mapped(m, n)
-    return made_function(m, s) if s else BAD
-
-
-# ------------------------------------------------------------------------------- remembering
-# The first operand is a function of the others, its keys. X is a table of Y + 1 entries, each a
-# result and its keys; a later one takes the place of an earlier one. Z counts the hits. Two words
-# follow the operands: the misses, and how many misses (in sixteenths) one hit pays for.
-def entry_of(n: int, h: int, width: int) -> int:
-    return ld(n, X) + 4 * width * (lshr(h, 40) & ld(n, Y))
-
-
-def recalled(m: int, n: int, entry: int, differs: int) -> int:
-    if differs or ld32(entry, 0) == BAD:
-        return learned(m, n)
-    sto(n, Z, ld(n, Z) + 1)
-    return ld32(entry, 0)
-
-
-def do_recall_1(m: int, n: int) -> int:
-    a = operand(m, n, 1)
-    entry = entry_of(n, mixed(0, a), 2)
-    return recalled(m, n, entry, ld32(entry, 1) ^ a)
-
-
-def do_recall_2(m: int, n: int) -> int:
-    a = operand(m, n, 1)
-    b = operand(m, n, 2)
-    entry = entry_of(n, mixed(mixed(0, a), b), 3)
-    return recalled(m, n, entry, ld32(entry, 1) ^ a | ld32(entry, 2) ^ b)
-
-
-def do_recall_3(m: int, n: int) -> int:
-    a = operand(m, n, 1)
-    b = operand(m, n, 2)
-    c = operand(m, n, 3)
-    entry = entry_of(n, mixed(mixed(mixed(0, a), b), c), 4)
-    return recalled(m, n, entry, ld32(entry, 1) ^ a | ld32(entry, 2) ^ b | ld32(entry, 3) ^ c)
-
-
-def keyed(m: int, n: int) -> int:
-    """The entry for the keys, which are left above the stack: computing them does not use it."""
-    h = 0
-    for i in range(1, ld(n, COUNT)):
-        v = operand(m, n, i)
-        sto32(m, ld(m, TOP) + i, v)
-        h = mixed(h, v)
-    return entry_of(n, h, ld(n, COUNT))
-
-
-def do_recall(m: int, n: int) -> int:
-    entry = keyed(m, n)
-    differs = 0
-    for i in range(1, ld(n, COUNT)):
-        differs |= ld32(entry, i) ^ ld32(m, ld(m, TOP) + i)
-    return recalled(m, n, entry, differs)
-
-
-def do_forget(m: int, n: int) -> int:
-    """What a node becomes for which remembering does not pay."""
-    return operand(m, n, 0)
-
-
-def learned(m: int, n: int) -> int:
-    v = operand(m, n, 0)
-    entry = keyed(m, n)
-    width = ld(n, COUNT)
-    sto32(entry, 0, v)
-    for i in range(1, width):
-        sto32(entry, i, ld32(m, ld(m, TOP) + i))
-    misses = ld(n, OPERANDS + width) + 1
-    if 2 * misses > ld(n, Y):
-        worth = ld(n, OPERANDS + width + 1)
-        if ld(n, Y) < at.FEW_RESULTS:
-            enlarge(m, n)
-        elif ld(n, Z) * worth < 16 * misses:
-            sto(n, 0, ld(m, at.FORGET))
-        elif ld(n, Y) < min(at.MOST_RESULTS, worth << 3) and 16 * ld(n, Z) < worth * misses:
-            enlarge(m, n)
-        misses = 0
-        sto(n, Z, 0)
-    sto(n, OPERANDS + width, misses)
-    return v
-
-
-def enlarge(m: int, n: int) -> None:
-    """Four times as many entries, while there is room."""
-    old = ld(n, X)
-    count = ld(n, Y) + 1
-    width = ld(n, COUNT)
-    if ld(m, at.ARENA) + 16 * width * count <= ld(m, at.ARENA_END):
-        sto(n, X, ld(m, at.ARENA))
-        sto(n, Y, 4 * count - 1)
-        sto(m, at.ARENA, ld(m, at.ARENA) + 16 * width * count)
+def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """A conjunction of which every part must have a value."""
+    into(m, ld(n, OPERANDS), lanes, count, out, free)
+    for j in range(1, ld(n, COUNT)):
+        part = operand(m, n, j, lanes, count, free)
         for i in range(count):
-            if ld32(old, i * width):
-                h = 0
-                for j in range(1, width):
-                    h = mixed(h, ld32(old, i * width + j))
-                for j in range(width):
-                    sto32(entry_of(n, h, width), j, ld32(old, i * width + j))
+            lane = ld32(lanes, i)
+            sto32(out, lane, min(ld32(out, lane), ld32(part, lane)))
+
+
+# ------------------------------------------------------------------------------------- names
+def do_let(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The second operand with the first in slot X. With Y that may be BAD, if it is not used. With
+    Z the second is an action."""
+    value = operand(m, n, 0, lanes, count, free)
+    before = ld(m, ld(n, X))
+    sto(m, ld(n, X), value)
+    into(m, ld(n, OPERANDS + 1), lanes, count, out, free + COLUMN)
+    sto(m, ld(n, X), before)
+    if not ld(n, Y):
+        for i in range(count):
+            if ld32(value, ld32(lanes, i)) == BAD:
+                sto32(out, ld32(lanes, i), BAD)
+                sto(m, at.FAILED, ld(m, at.FAILED) | ld(n, Z))
+
+
+def swap(p: int, q: int, count: int) -> None:
+    for i in range(count):
+        before = ld(p, i)
+        sto(p, i, ld(q, i))
+        sto(q, i, before)
+
+
+def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+    """The operand at the address Y, with the operands in the slots from X on."""
+    if ld(m, at.CALLS) >= at.DEEPEST or free > ld(m, at.STACK) + at.STACK_DEEP:
+        sto(m, at.CALLS, at.DEEPEST)
+        return ld(m, at.CONSTANTS)
+    after = operands(m, n, 0, lanes, count, free)
+    swap(m + 8 * ld(n, X), free, ld(n, COUNT))
+    sto(m, at.CALLS, ld(m, at.CALLS) + 1)
+    into(m, ld(ld(n, Y), 0), lanes, count, out, after)
+    if ld(m, at.CALLS) < at.DEEPEST:  # or else no call is tried any more for these states
+        sto(m, at.CALLS, ld(m, at.CALLS) - 1)
+    swap(m + 8 * ld(n, X), free, ld(n, COUNT))
+    return out
+
+
+def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+    """A part of the state that is read in several places. If many lanes ask, the column X gets it
+    for all; Y is the FRAME for which it has."""
+    frame = ld(m, at.FRAME)
+    if not frame or (ld(n, Y) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
+        return computed(m, ld(n, OPERANDS), lanes, count, out, free)
+    if ld(n, Y) != frame:
+        into(m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), ld(n, X), free)
+        sto(n, Y, frame)
+    return ld(n, X)
+
+
+# -------------------------------------------------------------------------- values with parts
+def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """A function applied to the constant X. That was item Z of the last shape and size, Y."""
+    functions = operand(m, n, 0, lanes, count, free)
+    last = ld(n, Y)
+    place = ld(n, Z)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        f = ld32(functions, lane)
+        if not f & 1 and ld(items(m, f), -1) == last:
+            sto32(out, lane, item(m, f, place))
+        else:
+            found = argument(m, f, ld(n, X))
+            sto32(out, lane, BAD)
+            if found >= 0:
+                last = ld(items(m, f), -1)
+                place = found
+                sto32(out, lane, item(m, f, place))
+    sto(n, Y, last)
+    sto(n, Z, place)
+
+
+def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The value of the shape X whose items are the operands."""
+    queue = operands(m, n, 0, lanes, count, free)
+    waiting = no_drafts(queue)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        to = next_draft(queue, waiting)
+        for j in range(ld(n, COUNT)):
+            sto32(to + ITEMS, j, ld32(ld(free, j), lane))
+        drafted(to, ld(n, X), ld(n, COUNT))
+        if ld(n, X) == at.SET:
+            drafted_set(m, to, ld(n, COUNT))
+        waiting = queued(m, queue, waiting, lane, out)
+    settle(m, queue, waiting, out)
+
+
+def do_python(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """What the function number X of the evaluator makes of the operands."""
+    to = operands(m, n, 0, lanes, count, free)
+    for i in range(count):
+        sto32(to, 0, ld(n, X))
+        for j in range(ld(n, COUNT)):
+            sto32(to, j + 1, ld32(ld(free, j), ld32(lanes, i)))
+        sto32(out, ld32(lanes, i), ask(m, at.COMPUTE, to))
+
+
+# ----------------------------------------------------------------------------------- actions
+def do_either(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    for i in range(ld(n, COUNT)):
+        computed(m, ld(n, OPERANDS + i), lanes, count, out, free)
+
+
+def do_fail(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    sto(m, at.FAILED, 1)
+
+
+def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The second operand where the first is true; the third, if there is one, elsewhere."""
+    guard = computed(m, ld(n, OPERANDS), lanes, count, out, free)
+    no = 0
+    if ld(n, COUNT) > 2:
+        no = having(guard, FALSE, lanes, count, free)
+    chosen = free + 4 * no
+    yes = 0
+    total = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        v = ld32(guard, lane)
+        sto32(chosen, yes, lane)
+        yes += v >> 3
+        total += v
+    if total != TRUE * yes + FALSE * (count - yes):
+        sto(m, at.FAILED, 1)
+    computed(m, ld(n, OPERANDS + 1), chosen, yes, out, free + COLUMN)
+    if no:
+        computed(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
+
+
+def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """An integer with those of the bits X whose guards, the operands, are true. It is negative if
+    one has no value."""
+    bits = ld(n, X)
+    for i in range(count):
+        sto32(out, ld32(lanes, i), 1)
+    for j in range(ld(n, COUNT)):
+        guard = operand(m, n, j, lanes, count, free)
+        bit = 2 * (bits & -bits)
+        for i in range(count):
+            lane = ld32(lanes, i)
+            v = ld32(guard, lane)
+            sto32(out, lane, ld32(out, lane) | (v >> 3) * bit | (v - 1) >> 63)
+        bits &= bits - 1
+
+
+def do_select(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The first X operands. Those among the bits Y only where the others say that they are open."""
+    lists = free + 8 * 32
+    after = lists + ld(n, X) * COLUMN
+    for j in range(ld(n, X)):
+        sto(free, j, lists + j * COLUMN)
+    for j in range(ld(n, X), ld(n, COUNT)):
+        opened = computed(m, ld(n, OPERANDS + j), lanes, count, out, after)
+        for i in range(count):
+            lane = ld32(lanes, i)
+            bits = ld32(opened, lane) - 1 >> 1
+            if bits < 0:
+                sto(m, at.FAILED, 1)
+                return
+            while bits:
+                end = ld(free, ctz(bits))
+                sto32(end, 0, lane)
+                sto(free, ctz(bits), end + 4)
+                bits &= bits - 1
+    for j in range(ld(n, X)):
+        some = lists + j * COLUMN
+        if ld(n, Y) >> j & 1:
+            computed(m, ld(n, OPERANDS + j), some, ld(free, j) - some >> 2, out, after)
+        else:
+            computed(m, ld(n, OPERANDS + j), lanes, count, out, after)

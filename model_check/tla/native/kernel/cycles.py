@@ -13,8 +13,8 @@ from __future__ import annotations
 
 from . import layout as at
 from .control import computed
-from .layout import FALSE, TRUE
-from .states import buffered, seat, stored
+from .layout import BAD, COLUMN, LANES, TRUE
+from .states import acted, buffered, seat, stored
 from .words import ld, ld32, sto, sto32
 
 
@@ -34,15 +34,15 @@ def mark_action(m: int, action: int, bit: int, anything: int) -> int:
     """Note where a fair action is enabled and taken; how many steps it has, or -1 if that cannot
     be computed. A variable of which it says nothing has the value ``anything``."""
     steps = 0
-    for v in range(ld(m, at.STATES)):
-        seat(m, stored(m, v), 0)
-        sto(m, at.STEPS_USED, 0)
-        if computed(m, action) != FALSE:
+    first = 0
+    while first < ld(m, at.STATES):
+        if not acted(m, action, first, min(ld(m, at.STATES) - first, LANES)):
             return -1
         steps += ld(m, at.STEPS_USED)
         for step in range(ld(m, at.STEPS_USED)):
-            flag(m, at.ENABLED, v, bit)
             state = buffered(m, step)
+            v = first + ld32(state, -2)
+            flag(m, at.ENABLED, v, bit)
             for e in range(first_edge(m, v) + 1, first_edge(m, v + 1)):
                 target = stored(m, ld32(ld(m, at.EDGES), e))
                 i = 0
@@ -50,22 +50,35 @@ def mark_action(m: int, action: int, bit: int, anything: int) -> int:
                     i += 1
                 if i == ld(m, at.WIDTH):
                     flag(m, at.TAKEN, e, bit)
+        first += LANES
     return steps
 
 
 def mark_atom(m: int, atom: int, bit: int, of_step: int) -> int:
-    """Note the edges of which an atom is true; 0 if that cannot be computed."""
-    for v in range(ld(m, at.STATES)):
-        seat(m, stored(m, v), 0)
-        found = FALSE if of_step else computed(m, atom)
-        for e in range(first_edge(m, v), first_edge(m, v + 1)):
-            if of_step:
-                seat(m, stored(m, ld32(ld(m, at.EDGES), e)), 1)
-                found = computed(m, atom)
-            if found == TRUE:
-                flag(m, at.TRUTHS, e, bit)
-            elif found != FALSE:
+    """Note the edges of which an atom is true; 0 if that cannot be computed. A lane is an edge if
+    the atom is one of steps, else a state."""
+    every = ld(m, at.EVERY)
+    sources = ld(m, at.STACK)
+    end = ld(m, at.EDGES_USED if of_step else at.STATES)
+    first = 0
+    v = 0
+    while first < end:
+        count = min(end - first, LANES)
+        for i in range(count):
+            v = v + (first + i == first_edge(m, v + 1)) if of_step else first + i
+            sto32(sources, i, v)
+        if of_step:
+            seat(m, 1, stored(m, 0), 1, ld(m, at.EDGES) + 4 * first, every, count)
+        seat(m, 0, stored(m, 0), 1, sources, every, count)
+        found = computed(m, atom, every, count, sources, sources + COLUMN)
+        for i in range(first, first + count):
+            if ld32(found, i - first) == BAD:
                 return 0
+            if ld32(found, i - first) == TRUE:
+                low = i if of_step else first_edge(m, i)
+                for e in range(low, i + 1 if of_step else first_edge(m, i + 1)):
+                    flag(m, at.TRUTHS, e, bit)
+        first += count
     return 1
 
 

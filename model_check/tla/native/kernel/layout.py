@@ -1,25 +1,31 @@
 """Where the kernel and Python find things in the memory that they share.
 
-It holds registers and slots (words), then a stack and the heap (half words).
+It holds registers and slots (words), then the heap (half words).
 
 A **value** has 32 bits. The integer i is ``2 * i + 1``. Any other value is the even place of its
-one copy in the heap: kind, size, a third half word, then the items. A set has its elements by
-rising number; a function has its domain third, and its values in the order of that.
+one copy in the heap: shape, size, then the items. The shape is the kind, but of a function it is
+the domain. A set has its elements by rising number, a function its values in the order of those.
+A **draft** is laid out in the same way, outside of the heap.
 
-An **operand** is the number of a slot, or the address of a **node**: the function that computes it,
-the number of its operands, three words for that function, then the operands.
+A **column** has a value for each lane; a **slot** holds the address of one. An **operand** is the
+number of a slot, or the address of a **node**: the function that computes it, the number of its
+operands, its cost for one lane, three words for that function, then the operands.
 """
 
 # Values. BAD is what the kernel cannot compute: a mistake, a very large number, an infinite set.
-BAD, FALSE, TRUE, FIRST_VALUE = 0, 4, 8, 32
+BAD, DRAFT, FALSE, TRUE, FIRST_VALUE = 0, 2, 4, 8, 32
 LARGEST = (1 << 30) - 1
 LONGEST = 1 << 21
+ITEMS = 8  # bytes before the first item
 
-# Kinds, in the order of CHOOSE.
-NONE, BOOLEAN, INTEGER, STRING, SET, TUPLE, FUNCTION, MODEL = range(8)
+NONE, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = range(8)
 
-# Nodes.
-COUNT, X, Y, Z, OPERANDS = range(1, 6)
+COUNT, COST, X, Y, Z, OPERANDS = range(1, 7)
+MOST_OPERANDS = 4096
+
+LANES = 1024
+SLACK = 64  # bytes after a list that instructions for several items may touch
+COLUMN = 4 * LANES + SLACK
 
 # Hash tables: three registers each. An entry is the upper half of a hash, and a number.
 ENTRIES, BITS, USED = range(3)
@@ -27,37 +33,50 @@ VALUES, KNOWN = 0, 3
 
 # Registers.
 (
-    ASK, TOP, HEAP_USED, HEAP_ROOM, FULL, CALLS, ARENA, ARENA_END, FORGET,
+    ASK, STACK, HEAP_USED, HEAP_ROOM, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT,
+    EVERY, FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, TWINS, DERIVED, EXCHANGES,
     WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, STATES, OUTSIDE, MOST_STATES,
-    STEPS, STEPS_USED, STEPS_ROOM, COUNTS, TARGET, CUT,
-    NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, VIEW, DEADLOCK,
-    EXCHANGES, EXCHANGED, CANDIDATES,
-    EDGES, EDGES_USED, EDGES_ROOM, FIRST_EDGE,
+    PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, COUNTS, TARGET, CUT,
+    NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
+    EDGES, EDGES_USED, EDGES_ROOM, FIRST_EDGE, LINKED,
     ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN,
-) = range(6, 54)  # fmt: skip
+) = range(6, 64)  # fmt: skip
 
-# Slots: the variables, the primed variables, bound names; then constants.
-SLOTS, CONSTANTS, SLOTS_END = 64, 1 << 12, 1 << 16
-STACK = 2 * SLOTS_END
-STACK_END = STACK + 2 * LONGEST
-HEAP = STACK_END + 4 * LONGEST  # what begins before the end of the stack has room
+# Slots: the variables, the primed variables, the origin of a lane, bound names; then constants.
+SLOTS, CONSTANTS, SLOTS_END = 80, 1 << 12, 1 << 15
+HEAP = 2 * SLOTS_END
+
+# Bytes of the stack: beyond which nothing recurs, no node begins, and no node writes.
+STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # What Python is asked, besides the registers NEXT to DEADLOCK for what they compute.
-COMPUTE, ALLOCATE, RELEASE = range(3)
+COMPUTE, ALLOCATE, RELEASE, LOOK = range(4)
+BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
-# How a part of the search ends; a state's number is never below 0.
-BEYOND, STOPPED, NO_ROOM, TOO_MANY = -1, -2, -3, -4
+# How a part of the search ends.
+STOPPED, NO_ROOM, TOO_MANY = -1, -2, -3
 
-# A step in the buffer: its parent, its action, the hash of its key, then the state and the key.
+# A step in the buffer: the lane of its parent, its action, then the state and the key.
 # A state in the store: its parent, then the same.
-STEP_HEAD = 3
-BATCH = 48
+STEP_HEAD = 2
+
+# The columns of a batch of steps. FINAL has the numbers of its new states, by those that they had.
+(
+    MOVING, PARENT, REACHED, PLACE, FINAL, IS_SOUND, IS_ALLOWED, HAS_KEY, IS_WITHIN, IS_SAFE,
+    BATCH_END,
+) = range(0, 11 * COLUMN, COLUMN)  # fmt: skip
+
+# What a loop makes of its body.
+EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
+MOST_ELEMENTS = 4 * LANES
+
+# The books of a node that remembers.
+ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, BOOKS = range(7)
+FEW_RESULTS, MOST_RESULTS = 1 << 12, 1 << 20
 
 # The rank of a node whose component is known.
 CLOSED, AGAIN = -1, -2
 
 MIX = 0x2545F4914F6CDD1D
 DEEPEST = 2_000
-SIEVE_BITS = 10
-EXCHANGED_BITS = 18
-FEW_RESULTS, MOST_RESULTS = (1 << 12) - 1, 1 << 19
+DERIVED_BITS = 18

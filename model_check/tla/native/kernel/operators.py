@@ -1,133 +1,116 @@
-"""Nodes for the operators of TLA+. Each gives BAD unless its operands are of the usual kinds."""
+"""The operators of TLA+, for one lane. Each gives BAD unless its operands are of the usual kinds.
+
+Of each ``op_x`` the library makes the node ``do_x``, by the names of its parameters: ``a``, ``b``
+and ``c`` are the operands, and ``x`` is the word X of the node. One that takes ``to`` may write a
+draft there, and say DRAFT.
+"""
 
 from __future__ import annotations
 
 from . import layout as at
-from .control import operand, stacked
-from .layout import BAD, COUNT, FALSE, FUNCTION, SET, TOP, TRUE, TUPLE, X, Y
+from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
     argument,
-    copied,
+    copy,
+    derived,
     domain_of,
+    drafted,
+    drafted_set,
     integer,
     item,
+    items,
     kind,
     made,
-    made_function,
-    made_set,
+    next_draft,
+    no_drafts,
     numbers,
     position,
-    reserved,
+    queued,
+    settle,
+    shape,
+    shape_for,
     size,
-    third,
     truth,
-    united,
 )
 from .words import div, ld, mod, sto, sto32
 
 
-def equal(a: int, b: int) -> int:
-    """BAD also for 0 beside FALSE and 1 beside TRUE, of which TLA+ does not say it."""
-    return BAD if a * b in (BAD, FALSE, 3 * TRUE) else truth(a == b)
+def op_truth(a: int) -> int:
+    return a if a in (TRUE, FALSE) else BAD
 
 
-def do_equal(m: int, n: int) -> int:
-    return equal(operand(m, n, 0), operand(m, n, 1))
+def op_not(a: int) -> int:
+    """Of a truth value, or BAD."""
+    return (a << 1 | a >> 1) & (TRUE | FALSE)
 
 
-def do_pairwise(m: int, n: int) -> int:
-    """Whether two tuples are equal, given their items in turns."""
-    found = TRUE
-    for i in range(ld(n, COUNT) >> 1):
-        found = min(found, equal(operand(m, n, 2 * i), operand(m, n, 2 * i + 1)))
-    return found
+def op_equal(a: int, b: int) -> int:
+    """BAD also for a number beside a truth value, of which TLA+ does not say it."""
+    other = a + b - (a if a & 1 else b)
+    unsaid = a * b == BAD or ((a ^ b) & 1 and other <= TRUE)
+    return truth(a == b) & (unsaid == 0) * (TRUE | FALSE)
 
 
-def do_is(m: int, n: int) -> int:
+def op_same(x: int, a: int) -> int:
+    """Whether it is X, which is neither a number nor a truth value."""
+    return FALSE * ((a != BAD) + (a == x))
+
+
+def op_is(m: int, x: int, a: int) -> int:
     """Whether the kind of a value is among the bits X."""
-    v = operand(m, n, 0)
-    return truth(ld(n, X) >> kind(m, v) & 1) if v else BAD
+    return truth(x >> kind(m, a) & 1) if a else BAD
 
 
-def do_size(m: int, n: int) -> int:
-    v = operand(m, n, 0)
-    return 2 * size(m, v) + 1 if kind(m, v) == ld(n, X) else BAD
+def op_size(m: int, x: int, a: int) -> int:
+    return 2 * size(m, a) + 1 if shape(m, a) == x else BAD
 
 
 # ----------------------------------------------------------------------------------- numbers
-def do_less(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_less(a: int, b: int) -> int:
     return truth(a < b) if a & b & 1 else BAD
 
 
-def do_at_most(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_at_most(a: int, b: int) -> int:
     return truth(a <= b) if a & b & 1 else BAD
 
 
-def do_plus(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_plus(a: int, b: int) -> int:
     return integer((a >> 1) + (b >> 1)) if a & b & 1 else BAD
 
 
-def do_times(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_times(a: int, b: int) -> int:
     return integer((a >> 1) * (b >> 1)) if a & b & 1 else BAD
 
 
-def do_minus(m: int, n: int) -> int:
-    """Of numbers or of sets."""
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
-    return integer((a >> 1) - (b >> 1)) if a & b & 1 else sifted(m, a, b, 0)
+def op_subtract(a: int, b: int) -> int:
+    return integer((a >> 1) - (b >> 1)) if a & b & 1 else BAD
 
 
-def do_quotient(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_quotient(a: int, b: int) -> int:
     return integer(div(a >> 1, b >> 1)) if a & b & 1 and b >> 1 else BAD
 
 
-def do_remainder(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
+def op_remainder(a: int, b: int) -> int:
     return integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
 
 
-def do_interval(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
-    return numbers(m, a >> 1, b >> 1) if a & b & 1 else BAD
+def op_interval(a: int, b: int, to: int) -> int:
+    return numbers(a >> 1, b >> 1, to) if a & b & 1 else BAD
 
 
-def do_between(m: int, n: int) -> int:
-    low = operand(m, n, 0)
-    v = operand(m, n, 1)
-    high = operand(m, n, 2)
-    if low & high & 1 and kind(m, v) == at.MODEL:
-        return FALSE
-    return truth(low <= v <= high) if low & v & high & 1 else BAD
+def op_between(m: int, a: int, b: int, c: int) -> int:
+    if a & b & c & 1:
+        return truth(a <= b <= c)
+    return FALSE if a & c & 1 and shape(m, b) > at.INTEGER else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
-def do_set(m: int, n: int) -> int:
-    return made_set(m, ld(n, COUNT)) if stacked(m, n) else BAD
+def op_in(m: int, a: int, b: int) -> int:
+    return truth(position(m, b, a) >= 0) if a and shape(m, b) == SET else BAD
 
 
-def do_in(m: int, n: int) -> int:
-    v = operand(m, n, 0)
-    s = operand(m, n, 1)
-    return truth(position(m, s, v) >= 0) if v and kind(m, s) == SET else BAD
-
-
-def do_subset(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
-    if kind(m, a) != SET or kind(m, b) != SET:
+def op_subset(m: int, a: int, b: int) -> int:
+    if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     for i in range(size(m, a)):
         if position(m, b, item(m, a, i)) < 0:
@@ -135,197 +118,227 @@ def do_subset(m: int, n: int) -> int:
     return TRUE
 
 
-def do_cup(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
-    if (
-        kind(m, a) == SET
-        and kind(m, b) == SET
-        and size(m, b) == 1
-        and position(m, a, item(m, b, 0)) >= 0
-    ):
+def op_with(m: int, a: int, b: int, to: int) -> int:
+    """``a \\cup {b}``"""
+    if shape(m, a) != SET or b == BAD:
+        return BAD
+    if position(m, a, b) >= 0:
         return a
-    return united(m, a, b)
+    below = 0
+    for i in range(size(m, a)):
+        below += item(m, a, i) < b
+    copy(to + ITEMS, items(m, a), size(m, a))
+    sto32(to + ITEMS, below, b)
+    copy(to + ITEMS + 4 * below + 4, items(m, a) + 4 * below, size(m, a) - below)
+    return drafted(to, SET, size(m, a) + 1)
 
 
-def sifted(m: int, a: int, b: int, inside: int) -> int:
-    """The elements of a set that are inside another, or those that are not."""
-    if kind(m, a) != SET or kind(m, b) != SET:
+def op_cup(m: int, a: int, b: int, to: int) -> int:
+    return united(m, a, b, to)
+
+
+def united(m: int, a: int, b: int, to: int) -> int:
+    if shape(m, a) != SET or shape(m, b) != SET:
+        return BAD
+    end = to + ITEMS
+    i = 0
+    j = 0
+    while i < size(m, a) and j < size(m, b):
+        x = item(m, a, i)
+        y = item(m, b, j)
+        sto32(end, 0, min(x, y))
+        end += 4
+        i += x <= y
+        j += y <= x
+    end = copy(copy(end, items(m, a) + 4 * i, size(m, a) - i), items(m, b) + 4 * j, size(m, b) - j)
+    count = end - to - ITEMS >> 2
+    return a if count == size(m, a) else drafted(to, SET, count)
+
+
+def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
+    """With X the elements of a set that are in another, else those that are not."""
+    if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     count = 0
     for i in range(size(m, a)):
-        sto32(m, ld(m, TOP) + count, item(m, a, i))
-        count += (position(m, b, item(m, a, i)) >= 0) == inside
-    return a if count == size(m, a) else made(m, SET, count, 0)
+        v = item(m, a, i)
+        sto32(to + ITEMS, count, v)
+        count += (position(m, b, v) >= 0) == x
+    return a if count == size(m, a) else drafted(to, SET, count)
 
 
-def do_cap(m: int, n: int) -> int:
-    return sifted(m, operand(m, n, 0), operand(m, n, 1), 1)
-
-
-def do_union(m: int, n: int) -> int:
-    s = operand(m, n, 0)
-    if kind(m, s) != SET:
+def op_union(m: int, a: int, to: int) -> int:
+    if shape(m, a) != SET:
         return BAD
-    to = ld(m, TOP)
-    for i in range(size(m, s)):
-        part = item(m, s, i)
-        if kind(m, part) != SET or to > at.STACK_END:
+    end = to + ITEMS
+    for i in range(size(m, a)):
+        part = item(m, a, i)
+        if shape(m, part) != SET or end - to > 8 * at.LONGEST:
             return BAD
-        to = copied(m, part, 0, size(m, part), to)
-    return made_set(m, to - ld(m, TOP))
+        end = copy(end, items(m, part), size(m, part))
+    return drafted_set(m, to, end - to - ITEMS >> 2)
 
 
-def do_subsets(m: int, n: int) -> int:
-    s = operand(m, n, 0)
-    top = reserved(m, 1 << size(m, s)) if kind(m, s) == SET and size(m, s) <= 20 else 0
-    if not top:
+def op_subsets(m: int, a: int, to: int) -> int:
+    if shape(m, a) != SET or size(m, a) > 20:
         return BAD
-    for chosen in range(1 << size(m, s)):
+    part = to + ITEMS + (4 << size(m, a))
+    for chosen in range(1 << size(m, a)):
         count = 0
-        for i in range(size(m, s)):
-            sto32(m, ld(m, TOP) + count, item(m, s, i))
+        for i in range(size(m, a)):
+            sto32(part + ITEMS, count, item(m, a, i))
             count += chosen >> i & 1
-        sto32(m, top + chosen, made(m, SET, count, 0))
-    sto(m, TOP, top)
-    return made_set(m, 1 << size(m, s))
+        sto32(to + ITEMS, chosen, made(m, drafted(part, SET, count), part))
+    return drafted_set(m, to, 1 << size(m, a))
 
 
-def do_product(m: int, n: int) -> int:
+def op_product(m: int, a: int, to: int) -> int:
     """Of a function whose values are sets, all functions that choose an element of each."""
-    f = operand(m, n, 0)
-    domain = domain_of(m, f)
-    if not domain:
+    if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
     count = 1
-    for i in range(size(m, f)):
-        if kind(m, item(m, f, i)) != SET or count > at.LONGEST:
+    for i in range(size(m, a)):
+        if shape(m, item(m, a, i)) != SET:
             return BAD
-        count *= size(m, item(m, f, i))
-    top = reserved(m, count)
-    if not top:
-        return BAD
+        count *= size(m, item(m, a, i))
+        if count > at.LONGEST:
+            return BAD
+    queue = to + ITEMS + 4 * count
+    waiting = no_drafts(queue)
     for chosen in range(count):
         rest = chosen
-        for i in range(size(m, f)):
-            s = item(m, f, i)
-            sto32(m, top + count + i, item(m, s, mod(rest, size(m, s))))
+        part = next_draft(queue, waiting)
+        for i in range(size(m, a)):
+            s = item(m, a, i)
+            sto32(part + ITEMS, i, item(m, s, mod(rest, size(m, s))))
             rest = div(rest, size(m, s))
-        sto32(m, top + chosen, made_function(m, domain))
-    sto(m, TOP, top)
-    return made_set(m, count)
+        drafted(part, shape(m, a), size(m, a))
+        waiting = queued(m, queue, waiting, chosen, to + ITEMS)
+    settle(m, queue, waiting, to + ITEMS)
+    return drafted_set(m, to, count)
+
+
+def op_ordered(m: int, a: int, to: int) -> int:
+    return derived(m, a, 0, to) if shape(m, a) == SET else BAD
 
 
 # --------------------------------------------------------------------------------- functions
-def do_record(m: int, n: int) -> int:
-    return made_function(m, ld(n, X)) if stacked(m, n) else BAD
+def op_apply(m: int, a: int, b: int) -> int:
+    i = argument(m, a, b)
+    return BAD if i < 0 else item(m, a, i)
 
 
-def do_apply(m: int, n: int) -> int:
-    f = operand(m, n, 0)
-    i = argument(m, f, operand(m, n, 1))
-    return BAD if i < 0 else item(m, f, i)
-
-
-def do_field(m: int, n: int) -> int:
-    """The same for a constant argument, which was the element Y of the last domain, X."""
-    f = operand(m, n, 0)
-    if kind(m, f) == FUNCTION and third(m, f) == ld(n, X):
-        return item(m, f, ld(n, Y))
-    i = argument(m, f, operand(m, n, 1))
-    if i < 0:
-        return BAD
-    sto(n, X, third(m, f))
-    sto(n, Y, i)
-    return item(m, f, i)
-
-
-def do_has(m: int, n: int) -> int:
-    f = operand(m, n, 0)
-    i = argument(m, f, operand(m, n, 1))
+def op_has(m: int, a: int, b: int) -> int:
+    i = argument(m, a, b)
     return BAD if i < -1 else truth(i >= 0)
 
 
-def do_domain(m: int, n: int) -> int:
-    return domain_of(m, operand(m, n, 0))
+def op_domain(m: int, a: int, to: int) -> int:
+    return domain_of(m, a, to)
 
 
-def do_range(m: int, n: int) -> int:
-    f = operand(m, n, 0)
-    if kind(m, f) != TUPLE and kind(m, f) != FUNCTION:
+def op_range(m: int, a: int, to: int) -> int:
+    if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
-    copied(m, f, 0, size(m, f), ld(m, TOP))
-    return made_set(m, size(m, f))
+    copy(to + ITEMS, items(m, a), size(m, a))
+    return drafted_set(m, to, size(m, a))
 
 
-def do_put(m: int, n: int) -> int:
-    f = operand(m, n, 0)
-    key = operand(m, n, 1)
-    v = operand(m, n, 2)
-    i = argument(m, f, key)
-    if i < -1 or v == BAD:
+def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
+    """With X, the new value is needed only within the domain."""
+    i = argument(m, a, b)
+    if i < 0:
+        return a if i == -1 and (x or c) else BAD
+    if item(m, a, i) == c:
+        return a
+    copy(to, items(m, a) - ITEMS, size(m, a) + 2)
+    sto32(to + ITEMS, i, c)
+    return at.DRAFT
+
+
+def op_merge(m: int, a: int, b: int, to: int) -> int:
+    first = made(m, domain_of(m, a, to), to)
+    second = made(m, domain_of(m, b, to), to)
+    domain = made(m, united(m, first, second, to), to)
+    if domain == BAD:
         return BAD
-    if i < 0 or item(m, f, i) == v:
-        return f
-    copied(m, f, 0, size(m, f), ld(m, TOP))
-    sto32(m, ld(m, TOP) + i, v)
-    return made(m, kind(m, f), size(m, f), third(m, f))
-
-
-def do_merge(m: int, n: int) -> int:
-    f = operand(m, n, 0)
-    g = operand(m, n, 1)
-    domain = united(m, domain_of(m, f), domain_of(m, g))
-    for i in range(size(m, domain)):
-        key = item(m, domain, i)
-        first = g if argument(m, f, key) < 0 else f
-        sto32(m, ld(m, TOP) + i, item(m, first, argument(m, first, key)))
-    return made_function(m, domain) if domain else BAD
+    i = 0
+    j = 0
+    for k in range(size(m, domain)):
+        key = item(m, domain, k)
+        in_first = (i < size(m, a)) & (item(m, first, i) == key)
+        sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
+        i += in_first
+        j += (j < size(m, b)) & (item(m, second, j) == key)
+    return drafted(to, shape_for(m, domain), size(m, domain))
 
 
 # --------------------------------------------------------------------------------- sequences
-def do_tuple(m: int, n: int) -> int:
-    return made(m, TUPLE, ld(n, COUNT), 0) if stacked(m, n) else BAD
-
-
-def do_append(m: int, n: int) -> int:
-    q = operand(m, n, 0)
-    v = operand(m, n, 1)
-    if kind(m, q) != TUPLE:
+def op_append(m: int, a: int, b: int, to: int) -> int:
+    if shape(m, a) != TUPLE:
         return BAD
-    sto32(m, copied(m, q, 0, size(m, q), ld(m, TOP)), v)
-    return made(m, TUPLE, size(m, q) + 1, 0)
+    sto32(copy(to + ITEMS, items(m, a), size(m, a)), 0, b)
+    return drafted(to, TUPLE, size(m, a) + 1)
 
 
-def do_concat(m: int, n: int) -> int:
-    a = operand(m, n, 0)
-    b = operand(m, n, 1)
-    if kind(m, a) != kind(m, b) or (kind(m, a) != TUPLE and kind(m, a) != at.STRING):
+def op_concat(m: int, a: int, b: int, to: int) -> int:
+    of = shape(m, a)
+    if of == shape(m, b) and of in (TUPLE, at.STRING):
+        copy(copy(to + ITEMS, items(m, a), size(m, a)), items(m, b), size(m, b))
+        return drafted(to, of, size(m, a) + size(m, b))
+    return BAD
+
+
+def op_head(m: int, a: int) -> int:
+    return item(m, a, 0) if shape(m, a) == TUPLE and size(m, a) else BAD
+
+
+def op_tail(m: int, a: int, to: int) -> int:
+    if shape(m, a) != TUPLE or not size(m, a):
         return BAD
-    copied(m, b, 0, size(m, b), copied(m, a, 0, size(m, a), ld(m, TOP)))
-    return made(m, kind(m, a), size(m, a) + size(m, b), 0)
+    copy(to + ITEMS, items(m, a) + 4, size(m, a) - 1)
+    return drafted(to, TUPLE, size(m, a) - 1)
 
 
-def do_head(m: int, n: int) -> int:
-    q = operand(m, n, 0)
-    return item(m, q, 0) if kind(m, q) == TUPLE and size(m, q) else BAD
-
-
-def do_tail(m: int, n: int) -> int:
-    q = operand(m, n, 0)
-    if kind(m, q) != TUPLE or not size(m, q):
+def op_sub_seq(m: int, a: int, b: int, c: int, to: int) -> int:
+    if shape(m, a) != TUPLE or not b & c & 1:
         return BAD
-    copied(m, q, 1, size(m, q), ld(m, TOP))
-    return made(m, TUPLE, size(m, q) - 1, 0)
+    if b > c:
+        return drafted(to, TUPLE, 0)
+    if b >> 1 < 1 or c >> 1 > size(m, a):
+        return BAD
+    copy(to + ITEMS, items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
+    return drafted(to, TUPLE, (c - b >> 1) + 1)
 
 
-def do_sub_seq(m: int, n: int) -> int:
-    q = operand(m, n, 0)
-    low = operand(m, n, 1)
-    high = operand(m, n, 2)
-    if kind(m, q) != TUPLE or not low & high & 1:
-        return BAD
-    if low <= high and (low >> 1 < 1 or high >> 1 > size(m, q)):
-        return BAD
-    copied(m, q, (low >> 1) - 1, high >> 1, ld(m, TOP))
-    return made(m, TUPLE, max((high >> 1) - (low >> 1) + 1, 0), 0)
+# ---------------------------------------------------------------------------------- symmetry
+def op_least(m: int, a: int, b: int, to: int) -> int:
+    """Those of a tuple of exchanges that make the least number of a value."""
+    if size(m, a) < 2:
+        return a
+    best = 1 << 32
+    kept = 0
+    for j in range(size(m, a)):
+        v = derived(m, b, item(m, a, j), to + ITEMS + 4 * size(m, a))
+        if v < best:
+            best = v
+            kept = 0
+        sto32(to + ITEMS, kept, item(m, a, j))
+        kept += v == best
+    sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, a))
+    return drafted(to, TUPLE, kept)
+
+
+def op_exchanged(m: int, a: int, b: int, to: int) -> int:
+    """What the first of such a tuple makes of it."""
+    return derived(m, b, item(m, a, 0), to) if a else BAD
+
+
+def op_watched(m: int, x: int, a: int, to: int) -> int:
+    """A set whose order matters. The word at the address X is set if SYMMETRY may change that."""
+    if shape(m, a) == SET and size(m, a) > 1 and not ld(x, 0):
+        ordered = derived(m, a, 0, to)
+        for j in range(size(m, ld(m, at.EXCHANGES))):
+            if derived(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
+                sto(x, 0, 1)
+    return a

@@ -1,16 +1,17 @@
-"""Breadth-first search, step for step as the evaluator's.
+"""Breadth-first search. Claims are computed for many steps at once, and then judged in the order
+of the steps, as the evaluator does.
 
 States within the constraints fill the store from its start, in the order in which they are met; the
 others fill it from its end. A state is told from others by its key, which is compared whole: the
-state itself, what the VIEW sees, or the least of all that SYMMETRY makes of it.
+state itself, what the VIEW sees, or the least of all that SYMMETRY makes of that.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .control import computed, operand
-from .layout import BAD, FALSE, SLOTS, STEP_HEAD, TRUE, WIDTH
-from .values import ask, entered, exchanged, finished, item, made, mixed, size
+from .control import computed, having, into, operand, operands
+from .layout import BAD, COLUMN, FALSE, LANES, SLOTS, STEP_HEAD, TRUE, WIDTH
+from .values import alike, ask, copy, fill, grow, hashed
 from .words import ld, ld32, prefetch, sto, sto32
 
 
@@ -22,247 +23,333 @@ def buffered(m: int, number: int) -> int:
     return ld(m, at.STEPS) + 4 * (number * (ld(m, at.RECORD) + STEP_HEAD) + STEP_HEAD)
 
 
-def seat(m: int, state: int, primed: int) -> None:
-    """Make a state that of the variables, or of the primed ones."""
+def seat(m: int, primed: int, rows: int, head: int, numbers: int, lanes: int, count: int) -> None:
+    """Make some rows of the store or the buffer the variables, or the primed ones."""
     width = ld(m, WIDTH)
-    for i in range(width):
-        sto(m, SLOTS + primed * width + i, ld32(state, i))
+    step = 4 * (ld(m, at.RECORD) + head)
+    columns = ld(m, SLOTS + primed * width)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        row = rows + step * ld32(numbers, lane)
+        for j in range(width):
+            sto32(columns + j * COLUMN, lane, ld32(row, j))
+    sto(m, at.FRAMES, ld(m, at.FRAMES) + 1)
+    sto(m, at.FRAME, ld(m, at.FRAMES))
+    sto(m, at.FRAME_LANES, lanes)
+    sto(m, at.FRAME_COUNT, count)
     sto(m, at.CALLS, 0)
 
 
-def alike(a: int, b: int, width: int) -> int:
-    differs = 0
-    for i in range(width):
-        differs |= ld32(a, i) ^ ld32(b, i)
-    return differs == 0
-
-
-def do_step(m: int, n: int) -> int:
-    """Note a step of the action X. It is false, so that the search for others goes on."""
+def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Note a step of the action X. The first operand says which of the PARENTS it leaves; the
+    others are for the variables that Y lists."""
     used = ld(m, at.STEPS_USED)
-    if used >= ld(m, at.STEPS_ROOM):
-        sto(m, at.FULL, 1)
-        return BAD
-    state = buffered(m, used)
-    sto32(state, -2, ld(n, at.X))
-    for i in range(ld(n, at.COUNT)):
-        v = operand(m, n, i)
-        if v == BAD:
-            return BAD
-        sto32(state, i, v)
-    sto(m, at.STEPS_USED, used + 1)
-    return FALSE
+    if used + count > ld(m, at.STEPS_ROOM):
+        sto(m, at.FAILED, 1)
+        return
+    sto(m, at.STEPS_USED, used + count)
+    origins = operand(m, n, 0, lanes, count, free)
+    rows = buffered(m, used)
+    parents = ld(m, at.PARENTS)
+    record = ld(m, at.RECORD)
+    width = ld(m, WIDTH)
+    for i in range(count):
+        row = rows + 4 * (record + STEP_HEAD) * i
+        origin = ld32(origins, ld32(lanes, i))
+        sto32(row, -2, origin)
+        sto32(row, -1, ld(n, at.X))
+        copy(row, parents + 4 * (record + 1) * origin, width)
+    for j in range(1, ld(n, at.COUNT)):
+        values = operand(m, n, j, lanes, count, free)
+        to = rows + 4 * ld(ld(n, at.Y), j - 1)
+        for i in range(count):
+            v = ld32(values, ld32(lanes, i))
+            sto32(to, (record + STEP_HEAD) * i, v)
+            if v == BAD:
+                sto(m, at.FAILED, 1)
 
 
-def answered(m: int, register: int, parent: int) -> int:
-    """A constraint or the view, by the evaluator if need be; BAD to stop."""
-    v = computed(m, ld(m, register))
-    return v if v != BAD else ask(m, register, parent)
+def do_key(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Give the steps that TARGET lists their keys; true if all parts have values."""
+    operands(m, n, 0, lanes, count, free)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        key = buffered(m, ld32(ld(m, at.TARGET), lane)) + 4 * ld(m, at.KEY)
+        sto32(out, lane, TRUE)
+        for j in range(ld(n, at.COUNT)):
+            sto32(key, j, ld32(ld(free, j), lane))
+            if ld32(key, j) == BAD:
+                sto32(out, lane, BAD)
 
 
-def upheld(m: int, register: int, parent: int) -> int:
-    """Whether the search goes on: claims that are not plainly true are the evaluator's to judge."""
-    return computed(m, ld(m, register)) == TRUE or ask(m, register, parent)
+def acted(m: int, action: int, first: int, count: int) -> int:
+    """Fill the buffer with the steps out of some states; whether all could be computed."""
+    every = ld(m, at.EVERY)
+    sto(m, at.PARENTS, stored(m, first))
+    sto(m, at.STEPS_USED, 0)
+    sto(m, at.FAILED, 0)
+    seat(m, 0, stored(m, first), 1, every, every, count)
+    computed(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
+    return not ld(m, at.FAILED) | ld(m, at.FULL)
 
 
-def least(m: int, state: int, key: int) -> None:
-    """Variable by variable, only those exchanges stay in question that give the least value."""
-    candidates = ld(m, at.CANDIDATES)
-    count = size(m, ld(m, at.EXCHANGES))
-    for j in range(count):
-        sto32(candidates, j, item(m, ld(m, at.EXCHANGES), j))
-    for i in range(ld(m, WIDTH)):
-        best = 1 << 32
-        kept = 0
-        for j in range(count):
-            by = ld32(candidates, j)
-            v = exchanged(m, ld32(state, i), by) if size(m, by) else ld32(state, i)
-            if v < best:
-                best = v
-                kept = 0
-            if v == best:
-                sto32(candidates, kept, by)
-                kept += 1
-        count = kept
-        sto32(key, i, best)
+def constant(m: int, x: int) -> int:
+    """The value of an operand that reads no variable."""
+    sto(m, at.CALLS, 0)
+    return ld32(computed(m, x, ld(m, at.EVERY), 1, ld(m, at.STACK), ld(m, at.STACK) + COLUMN), 0)
 
 
-def viewed(m: int, state: int, parent: int) -> int:
-    """The least that the VIEW sees of a state and of what SYMMETRY makes of it; BAD to stop."""
-    sto(m, at.TARGET, state)
-    seat(m, state, 0)
-    inside = answered(m, at.WITHIN, parent)
-    if inside != TRUE:  # it stands for no other state: its key is of a kind that no view has
-        for i in range(ld(m, WIDTH)):
-            sto32(m, ld(m, at.TOP) + i, ld32(state, i))
-        return made(m, at.NONE, ld(m, WIDTH), 0) if inside else BAD
-    best = answered(m, at.VIEW, parent)
-    for j in range(1, size(m, ld(m, at.EXCHANGES))):
-        for i in range(ld(m, WIDTH)):
-            sto(m, SLOTS + i, exchanged(m, ld32(state, i), item(m, ld(m, at.EXCHANGES), j)))
-        v = answered(m, at.VIEW, parent)
-        best = min(best, v) if best and v else BAD
-    return best
+# ------------------------------------------------------------------- the steps of one batch
+# Here a lane is a step. ``steps`` has its number in the buffer; ``c`` is the address of columns.
+def screened(m: int, steps: int, count: int, first: int, c: int) -> int:
+    """Compute what is claimed of steps, and their keys. Those that lead on are listed as MOVING,
+    and counted."""
+    lanes = c + at.MOVING
+    free = c + at.BATCH_END
+    moving = 0
+    for i in range(count):
+        row = buffered(m, ld32(steps, i))
+        parent = first + ld32(row, -2)
+        sto32(c + at.PARENT, i, parent)
+        sto32(c + at.REACHED, i, parent)
+        sto32(lanes, moving, i)
+        moving += 1 if first < 0 else 1 - alike(row, stored(m, parent), ld(m, WIDTH))
+    fill(c + at.IS_SOUND, TRUE, count)
+    fill(c + at.IS_ALLOWED, TRUE, count)
+    fill(c + at.HAS_KEY, TRUE, count)
+    if first >= 0 and ld(m, at.STEP_HOLDS):
+        seat(m, 0, stored(m, 0), 1, c + at.PARENT, lanes, moving)
+        seat(m, 1, buffered(m, 0), STEP_HEAD, steps, lanes, moving)
+        into(m, ld(m, at.STEP_HOLDS), lanes, moving, c + at.IS_SOUND, free)
+        into(m, ld(m, at.ALLOWED), lanes, moving, c + at.IS_ALLOWED, free)
+        for i in range(having(c + at.IS_ALLOWED, BAD, lanes, moving, free)):
+            lane = ld32(free, i)
+            sto32(c + at.IS_ALLOWED, lane, asked(m, at.ALLOWED, steps, lane, c))
+        moving = having(c + at.IS_ALLOWED, TRUE, lanes, moving, lanes)
+    if ld(m, at.KEYS):
+        seat(m, 0, buffered(m, 0), STEP_HEAD, steps, lanes, moving)
+        sto(m, at.TARGET, steps)
+        into(m, ld(m, at.KEYS), lanes, moving, c + at.HAS_KEY, free)
+        moving = having(c + at.HAS_KEY, TRUE, lanes, moving, lanes)
+    return moving
 
 
-def prepared(m: int, state: int, parent: int) -> int:
-    """Give a step its key and the hash of that, or -1 if it changes nothing; 0 to stop."""
-    key = state + 4 * ld(m, at.KEY)
-    if parent >= 0 and alike(state, stored(m, parent), ld(m, WIDTH)):
-        sto32(state, -1, -1)
-        return 1
-    if ld(m, at.VIEW):
-        sto32(key, 0, viewed(m, state, parent))
-        if ld32(key, 0) == BAD:
-            return 0
-    elif ld(m, at.EXCHANGES):
-        least(m, state, key)
-    h = 0
-    for i in range(ld(m, at.KEY_WIDTH)):
-        h = mixed(h, ld32(key, i))
-    h = finished(h)
-    sto32(state, -1, h)
-    prefetch(ld(m, at.KNOWN), h >> (31 - ld(m, at.KNOWN + at.BITS)))
-    return 1
+def asked(m: int, what: int, steps: int, lane: int, c: int) -> int:
+    """What the evaluator says of a step; 0 to stop."""
+    sto(m, at.TARGET, buffered(m, ld32(steps, lane)))
+    return ask(m, what, ld32(c + at.PARENT, lane))
 
 
-def met(m: int, state: int, parent: int) -> int:
-    """The number of a state, which is judged if it is new; or BEYOND, or why to stop."""
-    h = ld32(state, -1)
+def look_up(m: int, steps: int, moving: int, c: int) -> None:
+    """Note which state each step has REACHED. A new one gets the next number for now, and the
+    step the PLACE of its entry in the table."""
     table = ld(m, at.KNOWN)
     bits = ld(m, at.KNOWN + at.BITS)
+    record = ld(m, at.RECORD)
+    width = ld(m, at.KEY_WIDTH)
     key = 4 * ld(m, at.KEY)
-    place = h >> (31 - bits)
-    while ld(table, place):
-        if ld(table, place) >> 32 == h:
-            number = (ld(table, place) & 0xFFFFFFFF) - 1
-            if alike(stored(m, number) + key, state + key, ld(m, at.KEY_WIDTH)):
-                return number if number < ld(m, at.STATES) else at.BEYOND
-        place = (place + 1) & ((1 << bits) - 1)
+    keys = buffered(m, 0) + key
+    known = stored(m, -1) + key
+    hashes = c + at.BATCH_END
+    new = ld(m, at.STATES)
+    for i in range(moving):
+        h = hashed(keys + 4 * (record + STEP_HEAD) * ld32(steps, ld32(c + at.MOVING, i)), width)
+        sto32(hashes, i, h)
+        prefetch(table, h >> (31 - bits))
+    fill(hashes + 4 * moving, 0, 16)
+    for i in range(moving):
+        prefetch(table, ld32(hashes, i + 15) >> (31 - bits))
+        h = ld32(hashes, i + 7)
+        entry = ld(table, h >> (31 - bits))
+        prefetch(known + 4 * (record + 1) * (entry & 0xFFFFFFFF) * (entry >> 32 == h), 0)
+        lane = ld32(c + at.MOVING, i)
+        mine = keys + 4 * (record + STEP_HEAD) * ld32(steps, lane)
+        h = ld32(hashes, i)
+        place = h >> (31 - bits)
+        while True:
+            entry = ld(table, place)
+            number = entry & 0xFFFFFFFF
+            if not entry:
+                new += 1
+                number = new
+                copy(known - key + 4 * (record + 1) * number, mine - key, record)
+                sto(table, place, h << 32 | number)
+                sto32(c + at.PLACE, lane, place)
+                break
+            if entry >> 32 == h and alike(known + 4 * (record + 1) * number, mine, width):
+                break
+            place = (place + 1) & ((1 << bits) - 1)
+        sto32(c + at.REACHED, lane, number - 1)
+    sto(m, at.KNOWN + at.USED, ld(m, at.KNOWN + at.USED) + new - ld(m, at.STATES))
+
+
+def admitted(m: int, steps: int, lane: int, c: int, before: int) -> int:
+    """Give a new state its place for good; 0, or why to stop."""
+    inside = ld32(c + at.IS_WITHIN, lane)
+    if inside == BAD:
+        inside = asked(m, at.WITHIN, steps, lane, c)
     number = ld(m, at.STATES)
-    if ld(m, at.FULL) or number + ld(m, at.OUTSIDE) >= ld(m, at.STORE_ROOM):
-        return at.NO_ROOM
-    seat(m, state, 0)
-    inside = answered(m, at.WITHIN, parent)
+    row = buffered(m, ld32(steps, lane))
     if inside == BAD:
         return at.STOPPED
-    if inside != TRUE:
+    if inside == FALSE:
         sto(m, at.OUTSIDE, ld(m, at.OUTSIDE) + 1)
         number = ld(m, at.STORE_ROOM) - ld(m, at.OUTSIDE)
     elif number >= ld(m, at.MOST_STATES):
         return at.TOO_MANY
     else:
         sto(m, at.STATES, number + 1)
+        counts = ld(m, at.COUNTS) + 32 * ld32(row, -1)
+        sto(counts, 2, ld(counts, 2) + (ld32(c + at.PARENT, lane) >= 0))
     to = stored(m, number)
-    sto32(to, -1, parent)
-    for i in range(ld(m, at.RECORD)):
-        sto32(to, i, ld32(state, i))
-    entered(m, at.KNOWN, place, h << 32 | number + 1)
-    if not upheld(m, at.HOLDS, parent):
-        return at.STOPPED
-    return number if inside == TRUE else at.BEYOND
-
-
-def taken(m: int, state: int, parent: int) -> int:
-    """Judge a step, then as ``met``."""
-    sto(m, at.TARGET, state)
-    if parent >= 0 and ld(m, at.STEP_HOLDS):
-        seat(m, stored(m, parent), 0)
-        seat(m, state, 1)
-        if not upheld(m, at.STEP_HOLDS, parent):
-            return at.STOPPED
-        allowed = answered(m, at.ALLOWED, parent)
-        if allowed != TRUE:
-            sto(m, at.CUT, 1)
-            seat(m, state, 0)
-            return at.BEYOND if allowed and upheld(m, at.HOLDS, parent) else at.STOPPED
-    return met(m, state, parent)
-
-
-def linked(m: int, parent: int, to: int) -> None:
-    """Keep an edge, once."""
-    used = ld(m, at.EDGES_USED)
-    if used >= ld(m, at.EDGES_ROOM):
-        sto(m, at.FULL, 1)
-        return
-    for e in range(max(ld(ld(m, at.FIRST_EDGE), parent), used - 64), used):
-        if ld32(ld(m, at.EDGES), e) == to:
-            return
-    sto32(ld(m, at.EDGES), used, to)
-    sto(m, at.EDGES_USED, used + 1)
-    sto(ld(m, at.FIRST_EDGE), parent + 1, used + 1)
-
-
-def begin(m: int, first: int, end: int) -> int:
-    """Meet some of the initial states, which are in the buffer; 0, or why to stop."""
-    for i in range(first, end):
-        if not prepared(m, buffered(m, i), -1):
-            return at.STOPPED
-    for i in range(first, end):
-        to = taken(m, buffered(m, i), -1)
-        if to < at.BEYOND:
-            return to
+    sto32(to, -1, ld32(c + at.PARENT, lane))
+    sto32(c + at.FINAL, ld32(c + at.REACHED, lane) - before, number)
+    if number != ld32(c + at.REACHED, lane):
+        for i in range(ld(m, at.RECORD)):
+            sto32(to, i, ld32(row, i))
+        entry = ld(m, at.KNOWN) + 8 * ld32(c + at.PLACE, lane)
+        sto(entry, 0, ld(entry, 0) >> 32 << 32 | number + 1)
     return 0
 
 
-def gathered(m: int, first: int, end: int) -> int:
-    """Fill the buffer with the steps of a few states, so that memory is asked about all at once;
-    the state after those, or STOPPED. One that the evaluator must see comes first in its batch."""
-    sto(m, at.STEPS_USED, 0)
-    for parent in range(first, end):
-        before = ld(m, at.STEPS_USED)
-        if before >= at.BATCH:
-            return parent
-        seat(m, stored(m, parent), 0)
-        failed = computed(m, ld(m, at.NEXT)) != FALSE
-        if failed or (ld(m, at.STEPS_USED) == before and ld(m, at.DEADLOCK)):
-            sto(m, at.STEPS_USED, before)
-            if parent > first:
-                return parent
-            if not ask(m, at.NEXT if failed else at.DEADLOCK, parent):
-                return at.STOPPED
-        for i in range(before, ld(m, at.STEPS_USED)):
-            sto32(buffered(m, i), -3, parent)
-            if not prepared(m, buffered(m, i), parent):
-                return at.STOPPED
-    return end
+def judged(m: int, steps: int, lane: int, c: int, before: int) -> int:
+    """What is not plainly true of a step or its state is the evaluator's; 0, or why to stop."""
+    if ld32(c + at.IS_SOUND, lane) != TRUE and not asked(m, at.STEP_HOLDS, steps, lane, c):
+        return at.STOPPED
+    if ld32(c + at.HAS_KEY, lane) != TRUE:
+        asked(m, at.KEYS, steps, lane, c)
+        return at.STOPPED
+    if ld32(c + at.IS_ALLOWED, lane) != TRUE:
+        sto(m, at.CUT, 1)
+    elif ld32(c + at.PLACE, lane) < 0:
+        return 0
+    else:
+        why = admitted(m, steps, lane, c, before)
+        if why:
+            return why
+    if ld32(c + at.IS_SAFE, lane) != TRUE and not asked(m, at.HOLDS, steps, lane, c):
+        return at.STOPPED
+    return 0
 
 
-def counted(m: int, state: int, parent: int) -> int:
-    """As ``taken``. Each action has four counts: steps, states that enable it, states that it
-    discovers, and the last state that enabled it."""
-    counts = ld(m, at.COUNTS) + 32 * ld32(state, -2)
-    sto(counts, 0, ld(counts, 0) + 1)
-    sto(counts, 1, ld(counts, 1) + (ld(counts, 3) != parent + 1))
-    sto(counts, 3, parent + 1)
-    if ld32(state, -1) < 0:
-        return parent
+def linked(m: int, parent: int, to: int) -> None:
+    """Keep an edge, once. The first of each state leads to itself."""
+    edges = ld(m, at.EDGES)
+    used = ld(m, at.EDGES_USED)
+    if used + LANES >= ld(m, at.EDGES_ROOM):
+        sto(m, at.FULL, 1)
+        return
+    for v in range(ld(m, at.LINKED), parent + 1):
+        sto32(edges, used, v)
+        used += 1
+        sto(ld(m, at.FIRST_EDGE), v + 1, used)
+    sto(m, at.LINKED, parent + 1)
+    sto32(edges, used, to)
+    new = to != parent
+    for e in range(max(ld(ld(m, at.FIRST_EDGE), parent), used - 64), used):
+        new &= ld32(edges, e) != to
+    sto(m, at.EDGES_USED, used + new)
+    sto(ld(m, at.FIRST_EDGE), parent + 1, used + new)
+
+
+def taken(m: int, steps: int, count: int, first: int) -> int:
+    """Take some steps, whose parents are counted from the state ``first``; 0, or why to stop.
+
+    Each action has four counts: steps, states that enable it, states that it discovers, and the
+    last state that enabled it."""
+    c = ld(m, at.STACK) + COLUMN
+    lanes = c + at.MOVING
     before = ld(m, at.STATES)
-    to = taken(m, state, parent)
-    sto(counts, 2, ld(counts, 2) + ld(m, at.STATES) - before)
-    return to
+    sto(m, at.WORK, ld(m, at.WORK) + 30 * count)
+    moving = screened(m, steps, count, first, c)
+    grow(m, at.KNOWN, moving)
+    if ld(m, at.FULL) or before + ld(m, at.OUTSIDE) + 2 * moving + 8 > ld(m, at.STORE_ROOM):
+        return at.NO_ROOM
+    fill(c + at.PLACE, -1, count)
+    look_up(m, steps, moving, c)
+    notable = 0
+    for i in range(count):
+        plain = ld32(c + at.IS_SOUND, i) & ld32(c + at.IS_ALLOWED, i) & ld32(c + at.HAS_KEY, i)
+        sto32(lanes, notable, i)
+        notable += plain & ld32(c + at.PLACE, i) >> 63 != TRUE
+    seat(m, 0, buffered(m, 0), STEP_HEAD, steps, lanes, notable)
+    into(m, ld(m, at.WITHIN), lanes, notable, c + at.IS_WITHIN, c + at.BATCH_END)
+    into(m, ld(m, at.HOLDS), lanes, notable, c + at.IS_SAFE, c + at.BATCH_END)
+    why = 0
+    for i in range(notable):
+        why = judged(m, steps, ld32(lanes, i), c, before)
+        if why:
+            count = ld32(lanes, i) + 1
+            break
+    for i in range(count if first >= 0 else 0):
+        parent = ld32(c + at.PARENT, i)
+        counts = ld(m, at.COUNTS) + 32 * ld32(buffered(m, ld32(steps, i)), -1)
+        sto(counts, 0, ld(counts, 0) + 1)
+        sto(counts, 1, ld(counts, 1) + (ld(counts, 3) != parent + 1))
+        sto(counts, 3, parent + 1)
+        if ld(m, at.EDGES) and not why:
+            to = ld32(c + at.REACHED, i)
+            if before <= to < before + moving:
+                to = ld32(c + at.FINAL, to - before)
+            linked(m, parent, to if to < ld(m, at.STATES) else parent)
+    return why
+
+
+def all_taken(m: int, start: int, end: int, first: int) -> int:
+    """The same for a part of the ORDER."""
+    why = 0
+    while start < end and not why:
+        why = taken(m, ld(m, at.ORDER) + 4 * start, min(end - start, LANES), first)
+        start += LANES
+    return why
+
+
+def emptied(m: int, first: int, count: int) -> int:
+    """Take the steps in the buffer, parent by parent; ``first`` is -1 for initial states."""
+    ends = ld(m, at.STACK)
+    origins = ld(m, at.STEPS)
+    step = ld(m, at.RECORD) + STEP_HEAD
+    order = ld(m, at.ORDER)
+    fill(ends, 0, count + 1)
+    for i in range(ld(m, at.STEPS_USED)):
+        lane = ld32(origins, i * step) + 1
+        sto32(ends, lane, ld32(ends, lane) + 1)
+    for lane in range(count):
+        sto32(ends, lane + 1, ld32(ends, lane + 1) + ld32(ends, lane))
+    for i in range(ld(m, at.STEPS_USED)):
+        lane = ld32(origins, i * step)
+        place = ld32(ends, lane)
+        sto32(order, place, i)
+        sto32(ends, lane, place + 1)
+    done = 0
+    end = 0
+    for lane in range(count):
+        if ld32(ends, lane) == end and ld(m, at.DEADLOCK) and first >= 0:
+            why = all_taken(m, done, end, first)
+            if why or not ask(m, at.DEADLOCK, first + lane):
+                return min(why, at.STOPPED)
+            done = end
+        end = ld32(ends, lane)
+    return all_taken(m, done, end, first)
 
 
 def expand(m: int, first: int, end: int) -> int:
-    """Take the steps out of some states; 0, or why to stop."""
-    while first < end and not ld(m, at.FULL):
-        after = gathered(m, first, end)
-        if after < 0:
-            return after
-        count = ld(m, at.STEPS_USED)
-        for i in range(count):
-            place = max(ld32(buffered(m, i), -1), 0) >> (31 - ld(m, at.KNOWN + at.BITS))
-            prefetch(stored(m, (ld(ld(m, at.KNOWN), place) & 0xFFFFFFFF) - 1), 0)
-        i = 0
-        for parent in range(first, after):
+    """Take the steps out of some states; 0, or why to stop. Where that fails, fewer states are
+    tried at a time, down to the one that the evaluator must see."""
+    count = LANES
+    while first < end:
+        count = min(count, end - first)
+        whole = acted(m, ld(m, at.NEXT), first, count)
+        if whole or count == 1:
+            if not whole and not ask(m, at.NEXT, first):
+                return at.STOPPED
+            why = emptied(m, first, count)
+            if why:
+                return why
+            first += count
             if ld(m, at.EDGES):
-                linked(m, parent, parent)
-            while i < count and ld32(buffered(m, i), -3) == parent:
-                to = counted(m, buffered(m, i), parent)
-                if to < at.BEYOND:
-                    return to
-                if to >= 0 and ld(m, at.EDGES):
-                    linked(m, parent, to)
-                i += 1
-        first = after
+                linked(m, first - 1, first - 1)
+            count = min(count << whole, LANES)
+        else:
+            count = max(count >> 3, 1)
     return 0

@@ -1,26 +1,48 @@
-"""Values, of each of which there is one copy: making them, looking into them, their order."""
+"""Values, of each of which there is one copy: making them, looking into them, their order.
+
+``to`` is where a draft is written; all that lies above it is free as well.
+"""
 
 from __future__ import annotations
 
 from . import layout as at
-from .layout import BAD, FALSE, FUNCTION, HEAP, SET, TOP, TRUE, TUPLE
-from .words import invoke, ld, ld32, lshr, sto, sto32, wmul
+from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
+from .words import (
+    copy8,
+    ctz,
+    differ8,
+    digest8,
+    fill8,
+    find16,
+    invoke,
+    ld,
+    ld32,
+    lshr,
+    prefetch,
+    sto,
+    sto32,
+    wmul,
+)
+
+
+def shape(m: int, v: int) -> int:
+    return at.INTEGER if v & 1 else ld32(m + 4 * HEAP, v)
 
 
 def kind(m: int, v: int) -> int:
-    return at.INTEGER if v & 1 else ld32(m, HEAP + v)
+    return min(shape(m, v), FUNCTION)
 
 
 def size(m: int, v: int) -> int:
-    return ld32(m, HEAP + v + 1)
+    return ld32(m + 4 * HEAP, v + 1)
 
 
-def third(m: int, v: int) -> int:
-    return ld32(m, HEAP + v + 2)
+def items(m: int, v: int) -> int:
+    return m + 4 * HEAP + ITEMS + 4 * v
 
 
 def item(m: int, v: int, i: int) -> int:
-    return ld32(m, HEAP + v + 3 + i)
+    return ld32(items(m, v), i)
 
 
 def integer(i: int) -> int:
@@ -28,271 +50,326 @@ def integer(i: int) -> int:
 
 
 def truth(holds: int) -> int:
-    return TRUE if holds else FALSE
-
-
-def mixed(h: int, v: int) -> int:
-    return wmul(h + v, at.MIX)
-
-
-def finished(h: int) -> int:
-    """The 31 bits of a hash that tables keep."""
-    return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
+    return FALSE + FALSE * (holds != 0)
 
 
 def ask(m: int, what: int, of: int) -> int:
     return invoke(ld(m, at.ASK), what, of)
 
 
-def entered(m: int, table: int, place: int, entry: int) -> None:
-    """Fill an empty place of a table, which grows when it is half full."""
+# ----------------------------------------------------------------------- lists of half words
+def copy(to: int, p: int, count: int) -> int:
+    """The address after the copy; up to eight half words are spoilt there."""
+    i = 0
+    while True:
+        copy8(to + 4 * i, p + 4 * i)
+        i += 8
+        if i >= count:
+            return to + 4 * count
+
+
+def fill(to: int, x: int, count: int) -> None:
+    """It spoils as much as ``copy``."""
+    i = 0
+    while True:
+        fill8(to + 4 * i, x)
+        i += 8
+        if i >= count:
+            return
+
+
+def alike(p: int, q: int, count: int) -> int:
+    differs = 0
+    while count > 8:
+        differs |= differ8(p, q)
+        p += 32
+        q += 32
+        count -= 8
+    return (differs | differ8(p, q) & ((1 << count) - 1)) == 0
+
+
+def mixed(h: int, v: int) -> int:
+    return wmul(h + v, at.MIX)
+
+
+def hashed(p: int, count: int) -> int:
+    """The 31 bits of a hash that tables keep."""
+    h = 0
+    while count > 0:
+        h = mixed(h, digest8(p, count))
+        p += 32
+        count -= 8
+    return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
+
+
+# ------------------------------------------------------------------------------------ making
+def grow(m: int, table: int, more: int) -> None:
+    """See to it that a table is at most half full with so many more entries."""
     old = ld(m, table)
     bits = ld(m, table + at.BITS)
-    sto(old, place, entry)
-    sto(m, table + at.USED, ld(m, table + at.USED) + 1)
-    if 2 * ld(m, table + at.USED) > 1 << bits:
-        more = bits + (2 if bits < 20 else 1)
-        new = ask(m, at.ALLOCATE, 1 << more) if more < 32 else 0
-        if new:
-            for i in range(1 << bits):
-                if ld(old, i):
-                    to = ld(old, i) >> (63 - more)
-                    while ld(new, to):
-                        to = (to + 1) & ((1 << more) - 1)
-                    sto(new, to, ld(old, i))
-            sto(m, table, new)
-            sto(m, table + at.BITS, more)
-            ask(m, at.RELEASE, old)
-        else:
-            sto(m, at.FULL, 1)
+    if 2 * (ld(m, table + at.USED) + more) <= 1 << bits or ld(m, at.FULL):
+        return
+    wider = bits + (2 if bits < 20 else 1)
+    new = ask(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
+    if not new:
+        sto(m, at.FULL, 1)
+        return
+    used = 0
+    for i in range(1 << bits):
+        entry = ld(old, i)
+        sto(old, used, entry)
+        used += entry != 0
+    for i in range(used):
+        to = ld(old, i) >> (63 - wider)
+        while ld(new, to):
+            to = (to + 1) & ((1 << wider) - 1)
+        sto(new, to, ld(old, i))
+    sto(m, table, new)
+    sto(m, table + at.BITS, wider)
+    ask(m, at.RELEASE, old)
 
 
-def made(m: int, of: int, count: int, domain: int) -> int:
-    """The value of a kind whose items lie above the top of the stack."""
-    top = ld(m, TOP)
-    h = mixed(of, domain << 3)
-    for i in range(count):
-        h = mixed(h, ld32(m, top + i))
-    h = finished(h)
+def drafted(to: int, of: int, count: int) -> int:
+    """Give the items of a draft their shape and size."""
+    sto32(to, 0, of)
+    sto32(to, 1, count)
+    return DRAFT
+
+
+def interned(m: int, draft: int, h: int) -> int:
+    """The value of a draft with this hash. The table has room."""
+    count = ld32(draft, 1)
     table = ld(m, at.VALUES)
     bits = ld(m, at.VALUES + at.BITS)
     place = h >> (31 - bits)
     while ld(table, place):
         if ld(table, place) >> 32 == h:
             v = ld(table, place) & 0xFFFFFFFF
-            if kind(m, v) == of and size(m, v) == count and (of == SET or third(m, v) == domain):
-                differs = 0
-                for i in range(count):
-                    differs |= item(m, v, i) ^ ld32(m, top + i)
-                if not differs:
-                    return v
+            if size(m, v) == count and alike(items(m, v) - ITEMS, draft, count + 2):
+                return v
         place = (place + 1) & ((1 << bits) - 1)
     v = ld(m, at.HEAP_USED)
-    if v + count + 4 > ld(m, at.HEAP_ROOM):
+    if v + count + at.SLACK > ld(m, at.HEAP_ROOM):
         sto(m, at.FULL, 1)
     if count > at.LONGEST or ld(m, at.FULL):
         return BAD
-    for i in range(count):
-        if ld32(m, top + i) == BAD:
+    for i in range(count + 15 >> 4):
+        if ctz(find16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
             return BAD
-        sto32(m, HEAP + v + 3 + i, ld32(m, top + i))
-    sto32(m, HEAP + v, of)
-    sto32(m, HEAP + v + 1, count)
-    sto32(m, HEAP + v + 2, domain)
-    sto(m, at.HEAP_USED, (v + count + 4) & -2)
-    entered(m, at.VALUES, place, h << 32 | v)
+    copy(items(m, v) - ITEMS, draft, count + 2)
+    sto(m, at.HEAP_USED, (v + count + 3) & -2)
+    sto(table, place, h << 32 | v)
+    sto(m, at.VALUES + at.USED, ld(m, at.VALUES + at.USED) + 1)
     return v
 
 
-def copied(m: int, v: int, first: int, end: int, to: int) -> int:
-    """Put some items of a value on the stack; the place after them."""
-    for i in range(first, end):
-        sto32(m, to + i - first, item(m, v, i))
-    return to + end - first
+def made(m: int, v: int, draft: int) -> int:
+    """``v``, or the value of the draft if it says DRAFT."""
+    if v != DRAFT:
+        return v
+    grow(m, at.VALUES, 1)
+    sto(m, at.WORK, ld(m, at.WORK) + 30)
+    return interned(m, draft, hashed(draft, ld32(draft, 1) + 2))
 
 
-def sort(m: int, start: int, count: int, by_value: int) -> None:
-    """Shell's sort of a part of the stack: by number, or in the order of CHOOSE."""
-    if 1 << 8 < count <= at.LONGEST and not by_value:
-        sort_many(m, start, count)
+def settle(m: int, queue: int, count: int, out: int) -> None:
+    """Make the values of many drafts, asking memory for all of them before any is needed. A queue
+    is two columns, the place of each draft from there and its lane; then the drafts."""
+    grow(m, at.VALUES, count)
+    table = ld(m, at.VALUES)
+    shift = 31 - ld(m, at.VALUES + at.BITS)
+    lanes = queue + at.COLUMN
+    for i in range(count):
+        draft = queue + ld32(queue, i)
+        h = hashed(draft, ld32(draft, 1) + 2)
+        sto32(out, ld32(lanes, i), h)
+        prefetch(table, h >> shift)
+    if shift < 16:
+        for i in range(count):
+            prefetch(items(m, ld(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF), 0)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        sto32(out, lane, interned(m, queue + ld32(queue, i), ld32(out, lane)))
+    sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
+
+
+def next_draft(queue: int, count: int) -> int:
+    return queue + ld32(queue, count)
+
+
+def queued(m: int, queue: int, count: int, lane: int, out: int) -> int:
+    """Add the next draft to a queue of so many; how many wait then."""
+    end = ld32(queue, count) + ITEMS + 4 * ld32(next_draft(queue, count), 1)
+    sto32(queue + at.COLUMN, count, lane)
+    sto32(queue, count + 1, end)
+    if end < 4 * at.COLUMN:
+        return count + 1
+    settle(m, queue, count + 1, out)
+    return 0
+
+
+def no_drafts(queue: int) -> int:
+    sto32(queue, 0, 2 * at.COLUMN)
+    return 0
+
+
+def sort(m: int, p: int, count: int, free: int) -> None:
+    """Shell's sort: by number, or, if it is given ``free`` room, in the order of CHOOSE."""
+    if count > 1 << 8 and not free:
+        sort_many(p, count)
         return
     gap = count
     while gap > 1:
         gap = (gap * 7 >> 4) | 1 if gap > 12 else 1
-        for i in range(start + gap, start + count):
-            v = ld32(m, i)
+        for i in range(gap, count):
+            v = ld32(p, i)
             j = i - gap
-            while j >= start and (compared(m, ld32(m, j), v) if by_value else ld32(m, j) - v) > 0:
-                sto32(m, j + gap, ld32(m, j))
+            while j >= 0 and (compared(m, ld32(p, j), v, free) if free else ld32(p, j) - v) > 0:
+                sto32(p, j + gap, ld32(p, j))
                 j -= gap
-            sto32(m, j + gap, v)
+            sto32(p, j + gap, v)
 
 
-def sort_many(m: int, start: int, count: int) -> None:
-    """By number, one byte after the other, between a part of the stack and the room above it."""
-    to = start + count
-    places = to + count
+def sort_many(p: int, count: int) -> None:
+    """By number, one byte after the other, between a list and the room above it."""
+    to = p + 4 * count
+    places = to + 4 * count
     for byte in range(4):
-        for i in range(257):
-            sto32(m, places + i, 0)
-        for i in range(start, start + count):
-            place = places + 1 + (ld32(m, i) + (1 << 31) >> 8 * byte & 255)
-            sto32(m, place, ld32(m, place) + 1)
-        for i in range(places, places + 256):
-            sto32(m, i + 1, ld32(m, i + 1) + ld32(m, i))
-        for i in range(start, start + count):
-            place = places + (ld32(m, i) + (1 << 31) >> 8 * byte & 255)
-            sto32(m, to + ld32(m, place), ld32(m, i))
-            sto32(m, place, ld32(m, place) + 1)
-        other = start
-        start = to
+        fill(places, 0, 257)
+        for i in range(count):
+            place = 1 + (ld32(p, i) + (1 << 31) >> 8 * byte & 255)
+            sto32(places, place, ld32(places, place) + 1)
+        for i in range(256):
+            sto32(places, i + 1, ld32(places, i + 1) + ld32(places, i))
+        for i in range(count):
+            place = ld32(p, i) + (1 << 31) >> 8 * byte & 255
+            sto32(to, ld32(places, place), ld32(p, i))
+            sto32(places, place, ld32(places, place) + 1)
+        other = p
+        p = to
         to = other
 
 
-def made_set(m: int, count: int) -> int:
-    """The set of items that come in any order, and any number of times."""
-    top = ld(m, TOP)
-    sort(m, top, count, 0)
+def drafted_set(m: int, to: int, count: int) -> int:
+    """Of items that come in any order, and any number of times."""
+    p = to + ITEMS
+    sort(m, p, count, 0)
     kept = min(count, 1)
-    for i in range(top + 1, top + count):
-        if ld32(m, i) != ld32(m, top + kept - 1):
-            sto32(m, top + kept, ld32(m, i))
-            kept += 1
-    return made(m, SET, kept, 0)
+    for i in range(1, count):
+        v = ld32(p, i)
+        new = v != ld32(p, kept - 1)
+        sto32(p, kept, v)
+        kept += new
+    sto(m, at.WORK, ld(m, at.WORK) + 6 * count)
+    return drafted(to, SET, kept)
 
 
-def made_function(m: int, domain: int) -> int:
-    """The function with these items for the elements of a set: a tuple if that is 1..n."""
+def shape_for(m: int, domain: int) -> int:
+    """That of the functions on a set: they are tuples if it is 1..n."""
     for i in range(size(m, domain)):
         if item(m, domain, i) != 2 * i + 3:
-            return made(m, FUNCTION, size(m, domain), domain)
-    return made(m, TUPLE, size(m, domain), 0)
+            return domain
+    return TUPLE
 
 
+# ----------------------------------------------------------------------------------- looking
 def position(m: int, s: int, v: int) -> int:
     """Which element of a set a value is; -1 if none."""
     low = 0
     count = size(m, s)
-    while count > 1:
+    while count > 32:
         half = count >> 1
         low += half & ((item(m, s, low + half) - v - 1) >> 63)
         count -= half
-    return low if count and item(m, s, low) == v else -1
+    p = items(m, s) + 4 * low
+    i = ctz(find16(p, v) | find16(p + 64 * (count > 16), v) << 16)
+    return low + i | (count - 1 - i) >> 63
 
 
 def argument(m: int, f: int, v: int) -> int:
     """Which item of a function belongs to an argument; -1 if none, -2 if there is no saying."""
-    if kind(m, f) == TUPLE and v != BAD:
-        return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= size(m, f) else -1
-    if kind(m, f) == FUNCTION and v != BAD:
-        return position(m, third(m, f), v)
+    of = shape(m, f)
+    if of > FUNCTION and v != BAD:
+        return position(m, of, v)
+    if of == TUPLE and v != BAD:
+        count = size(m, f)
+        return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= count else -1
     return -2
 
 
-def numbers(m: int, low: int, high: int) -> int:
+def numbers(low: int, high: int, to: int) -> int:
     count = max(high - low + 1, 0)
     if count > at.LONGEST:
         return BAD
     for i in range(count):
-        sto32(m, ld(m, TOP) + i, 2 * (low + i) + 1)
-    return made(m, SET, count, 0)
+        sto32(to + ITEMS, i, 2 * (low + i) + 1)
+    return drafted(to, SET, count)
 
 
-def domain_of(m: int, f: int) -> int:
-    if kind(m, f) == TUPLE:
-        return numbers(m, 1, size(m, f))
-    return third(m, f) if kind(m, f) == FUNCTION else BAD
+def domain_of(m: int, f: int, to: int) -> int:
+    of = shape(m, f)
+    if of == TUPLE:
+        return numbers(1, size(m, f), to)
+    return of if of > FUNCTION else BAD
 
 
-def united(m: int, a: int, b: int) -> int:
-    if kind(m, a) != SET or kind(m, b) != SET:
-        return BAD
-    to = ld(m, TOP)
-    i = 0
-    j = 0
-    while i < size(m, a) and j < size(m, b):
-        x = item(m, a, i)
-        y = item(m, b, j)
-        sto32(m, to, min(x, y))
-        to += 1
-        i += x <= y
-        j += y <= x
-    count = copied(m, b, j, size(m, b), copied(m, a, i, size(m, a), to)) - ld(m, TOP)
-    return a if count == size(m, a) else made(m, SET, count, 0)
-
-
-def reserved(m: int, count: int) -> int:
-    """Room on the stack that other work leaves alone until TOP is set back to it; 0 if none."""
-    top = ld(m, TOP)
-    if top + count > at.STACK_END:
-        return 0
-    sto(m, TOP, top + count)
-    return top
-
-
-def in_order(m: int, s: int) -> int:
-    """The elements of a set as a tuple in the order of CHOOSE, which the set keeps."""
-    if not third(m, s):
-        top = reserved(m, size(m, s))
-        if not top:
+# ------------------------------------------------------------------------- order and symmetry
+def derived(m: int, v: int, by: int, to: int) -> int:
+    """A value with its model values replaced as the function ``by`` says. If that is 0, the
+    elements of a set as a tuple in the order of CHOOSE."""
+    if v & 1:
+        return v
+    key = v << 32 | by
+    entry = ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
+    if ld(entry, 0) != key:
+        if to > ld(m, at.STACK) + at.STACK_FULL:
             sto(m, at.FULL, 1)
             return BAD
-        copied(m, s, 0, size(m, s), top)
-        sort(m, top, size(m, s), 1)
-        sto(m, TOP, top)
-        sto32(m, HEAP + s + 2, made(m, TUPLE, size(m, s), 0))
-    return third(m, s)
+        sto(entry, 1, made(m, exchanged(m, v, by, to) if by else in_order(m, v, to), to))
+        sto(entry, 0, key)
+    return ld(entry, 1)
 
 
-def compared(m: int, a: int, b: int) -> int:
+def in_order(m: int, s: int, to: int) -> int:
+    sort(m, to + ITEMS, size(m, s), copy(to + ITEMS, items(m, s), size(m, s)))
+    return drafted(to, TUPLE, size(m, s))
+
+
+def compared(m: int, a: int, b: int, to: int) -> int:
     """Below 0 if CHOOSE looks at the first value before the second, as the evaluator does."""
     of = kind(m, a)
-    if of != kind(m, b):
-        return of - kind(m, b)
+    other = kind(m, b)
+    if of != other:
+        return other - of if min(of, other) == at.MODEL else of - other
     if a == b or of <= at.INTEGER:
         return a - b
     if of != at.STRING and size(m, a) != size(m, b):
         return size(m, a) - size(m, b)
     if of == SET:
-        return compared(m, in_order(m, a), in_order(m, b))
+        return compared(m, derived(m, a, 0, to), derived(m, b, 0, to), to)
     keys = BAD
     if of == FUNCTION:
-        if third(m, a) != third(m, b):
-            return compared(m, third(m, a), third(m, b))
-        keys = in_order(m, third(m, a))
+        if shape(m, a) != shape(m, b):
+            return compared(m, shape(m, a), shape(m, b), to)
+        keys = derived(m, shape(m, a), 0, to)
     for i in range(min(size(m, a), size(m, b))):
-        j = position(m, third(m, a), item(m, keys, i)) if keys else i
+        j = position(m, shape(m, a), item(m, keys, i)) if keys else i
         if item(m, a, j) != item(m, b, j):
-            return compared(m, item(m, a, j), item(m, b, j))
+            return compared(m, item(m, a, j), item(m, b, j), to)
     return size(m, a) - size(m, b)
 
 
-def exchanged(m: int, v: int, by: int) -> int:
-    """A value with its model values replaced as the function ``by`` says."""
-    if v & 1:
-        return v
-    key = v << 32 | by
-    entry = ld(m, at.EXCHANGED) + 16 * lshr(wmul(key, at.MIX), 64 - at.EXCHANGED_BITS)
-    if ld(entry, 0) != key:
-        sto(entry, 1, rebuilt(m, v, by))
-        sto(entry, 0, key)
-    return ld(entry, 1)
-
-
-def rebuilt(m: int, v: int, by: int) -> int:
-    of = kind(m, v)
-    if of < SET:
+def exchanged(m: int, v: int, by: int, to: int) -> int:
+    of = shape(m, v)
+    if of < SET or not size(m, by):
         return v
     if of == at.MODEL:
-        i = argument(m, by, v)
+        i = position(m, shape(m, by), v)
         return v if i < 0 else item(m, by, i)
-    domain = exchanged(m, third(m, v), by) if of == FUNCTION else 0
-    top = reserved(m, size(m, v))
-    if not top:
-        sto(m, at.FULL, 1)
-        return BAD
+    new = derived(m, of, by, to) if of > FUNCTION else of
+    free = to + ITEMS + 4 * size(m, v)
     for i in range(size(m, v)):
-        j = position(m, domain, exchanged(m, item(m, third(m, v), i), by)) if domain else i
-        sto32(m, top + max(j, 0), exchanged(m, item(m, v, i), by))
-    sto(m, TOP, top)
-    return made_set(m, size(m, v)) if of == SET else made(m, of, size(m, v), domain)
+        j = position(m, new, derived(m, item(m, of, i), by, free)) if of > FUNCTION else i
+        sto32(to + ITEMS, max(j, 0), derived(m, item(m, v, i), by, free))
+    sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, v))
+    return drafted_set(m, to, size(m, v)) if of == SET else drafted(to, new, size(m, v))

@@ -1,17 +1,23 @@
-"""The instructions that the kernel uses, said in Python. A memory is given by its address."""
+"""The instructions that the kernel uses, said in Python. A memory is given by its address.
+
+Those that other generated programs do not have are in :mod:`..instructions` as LLVM takes them.
+"""
 
 from __future__ import annotations
 
-from ctypes import CFUNCTYPE, c_int32, c_int64
+from ctypes import CFUNCTYPE, c_int32, c_int64, memmove
 
 from ....native.machine.intrinsics import ctz, div, lshr, mod, wmul
 
 __all__ = [
-    "BINARY", "ctz", "div", "invoke", "ld", "ld32", "lshr", "mod", "prefetch", "sto", "sto32",
-    "wmul",
+    "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",
+    "invoke_node", "ld", "ld32", "lshr", "mod", "prefetch", "sto", "sto32", "wmul",
 ]  # fmt: skip
 
 BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
+FACTORS = (
+    0x9E3779B1, 0x85EBCA77, 0xC2B2AE3D, 0x27D4EB2F, 0x965667B1, 0xCC9E2D51, 0x7FEB352D, 0xB46CA68B,
+)  # fmt: skip
 
 
 def ld(p: int, i: int) -> int:
@@ -37,3 +43,28 @@ def prefetch(p: int, i: int) -> None:
 def invoke(function: int, a: int, b: int) -> int:
     """Call the function at an address."""
     return int(BINARY(function)(a, b))
+
+
+def invoke_node(function: int, m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+    return int(CFUNCTYPE(c_int64, *[c_int64] * 6)(function)(m, n, lanes, count, out, free))
+
+
+def copy8(to: int, p: int) -> None:
+    memmove(to, p, 32)
+
+
+def fill8(to: int, x: int) -> None:
+    for i in range(8):
+        sto32(to, i, x)
+
+
+def differ8(p: int, q: int) -> int:
+    return sum((ld32(p, i) != ld32(q, i)) << i for i in range(8))
+
+
+def find16(p: int, x: int) -> int:
+    return sum((ld32(p, i) == x) << i for i in range(16))
+
+
+def digest8(p: int, count: int) -> int:
+    return wmul(sum((ld32(p, i) & 0xFFFFFFFF) * FACTORS[i] for i in range(min(count, 8))), 1)

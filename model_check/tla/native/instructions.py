@@ -1,0 +1,67 @@
+"""The calls and vector instructions of :mod:`.kernel.words`, in LLVM assembly.
+
+**Source** the LLVM Language Reference.
+"""
+
+from __future__ import annotations
+
+from .kernel.words import FACTORS
+
+__all__ = ["INSTRUCTIONS"]
+
+
+def _defined(name: str, parameters: str, body: str) -> tuple[str, str]:
+    """``%p.at`` is the parameter ``%p`` as an address."""
+    names = parameters.split()
+    head = f"define internal i64 @{name}({', '.join(f'i64 %{x}' for x in names)}) alwaysinline"
+    addresses = [f"%{x}.at = inttoptr i64 %{x} to ptr" for x in names if f"%{x}.at" in body]
+    return name, "\n".join([f"{head} nounwind {{", *addresses, body, "}"])
+
+
+def _repeated(times: int) -> str:
+    """``%xs`` is so many times ``%x``."""
+    row = f"<{times} x i32>"
+    return f"""%half = trunc i64 %x to i32
+        %one = insertelement {row} poison, i32 %half, i32 0
+        %xs = shufflevector {row} %one, {row} poison, {row} zeroinitializer"""
+
+
+def _bits(times: int) -> str:
+    return f"""%bits = bitcast <{times} x i1> %found to i{times}
+        %r = zext i{times} %bits to i64
+        ret i64 %r"""
+
+
+INSTRUCTIONS = dict([
+    _defined("invoke", "f a b", """
+        %r = call i64 %f.at(i64 %a, i64 %b)
+        ret i64 %r"""),
+    _defined("invoke_node", "f m n a b c d", """
+        %r = call i64 %f.at(i64 %m, i64 %n, i64 %a, i64 %b, i64 %c, i64 %d)
+        ret i64 %r"""),
+    _defined("copy8", "to p", """
+        %ps = load <8 x i32>, ptr %p.at, align 4
+        store <8 x i32> %ps, ptr %to.at, align 4
+        ret i64 0"""),
+    _defined("fill8", "to x", f"""{_repeated(8)}
+        store <8 x i32> %xs, ptr %to.at, align 4
+        ret i64 0"""),
+    _defined("differ8", "p q", f"""
+        %ps = load <8 x i32>, ptr %p.at, align 4
+        %qs = load <8 x i32>, ptr %q.at, align 4
+        %found = icmp ne <8 x i32> %ps, %qs
+        {_bits(8)}"""),
+    _defined("find16", "p x", f"""{_repeated(16)}
+        %ps = load <16 x i32>, ptr %p.at, align 4
+        %found = icmp eq <16 x i32> %ps, %xs
+        {_bits(16)}"""),
+    _defined("digest8", "p x", f"""{_repeated(8)}
+        %ps = load <8 x i32>, ptr %p.at, align 4
+        %within = icmp sgt <8 x i32> %xs, <{", ".join(f"i32 {i}" for i in range(8))}>
+        %kept = select <8 x i1> %within, <8 x i32> %ps, <8 x i32> zeroinitializer
+        %wide = zext <8 x i32> %kept to <8 x i64>
+        %terms = mul <8 x i64> %wide, <{", ".join(f"i64 {factor}" for factor in FACTORS)}>
+        %r = call i64 @llvm.vector.reduce.add.v8i64(<8 x i64> %terms)
+        ret i64 %r"""),
+    ("llvm.vector.reduce.add", "declare i64 @llvm.vector.reduce.add.v8i64(<8 x i64>)"),
+])  # fmt: skip

@@ -1,0 +1,163 @@
+"""Loops. The elements of all lanes become the lanes of the body, so a few large sets keep it as
+busy as many small ones.
+
+The first operand is gone through, the second is the body. X is the slot of the element. Y lists
+the other slots that the body reads, after their number. The low byte of Z says what is made of the
+body; above it has a bit for each kind that may be gone through.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .control import into, operand
+from .layout import BAD, COLUMN, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
+from .values import (
+    copy,
+    drafted,
+    drafted_set,
+    fill,
+    items,
+    kind,
+    next_draft,
+    no_drafts,
+    queued,
+    settle,
+    shape,
+    shape_for,
+    size,
+)
+from .words import ld, ld32, sto, sto32
+
+
+def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+    """List the body for each element; the names around are those of the lane that owns it."""
+    slots = ld(n, Y)
+    saved = out + 4 * total + at.SLACK + 7 & -8
+    columns = saved + 8 * ld(slots, 0)
+    frame = ld(m, at.FRAME)
+    before = ld(m, ld(n, X))
+    sto(m, at.FRAME, 0)
+    for j in range(ld(slots, 0)):
+        sto(saved, j, ld(m, ld(slots, j + 1)))
+    first = 0
+    while first < total:
+        count = min(total - first, LANES)
+        free = columns
+        for j in range(ld(slots, 0)):
+            around = ld(saved, j)
+            if ld32(owners, first) == ld32(owners, first + count - 1):
+                fill(free, ld32(around, ld32(owners, first)), count)
+            else:
+                for i in range(count):
+                    sto32(free, i, ld32(around, ld32(owners + 4 * first, i)))
+            sto(m, ld(slots, j + 1), free)
+            free += COLUMN
+        sto(m, ld(n, X), elements + 4 * first)
+        into(m, ld(n, OPERANDS + 1), ld(m, at.EVERY), count, out + 4 * first, free)
+        first += count
+    for j in range(ld(slots, 0)):
+        sto(m, ld(slots, j + 1), ld(saved, j))
+    sto(m, ld(n, X), before)
+    sto(m, at.FRAME, frame)
+    sto(m, at.WORK, ld(m, at.WORK) + total * (2 + ld(slots, 0)))
+
+
+def decide(what: int, elements: int, owners: int, total: int, found: int, out: int) -> None:
+    """Give each lane its first result that is not the usual one."""
+    usual = TRUE if what == at.ALL else FALSE
+    while total:
+        total -= 1
+        v = ld32(found, total)
+        if v != usual:
+            chosen = ld32(elements, total)
+            sto32(out, ld32(owners, total), chosen if what == at.CHOOSE and v else v)
+
+
+def collect(
+    m: int, what: int, over: int, lanes: int, count: int, found: int, out: int, queue: int
+) -> None:
+    """Give each lane the value that its results make."""
+    waiting = no_drafts(queue)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        s = ld32(over, lane)
+        to = next_draft(queue, waiting)
+        if what < at.IMAGE:
+            kept = 0
+            for j in range(size(m, s)):
+                v = ld32(found, j)
+                sto32(to + ITEMS, kept, ld32(items(m, s), j) * (v >> 3))
+                kept += v != FALSE
+            drafted(to, shape(m, s), kept)
+        else:
+            copy(to + ITEMS, found, size(m, s))
+            if what == at.IMAGE:
+                drafted_set(m, to, size(m, s))
+            else:
+                drafted(to, shape_for(m, s), size(m, s))
+        found += 4 * size(m, s)
+        waiting = queued(m, queue, waiting, lane, out)
+    settle(m, queue, waiting, out)
+
+
+def sweep(
+    m: int, n: int, over: int, lanes: int, count: int, low: int, high: int, out: int, free: int
+) -> None:
+    """The loop for the elements from ``low`` to ``high``, in as many lanes at a time as fit."""
+    what = ld(n, Z) & 255
+    while count:
+        room = max(at.MOST_ELEMENTS, min(size(m, ld32(over, ld32(lanes, 0))), high) - low)
+        owners = free + 4 * room + at.SLACK
+        total = 0
+        taken = 0
+        while taken < count:
+            s = ld32(over, ld32(lanes, taken))
+            more = min(size(m, s), high) - low
+            if total + more > room:
+                break
+            copy(free + 4 * total, items(m, s) + 4 * low, more)
+            fill(owners + 4 * total, ld32(lanes, taken), more)
+            total += more
+            taken += 1
+        found = owners + 4 * total + at.SLACK
+        bodies(m, n, free, owners, total, found)
+        if what > at.CHOOSE:
+            collect(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
+        elif what != at.EACH:
+            decide(what, free, owners, total, found, out)
+        lanes += 4 * taken
+        count -= taken
+
+
+def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """One that may end early takes more and more elements at a time."""
+    what = ld(n, Z) & 255
+    over = operand(m, n, 0, lanes, count, free)
+    left = free + COLUMN
+    usual = TRUE if what == at.ALL else at.DRAFT if what == at.CHOOSE else FALSE
+    busy = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        s = ld32(over, lane)
+        if ld(n, Z) >> 8 + kind(m, s) & 1:
+            sto32(out, lane, usual)
+            sto32(left, busy, lane)
+            busy += (size(m, s) > 0) | (what > at.CHOOSE)
+        else:
+            sto32(out, lane, BAD)
+            sto(m, at.FAILED, ld(m, at.FAILED) | (what == at.EACH))
+    low = 0
+    high = 32 if what == at.ALL else 4 if what in (at.ANY, at.CHOOSE) else at.LONGEST
+    while busy:
+        sweep(m, n, over, left, busy, low, high, out, left + COLUMN)
+        before = busy if high < at.LONGEST else 0
+        busy = 0
+        for i in range(before):
+            lane = ld32(left, i)
+            sto32(left, busy, lane)
+            busy += (ld32(out, lane) == usual) & (size(m, ld32(over, lane)) > high)
+        low = high
+        high *= 4
+    for i in range(count if what == at.CHOOSE else 0):
+        if ld32(out, ld32(lanes, i)) == usual:
+            sto32(out, ld32(lanes, i), BAD)

@@ -1,0 +1,71 @@
+"""The kernel at work on one module: calls of it, and answers to what it asks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from ctypes import c_void_p, cast
+
+from ..evaluate.expressions import Expressions
+from .heap import Heap
+from .kernel import layout as at
+from .kernel.words import BINARY, ld32
+from .library import function
+from .program import Program
+from .specialise import Specialiser
+
+__all__ = ["Runner"]
+
+
+class Runner:
+    """``look`` is called some thirty times a second, and stops the kernel by raising.
+    ``of_search`` answers the questions of a search."""
+
+    def __init__(
+        self,
+        x: Expressions,
+        room: int,
+        look: Callable[[], None],
+        of_search: Callable[[int, int], int] | None = None,
+    ) -> None:
+        self.look, self.of_search = look, of_search
+        self.error: BaseException | None = None
+        self.callback = BINARY(self.ask)
+        self.heap = heap = Heap(room)
+        heap.words[at.ASK] = cast(self.callback, c_void_p).value or 0
+        heap.words[at.LOOK_AT] = at.BETWEEN_LOOKS
+        self.specialiser = Specialiser(x)
+        self.program = Program(heap, self.specialiser.t, self.specialiser.width)
+
+    def call(self, name: str, *args: int) -> int:
+        """A function of the kernel; what was raised while it asked something is raised now."""
+        found = function(name)(self.heap.m, *args)
+        if self.error is not None:
+            raise self.error
+        if self.heap.words[at.FULL]:
+            raise MemoryError
+        return found
+
+    def ask(self, what: int, of: int) -> int:
+        """No exception passes through machine code: it is kept, and the kernel gives up."""
+        try:
+            return 0 if self.heap.words[at.FULL] else self.answer(what, of)
+        except BaseException as error:
+            self.error = error
+            self.heap.words[at.FULL] = True
+            return 0
+
+    def answer(self, what: int, of: int) -> int:
+        heap = self.heap
+        match what:
+            case at.COMPUTE:
+                return self.program.compute(ld32(of, 0), of + 4)
+            case at.ALLOCATE:
+                return heap.allocate(of) if 8 * of <= heap.room // 6 else 0
+            case at.RELEASE:
+                heap.release(of)
+            case at.LOOK:
+                self.look()
+            case _:
+                assert self.of_search is not None
+                return self.of_search(what, of)
+        return 1
