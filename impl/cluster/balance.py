@@ -1,30 +1,101 @@
-"""What to move so that a load is spread better: a range, or the leadership of a group."""
+"""How a load is spread better: where to split a range, and which range or leadership to move."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter, deque
+from collections.abc import Iterable, Mapping, Sequence
+from random import Random
 
-__all__ = ["relief"]
+from .messages import Pulse
+from .spans import Span
+
+__all__ = ["Meter", "cut", "relief"]
 
 LEAST_LOAD = 100
 """Fewer requests than this say too little."""
+SAMPLE, MOST_SAMPLES, LEAST_SAMPLES = 16, 8192, 20
+"""Requests that a pulse names; those that are kept; those that a split needs."""
+
+
+class Meter:
+    """Requests by the first key of their range, and a sample of the keys that they were for.
+    ``traffic`` and ``samples`` are of all servers; each sample stands for so many requests."""
+
+    def __init__(self) -> None:
+        self.traffic: Counter[bytes] = Counter()
+        self.samples: deque[tuple[Span, float]] = deque(maxlen=MOST_SAMPLES)
+        self.asked: Counter[bytes] = Counter()
+        self._sample: list[Span] = []
+        self._seen, self._chance = 0, Random(0)
+
+    def sample(self, span: Span) -> None:
+        """Reservoir sampling: each request since the last pulse is as likely to be kept."""
+        self._seen += 1
+        if self._seen <= SAMPLE:
+            self._sample.append(span)
+        elif (place := int(self._chance.random() * self._seen)) < SAMPLE:
+            self._sample[place] = span
+
+    def pulse(self, *, stopping: bool) -> Pulse:
+        """What this server was asked since the last one."""
+        pulse = Pulse(dict(self.asked), stopping, self._sample)
+        self._sample, self._seen = [], 0
+        self.asked.clear()
+        self.heard(pulse)
+        return pulse
+
+    def heard(self, pulse: Pulse) -> None:
+        self.traffic.update(pulse.traffic)
+        requests = sum(pulse.traffic.values())
+        self.samples.extend((span, requests / len(pulse.sample)) for span in pulse.sample)
+
+    def clear(self) -> None:
+        self.traffic.clear()
+        self.samples.clear()
+
+
+def cut(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
+    r"""The key that halves the load of a range best. Each side must get a fifth of it, so one hot
+    key is left alone; and no request may have keys on both sides.
+
+    >>> single = [((key, key + b"\0"), 1.0) for key in (b"a", b"b", b"c", b"d") * 5]
+    >>> cut((b"", b"z"), single)
+    b'c'
+    >>> cut((b"", b"z"), [*single, ((b"a", b"c\0"), 1.0)])
+    b'd'
+    >>> cut((b"", b"z"), [*single, ((b"a", b"a\0"), 100.0)])
+    """
+    inside = sorted(x for x in samples if x[0][0] < within[1] and within[0] < x[0][1])
+    total, below, reach = sum(weight for _, weight in inside), 0.0, within[0] + b"\0"
+    found: list[tuple[float, bytes]] = []
+    for (start, end), weight in inside:
+        if reach <= start and total <= 5 * below <= 4 * total:
+            found.append((abs(total - 2 * below), start))
+        below, reach = below + weight, max(reach, end, start + b"\0")
+    return min(found)[1] if found and len(inside) >= LEAST_SAMPLES else None
 
 
 def relief(
     loads: Mapping[int, int], places: Mapping[int, int], among: Sequence[int]
 ) -> tuple[int, int] | None:
-    """Which thing to take from the busiest place to which other, given the load and the place of
-    each. None unless the busier of the two then has a fifth less, so nothing swings to and fro.
+    """Which thing to take to the quietest place, given the load and the place of each. It comes
+    from a place with half as much load again, at least; is not tiny beside the others there; and
+    is clearly less than the difference, so nothing swings to and fro.
 
     >>> relief({0: 500, 1: 400, 2: 100}, {0: 7, 1: 7, 2: 8}, [7, 8])
     (1, 8)
     >>> relief({0: 500, 1: 400, 2: 100}, {0: 7, 1: 8, 2: 8}, [7, 8])
+    >>> relief(dict.fromkeys(range(50), 10), dict.fromkeys(range(50), 7), [7, 8])
+    (0, 8)
     """
-    total = {p: sum(loads[x] for x in places if places[x] == p) for p in among}
-    if max(total.values(), default=0) < LEAST_LOAD:
-        return None
-    hot, cold = max(total, key=total.__getitem__), min(total, key=total.__getitem__)
-    peak, best = min(
-        (max(total[hot] - loads[x], total[cold] + loads[x]), x) for x in places if places[x] == hot
-    )
-    return (best, cold) if 5 * peak <= 4 * total[hot] else None
+    things = {p: [x for x in places if places[x] == p] for p in among}
+    total = {p: sum(loads[x] for x in things[p]) for p in among}
+    order = sorted(among, key=total.__getitem__)
+    for hot in reversed(order):
+        gap = total[hot] - total[order[0]]
+        if total[hot] < LEAST_LOAD or 3 * gap < total[hot]:
+            break
+        least = max(loads[x] for x in things[hot]) / 5
+        if fit := [x for x in things[hot] if least <= loads[x] <= 0.8 * gap]:
+            return min(fit, key=lambda x: abs(gap - 2 * loads[x])), order[0]
+    return None

@@ -13,9 +13,9 @@ from functools import partial
 from ..core import NodeId
 from ..raft.requests import AddLearner, AddVoter, Change, ChangeMembership, Remove, Transfer
 from .api import Compaction, KeyValue
-from .balance import relief
+from .balance import cut, relief
 from .commands import Adopt, Command, Drop, Expire, Freeze, Install, Release
-from .directory import Announce, Begin, Finish, Forget, Found, Move
+from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, Move
 from .errors import Again
 from .keys import size_of
 from .node import Node
@@ -28,6 +28,8 @@ PIECE_BYTES = 512 << 10
 MOST_AT_ONCE = 1000
 CLOSE_ENTRIES = 32
 """A learner that lacks no more than so many entries has caught up."""
+COLD_PERIODS = 3
+"""Two ranges are merged when they were cold so many times in a row."""
 
 
 class Chores:
@@ -40,6 +42,7 @@ class Chores:
         """Of each lease the index of its last renewal, and when this server first saw that."""
         self.term = 0
         self.balanced_at = node.now
+        self.cold: dict[bytes, int] = {}
         node.chores = self.look
 
     def look(self) -> None:
@@ -61,10 +64,10 @@ class Chores:
             if replica.leads:
                 self.lead(replica)
         if node.now >= self.balanced_at + node.tuning.balance_ms:
-            if node.tuning.balance_ms and directory.groups:
+            if node.tuning.balance_ms and directory.move is None:
                 self.balance()
             self.balanced_at = node.now
-            node.traffic.clear()
+            node.meter.clear()
 
     def once(self, name: Hashable, chore: Callable[[], Awaitable[object]]) -> None:
         """Begin it, unless it is under way. One that fails is begun again by the next look."""
@@ -178,15 +181,47 @@ class Chores:
             await source.write(Drop(move.epoch))
         await self.node.first.write(Finish(move.epoch))
 
-    def balance(self) -> None:
-        """The leader of the first group spreads ranges over groups. When they are spread, the
-        server that leads most of the traffic gives a group away."""
+    async def join(self, key: bytes) -> None:
+        while key in self.node.directory.automatic:
+            if self.node.directory.move is None:
+                await self.node.first.write(Join(key))
+            else:
+                await self.node.pause()
+
+    def reshaping(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
+        """One change of the ranges, by their loads. Ranges are cold together at a quarter of what
+        makes one hot. More groups than voters would spread nothing."""
         node, directory = self.node, self.node.directory
-        loads = {n: node.traffic[start] for n, start in enumerate(directory.starts)}
-        owners = dict(enumerate(directory.owners))
-        if (found := relief(loads, owners, list(node.replicas))) is not None:
-            if node.first.leads:
-                self.propose(node.first, Begin(directory.starts[found[0]], found[1]))
+        hot = node.tuning.split_requests * (node.now - self.balanced_at) / 1000
+        self.cold = {
+            key: self.cold.get(key, 0) + 1
+            for key in directory.automatic
+            if 4 * (loads[directory.place(key) - 1] + loads[directory.place(key)]) < hot
+        }
+        for key, periods in self.cold.items():
+            if periods >= COLD_PERIODS:
+                return Join(key)
+        groups = len(directory.groups) + 1
+        if 0 < hot <= sum(loads.values()) and groups < min(len(directory.voters()), MOST_GROUPS):
+            groups += 1
+        if found := relief(loads, dict(enumerate(directory.owners)), range(groups)):
+            return Begin(directory.starts[found[0]], found[1])
+        for n in sorted(loads, key=loads.__getitem__, reverse=True):
+            if 0 < hot <= loads[n] and (at := cut(directory.span(n), node.meter.samples)):
+                return Cut(at)
+        return None
+
+    def balance(self) -> None:
+        """The leader of the first group merges, moves or splits a range. Unless one is to move,
+        the server that leads most of the traffic gives a group away."""
+        node, directory = self.node, self.node.directory
+        loads = {n: node.meter.traffic[start] for n, start in enumerate(directory.starts)}
+        owners, change = dict(enumerate(directory.owners)), self.reshaping(loads)
+        if node.first.leads and isinstance(change, Join):
+            self.once("join", partial(self.join, change.key))
+        elif node.first.leads and change is not None:
+            self.propose(node.first, change)
+        if isinstance(change, Begin):
             return
         leaders = {g: r.core.leader for g, r in node.replicas.items() if r.core.leader is not None}
         loads = {g: sum(loads[n] for n in owners if owners[n] == g) for g in leaders}

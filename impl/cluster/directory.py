@@ -16,8 +16,9 @@ from .errors import Again, Code, Failure, Why
 from .spans import END, Span
 
 __all__ = [
-    "AddMember", "Announce", "Begin", "Change", "Directory", "Finish", "Forget", "Found", "Member",
-    "Merge", "Move", "Promote", "Readdress", "RemoveMember", "Split",
+    "MOST_GROUPS", "AddMember", "Announce", "Begin", "Change", "Cut", "Directory", "Finish",
+    "Forget", "Found", "Join", "Member", "Merge", "Move", "Promote", "Readdress", "RemoveMember",
+    "Split",
 ]  # fmt: skip
 
 MOST_GROUPS, MOST_RANGES, MOST_NAMES = 64, 4096, 999
@@ -88,6 +89,18 @@ class Merge(Message, frozen=True):
     key: Key = b""
 
 
+class Cut(Message, frozen=True):
+    """A split that no operator has asked for, and that servers may undo."""
+
+    key: Key
+
+
+class Join(Message, frozen=True):
+    """The next step of undoing a cut: a move to the group below, or else the merge."""
+
+    key: Key
+
+
 class Begin(Message, frozen=True):
     """Move the range that has this key. The group after the last is a new one."""
 
@@ -101,13 +114,15 @@ class Finish(Message, frozen=True):
 
 Change = (
     Found | Announce | AddMember | Readdress | Promote | RemoveMember | Forget
-    | Split | Merge | Begin | Finish
+    | Split | Merge | Cut | Join | Begin | Finish
 )  # fmt: skip
 
 
 class Directory(Struct):
     """Range n begins at ``starts[n]`` and belongs to group ``owners[n]``. ``groups`` has the first
-    voters of each group but the first. ``named`` counts the members that there ever were."""
+    voters of each group but the first. ``named`` counts the members that there ever were.
+    ``automatic`` are the starts that come from a cut. ``arrivals`` has the epoch of the last move
+    into each group."""
 
     members: dict[NodeId, Member] = {}
     named: int = 0
@@ -116,6 +131,8 @@ class Directory(Struct):
     owners: tuple[int, ...] = (0,)
     epoch: int = 0
     move: Move | None = None
+    automatic: tuple[bytes, ...] = ()
+    arrivals: dict[int, int] = {}
 
     def place(self, key: bytes) -> int:
         return bisect_right(self.starts, key) - 1
@@ -147,7 +164,7 @@ class Directory(Struct):
 
     def change(self, x: Change) -> Answer:
         """**Errors** Failure; Again while a move is under way."""
-        if self.move is not None and isinstance(x, Split | Merge | Begin):
+        if self.move is not None and isinstance(x, Split | Merge | Cut | Join | Begin):
             raise Again
         match x:
             case Found(peers):
@@ -180,19 +197,26 @@ class Directory(Struct):
             case Forget(node):
                 self.members.pop(node, None)
             case Split(key):
-                self._split(key)
+                if key not in self.automatic:
+                    self._split(key)
+                self.automatic = tuple(k for k in self.automatic if k != key)
             case Merge(key):
-                n = self.boundary(key)
-                if self.owners[n - 1] != self.owners[n]:
-                    raise Again
-                self.starts = self.starts[:n] + self.starts[n + 1 :]
-                self.owners = self.owners[:n] + self.owners[n + 1 :]
+                self._merge(key)
+            case Cut(key):
+                self._split(key)
+                self.automatic += (key,)
+            case Join(key):
+                if key in self.automatic:
+                    self._begin(self.place(key), self.owners[self.place(key) - 1])
+                    if self.move is None:
+                        self._merge(key)
             case Begin(key, group):
                 self._begin(self.place(key), group)
             case Finish(epoch):
                 if self.move is not None and self.move.epoch == epoch:
                     n = self.place(self.move.span[0])
                     self.owners = (*self.owners[:n], self.move.target, *self.owners[n + 1 :])
+                    self.arrivals[self.move.target] = epoch
                     self.move = None
         return {}
 
@@ -214,6 +238,14 @@ class Directory(Struct):
         n = self.place(key) + 1
         self.starts = (*self.starts[:n], key, *self.starts[n:])
         self.owners = self.owners[:n] + self.owners[n - 1 :]
+
+    def _merge(self, key: bytes) -> None:
+        n = self.boundary(key)
+        if self.owners[n - 1] != self.owners[n]:
+            raise Again
+        self.starts = self.starts[:n] + self.starts[n + 1 :]
+        self.owners = self.owners[:n] + self.owners[n + 1 :]
+        self.automatic = tuple(k for k in self.automatic if k != key)
 
     def _begin(self, n: int, group: int) -> None:
         last = min(len(self.groups) + 1, MOST_GROUPS - 1)

@@ -6,6 +6,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from ..raft.messages import Message
+from .spans import Span
 
 __all__ = ["AskIndex", "Forward", "Letter", "Note", "Pulse", "TellIndex"]
 
@@ -27,12 +28,13 @@ class TellIndex(Struct, frozen=True, tag=True):
     index: int
 
 
-class Pulse(Struct, frozen=True, tag=True):
+class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     """A sign of life, with how many requests the sender has had since the last one, by the first
-    key of their range. ``stopping``: hand it no leadership."""
+    key of their range. ``stopping``: hand it no leadership. ``sample``: the keys of a few."""
 
     traffic: dict[bytes, int]
     stopping: bool = False
+    sample: list[Span] = []
 
 
 Note = Message | Forward | AskIndex | TellIndex | Pulse

@@ -13,7 +13,6 @@ a clock that does not go back, read after everything in this turn has arrived.
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import dataclass
 from random import Random
@@ -24,6 +23,7 @@ from ..detector import Detector
 from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
 from ..raft.server import Server, Timer
+from .balance import Meter
 from .directory import Directory
 from .errors import Why
 from .machine import State
@@ -70,10 +70,7 @@ class Node:
         """Called once a heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
-        self.asked: Counter[bytes] = Counter()
-        """Requests to this server since its last pulse, by range."""
-        self.traffic: Counter[bytes] = Counter()
-        """Those to all servers, since the load was last balanced."""
+        self.meter = Meter()
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
@@ -168,14 +165,12 @@ class Node:
         if sender not in self.detectors:
             self.detectors[sender] = Detector(self.tuning.heartbeat_ms, self.now)
         self.detectors[sender].heard(self.now)
-        self.traffic.update(pulse.traffic)
+        self.meter.heard(pulse)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
     def _pulse(self) -> None:
         self._pulse_at = self.now + self.tuning.heartbeat_ms
-        pulse = Pulse(dict(self.asked), self.me in self.stopping)
-        self.traffic.update(self.asked)
-        self.asked.clear()
+        pulse = self.meter.pulse(stopping=self.me in self.stopping)
         for peer in self.peers:
             if peer != self.me:
                 self.post(peer, 0, pulse, early=True)

@@ -24,10 +24,13 @@ class Tuning(Struct, frozen=True, forbid_unknown_fields=True):
     keep_entries: Natural = 256
     chunk_bytes: Annotated[int, Meta(ge=1, le=1 << 18)] = 1 << 16
     balance_ms: Natural = 10_000
+    split_requests: Natural = 0
 
     def __post_init__(self) -> None:
         if self.election_ms < 3 * self.heartbeat_ms:
             raise ValueError("election_ms must be three times heartbeat_ms at least")
+        if self.split_requests and not self.balance_ms:
+            raise ValueError("split_requests needs a balance_ms above 0")
 
     @property
     def config(self) -> Config:

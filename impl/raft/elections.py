@@ -58,8 +58,11 @@ def on_request_vote(s: Server, sender: NodeId, m: RequestVote) -> tuple[Server, 
 
     Whether the two are members, as far as they know, does not matter (thesis, 4.1): a voter that
     has not heard of its promotion may be needed. Who counts the votes knows who has one.
+
+    An order ends loyalty to the leaders of earlier terms only: in the candidate's own term somebody
+    else may have won meanwhile, and have a lease (6.4.1).
     """
-    if m.term >= s.term and loyal(s) and not m.handed_over:
+    if m.term >= s.term and loyal(s) and not (m.handed_over and m.term > s.term):
         return s, ()
     s = adopt(s, m.term)
     granted = (

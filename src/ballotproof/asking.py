@@ -8,7 +8,7 @@ from dataclasses import replace
 from os import PathLike
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any, Literal, get_args
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
 from .spec.lang.model import Model, constants_of, is_class, sorts_of
@@ -25,6 +25,11 @@ if TYPE_CHECKING:
     from .spec.lang.quorum import QuorumSystem
 
 __all__ = ["check", "check_history", "read_history", "verify"]
+
+Consistency = Literal[
+    "linearizable", "sequential", "causal", "pram", "monotonic-reads", "monotonic-writes",
+    "writes-follow-reads", "read-your-writes", "eventual",
+]  # fmt: skip
 
 
 def check(
@@ -209,13 +214,15 @@ def check_history(
     /,
     model: Literal["register", "kv", "queue"] = "kv",
     *,
+    consistency: Consistency = "linearizable",
     timeout: float | None = None,
 ) -> HistoryResult:
     """Is there an order of the operations that explains all that clients saw?
 
     ``history`` is what :func:`read_history` gives, a file, or the events themselves:
     ``{"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 1}`` and so on. ``model``
-    is the object: one register, a register for each key, or a queue.
+    is the object: one register, a register for each key, or a queue. ``consistency`` is what
+    ``ballotproof linearize --model`` takes.
 
     **Errors** UsageError for what is no history of such an object.
     """
@@ -226,18 +233,24 @@ def check_history(
         UnknownOperation,
     )
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
+    from .model_check.observed.history.weaker import judge  # noqa: PLC0415  # likewise
 
+    if model in get_args(Consistency):
+        raise UsageError(f'the model is the object here; write consistency="{model}"')
     if model not in OBJECTS:
         raise UsageError(f"there is no model {model!r}; it is one of {', '.join(OBJECTS)}")
     if isinstance(history, str | PathLike):
         history = read_history(history)
     elif not isinstance(history, History):
         history = _of_events(history)
+    shared, budget = OBJECTS[model], Budget(seconds=timeout)
     try:
-        verdict = linearize(history, OBJECTS[model], Budget(seconds=timeout))
+        if consistency == "linearizable":
+            return HistoryResult(history, shared, linearize(history, shared, budget))
+        judgement = judge(history, shared, consistency, budget)
     except UnknownOperation as error:
         raise UsageError(str(error)) from None
-    return HistoryResult(history, OBJECTS[model], verdict)
+    return HistoryResult(history, shared, judgement, consistency)
 
 
 def _of_events(events: Iterable[Mapping[str, object]]) -> History:

@@ -10,24 +10,35 @@ from .model_check.observed.history.linearize import Linearizable, NotLinearizabl
 from .model_check.observed.history.objects import SharedObject
 from .model_check.observed.history.operation import History
 from .model_check.observed.history.picture import picture
+from .model_check.observed.history.weaker import Judgement
 from .spec.lang.errors import UsageError
 
 __all__ = ["HistoryResult"]
 
 
 class HistoryResult:
-    """The answer to :func:`ballotproof.check_history`. It is true if the history is linearizable,
-    and false if it is not, if the time was over before that was known, and if no call was answered.
+    """The answer to :func:`ballotproof.check_history`. It is true if the history has the
+    consistency that was asked for. It is false if it has not, if that was not found out in time,
+    and if no call was answered.
     """
 
-    def __init__(self, history: History, shared: SharedObject, verdict: Verdict) -> None:
+    def __init__(
+        self,
+        history: History,
+        shared: SharedObject,
+        verdict: Verdict | Judgement,
+        consistency: str = "linearizable",
+    ) -> None:
         self.history = history
         self.shared = shared
         self.verdict = verdict
+        self.consistency = consistency
 
     @property
     def ok(self) -> bool:
         """Whether some order explains all that the clients saw."""
+        if isinstance(self.verdict, Judgement):
+            return self.verdict.allowed is True
         answered = any(not op.pending for op in self.history)
         return answered and isinstance(self.verdict, Linearizable)
 
@@ -37,7 +48,9 @@ class HistoryResult:
     def __str__(self) -> str:
         many = f"{len(self.history)} operations of {len(self.history.clients)} clients"
         lines = [f"{many}, on a {self.shared.name}", ""]
-        if isinstance(self.verdict, NotLinearizable):
+        if isinstance(self.verdict, Judgement):
+            lines += self.verdict.lines(self.consistency)
+        elif isinstance(self.verdict, NotLinearizable):
             lines += _told(self.verdict, self.shared)
         elif self.ok:
             lines.append("  linearizable")
@@ -50,6 +63,10 @@ class HistoryResult:
     def save(self, path: str | PathLike[str]) -> None:
         """Draw what cannot be explained, as an HTML page. **Errors** UsageError when every answer
         can be explained, or the file cannot be written."""
+        if isinstance(self.verdict, Judgement):
+            raise UsageError(
+                f"{path}: only what is not linearizable is drawn; leave out consistency"
+            )
         if not isinstance(self.verdict, NotLinearizable):
             raise UsageError(f"{path}: there is nothing to draw; no violation was found")
         try:

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import get_args
 
 import pytest
 
 from ballotproof import check_history, read_history
+from ballotproof.asking import Consistency
+from ballotproof.model_check.observed.history.weaker import WEAKER
 from ballotproof.spec.lang.errors import UsageError
 
 WRITTEN: list[dict[str, object]] = [
@@ -52,3 +55,20 @@ def test_mistakes_are_told() -> None:
         check_history(FRESH, "queue")
     with pytest.raises(UsageError, match="nothing to draw"):
         check_history(FRESH).save("never.html")
+
+
+@pytest.mark.parametrize("model", WEAKER)
+def test_the_weaker_models_are_those_of_the_command(model) -> None:
+    """Another client may miss a write, but not for ever; its own client may not miss it."""
+    assert get_args(Consistency) == ("linearizable", *WEAKER)
+    found = check_history(STALE, consistency=model)
+    assert bool(found) == (model != "eventual") == (f"{model} consistency holds" in str(found))
+    own = check_history([x | {"process": 0} for x in STALE], consistency=model)
+    assert bool(own) == model.startswith(("monotonic", "writes"))
+    assert not check_history(FRESH[:1], consistency=model)
+    with pytest.raises(UsageError, match="only what is not linearizable"):
+        own.save("never.html")
+    with pytest.raises(UsageError, match=f'write consistency="{model}"'):
+        check_history(STALE, model)
+    with pytest.raises(UsageError, match="there is no model 'strong'"):
+        check_history(STALE, consistency="strong")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -24,12 +25,16 @@ def several_ranges(what: str) -> Failure:
 def routed(call: Call, span: Span) -> list[tuple[Span, int]]:
     """As the directory says, and counted as traffic."""
     directory = call.node.directory
-    if len(directory.starts) == 1:
+    sampled = call.node.tuning.split_requests
+    if len(directory.starts) == 1 and not sampled:
         return [(span, directory.owners[0])]
     parts = directory.route(span)
     if not call.counted:
         call.counted = True
-        call.node.asked.update(directory.starts[directory.place(x[0])] for x, _ in parts)
+        for (start, _), _ in parts:
+            call.node.meter.asked[directory.starts[directory.place(start)]] += 1
+        if sampled:
+            call.node.meter.sample(span)
     return parts
 
 
@@ -61,7 +66,12 @@ async def readable(call: Call, request: Request, *, serializable: bool) -> list[
         await call.refresh()
     await call.permitted(request)
     parts = routed(call, extent(request))
-    if not serializable:
+    if serializable:
+        arrivals = call.node.directory.arrivals
+        for _, group in parts:  # a replica that lags may have the range as it was before it left
+            if call.node.replicas[group].machine.state.epoch < arrivals.get(group, 0):
+                raise Again
+    else:
         for group in sorted({g for _, g in parts if g}):
             await call.node.replicas[group].current()
         if call.node.tracer is not None:
@@ -129,10 +139,22 @@ async def txn(call: Call) -> Answer:
         reads = {x.serializable for x in leaves(request) if isinstance(x, Range)}
         parts = await readable(call, request, serializable=reads == {True})
     if len(parts) > 1:
-        raise several_ranges("a transaction") if call.fresh else Again
+        if call.fresh:
+            await rejoin(call, request, [span[0] for span, _ in parts[1:]])
+        raise Again
     if writes:
         return await written(call, request, parts[0][1])
     return call.node.replicas[parts[0][1]].machine.perform(request)
+
+
+async def rejoin(call: Call, request: Txn, starts: list[bytes]) -> None:
+    """A split that no operator has asked for gives way to a transaction."""
+    directory = call.node.directory
+    if any(key in directory.starts and key not in directory.automatic for key in starts):
+        raise several_ranges("a transaction")
+    await call.permitted(request)
+    call.node.meter.sample(extent(request))  # while it waits, so that no further cut is made
+    call.service.chores.once("join", partial(call.service.chores.join, starts[0]))
 
 
 async def compact(call: Call) -> Answer:

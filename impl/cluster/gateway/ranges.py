@@ -26,6 +26,7 @@ def ranges_of(call: Call) -> Answer:
                 "group": group,
                 "leader": 0 if leader is None else leader + 1,
                 "moving": directory.move is not None and directory.move.span[0] == start,
+                "automatic": start in directory.automatic,
             }
         )
     return {"ranges": ranges, "groups": len(directory.groups) + 1}

@@ -42,10 +42,11 @@ def status(client: Client) -> str:
 
 
 def ranges(answer: dict[str, Any]) -> str:
-    rows = [["from", "group", "leader"]]
+    rows = [["from", "group", "leader", ""]]
     for x in answer["ranges"]:
         start = repr(b64decode(x.get("key", "")).decode(errors="backslashreplace"))
         rows.append([start, x.get("group", "0"), f"s{x['leader']}" if "leader" in x else "none"])
+        rows[-1].append("split by traffic" if x.get("automatic") else "")
     return _table(rows)
 
 

@@ -43,7 +43,11 @@ def page(node: Node, cluster: str) -> bytes:
         for n, m in sorted(directory.members.items())
     ]
     ranges = [
-        ("(hidden)" if node.state.access.enabled else repr(start)[1:], group, node.traffic[start])
+        (
+            "(hidden)" if node.state.access.enabled else repr(start)[1:],
+            group,
+            node.meter.traffic[start],
+        )
         for start, group in zip(directory.starts, directory.owners, strict=True)
     ]
     sharded = _table("Ranges", ("from key", "group", "recent requests"), ranges)

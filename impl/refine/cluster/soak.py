@@ -5,13 +5,14 @@
 
 Power fails, also during a sync and on all servers at once; servers stand still; links are cut, one
 way or both; frames are lost, repeated and late; clocks drift and jump. Meanwhile ranges are split,
-moved and merged, members come and go, and leadership is handed over.
+moved and merged, by order and by traffic, members come and go, and leadership is handed over.
 """
 
 from __future__ import annotations
 
 import time
 from collections import Counter
+from collections.abc import Callable
 from functools import partial
 from random import Random
 
@@ -19,8 +20,9 @@ import click
 
 from ...cluster.settings import Limits, Tuning
 from ...host.simulator.cluster import Reply, Stuck, World
+from .nearby import Nearby
 from .traces import Nonconforming, explained, logs_of
-from .workload import EVERYTHING, REGISTERS, Workload, Wrong
+from .workload import EVERYTHING, REGISTERS, Asked, Workload, Wrong
 
 __all__ = ["Run", "main"]
 
@@ -39,6 +41,8 @@ class Run:
             snapshot_entries=chance.choice((8, 30, 1000)),
             keep_entries=chance.choice((0, 4)),
             chunk_bytes=1500,
+            balance_ms=700,
+            split_requests=chance.choice((0, 30)),
         )
         limits = Limits(request_ms=PATIENCE_MS - 100, keep_revisions=chance.choice((0, 20)))
         self.world = world = World(
@@ -46,7 +50,7 @@ class Run:
         )
         world.delay, world.sync = (1, chance.choice((1, 8))), (1, chance.choice((3, 15)))
         world.loss = chance.choice((0.0, 0.0, 0.03))
-        self.workload = Workload(chance)
+        self.workload, self.nearby = Workload(chance), Nearby(chance)
         self.counts: Counter[str] = Counter()
         self.watches: list[tuple[object, Reply]] = []
         self.most = min(len(world.disks) + 2, 6)
@@ -56,13 +60,19 @@ class Run:
         world = self.world
         for event in (*[self.client] * CLIENTS, self.fault, self.operate):
             world.after(200, event)
+        for n in range(3):
+            world.after(200, partial(self.visitor, n))
         world.run(DURATION_MS)
+        self.counts["splits by traffic"] = len(world.up[world.leader()].node.directory.automatic)
         world.loss = 0.0
         world.run(PATIENCE_MS)
         everything = self.settled()
         self.workload.judge(everything)
         for process, reply in self.watches:
             self.workload.watched(reply.parts, everything if process in world.up.values() else None)
+        members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
+        copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in members]
+        self.counts += self.nearby.judge(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
         if world.traced:
             self.counts += explained(logs_of(list(world.pages.values())))
@@ -97,17 +107,25 @@ class Run:
         return self.chance.choice(list(self.world.up) or [0])
 
     def client(self) -> None:
+        if self.world.now < DURATION_MS:
+            self.send(self.anybody(), self.workload, self.workload.invoke(), self.client)
+
+    def visitor(self, number: int) -> None:
+        """A client that stays with one server."""
+        if self.world.now < DURATION_MS:
+            n = number % len(self.world.disks)
+            asked = self.nearby.invoke((number, self.world.up.get(n)))
+            self.send(n, self.nearby, asked, partial(self.visitor, number))
+
+    def send(self, n: int, of: Workload | Nearby, asked: Asked, then: Callable[[], None]) -> None:
         world = self.world
-        if world.now >= DURATION_MS:
-            return
-        asked = self.workload.invoke()
-        reply = world.ask(self.anybody(), asked.path, asked.request)
+        reply = world.ask(n, asked.path, asked.request)
 
         def over(_: Reply | None = None) -> None:
             if reply.then is not None:
                 reply.then = None
-                self.workload.answered(asked, reply.status, reply.parts and reply.parts[0])
-                world.after(self.chance.randint(0, 40), self.client)
+                of.answered(asked, reply.status, reply.parts and reply.parts[0])
+                world.after(self.chance.randint(0, 40), then)
 
         reply.then = over
         world.after(self.chance.choice((100, 100, PATIENCE_MS)), over)

@@ -32,6 +32,19 @@ class Asked:
     request: dict[str, Any]
     event: dict[str, Any]
 
+    def ended(self, status: int, answer: Any) -> dict[str, Any]:
+        """The event. With ``status`` 0 or 503 nobody knows what was done. **Errors** Wrong."""
+        event, kind = self.event | {"type": "ok"}, self.event["f"]
+        if status not in (0, 200, 429, 503):
+            raise Wrong(f"{self.path} {self.request} is answered with {answer}")
+        if status != 200:
+            event["type"] = "fail" if status == 429 or kind == "read" else "info"
+        elif kind == "read":
+            event["value"] = int(b64decode(answer["kvs"][0]["value"])) if "kvs" in answer else None
+        elif kind == "cas":
+            event["result"] = answer.get("succeeded", False)
+        return event
+
 
 class Workload:
     """``events`` is the history, as ``ballotproof linearize`` reads it."""
@@ -68,21 +81,14 @@ class Workload:
         return asked
 
     def answered(self, asked: Asked, status: int, answer: Any) -> None:
-        """With ``status`` 0 or 503 nobody knows what was done. **Errors** Wrong."""
-        event, kind = asked.event | {"type": "ok"}, asked.event["f"]
-        if status not in (0, 200, 429, 503):
-            raise Wrong(f"{asked.path} {asked.request} is answered with {answer}")
+        """**Errors** Wrong."""
+        event, kind = asked.ended(status, answer), asked.event["f"]
         self.done += status == 200
         if kind == "once":
             self.acknowledged |= {event["key"]} if status == 200 else set()
             return
-        if status != 200:
-            event["type"] = "fail" if status == 429 or kind == "read" else "info"
-        elif kind == "read":
-            event["value"] = int(b64decode(answer["kvs"][0]["value"])) if "kvs" in answer else None
+        if kind == "read" and status == 200:
             self.seen[event["key"]] = event["value"] or 0
-        elif kind == "cas":
-            event["result"] = answer.get("succeeded", False)
         self.events.append(event)
 
     def judge(self, everything: Any) -> None:

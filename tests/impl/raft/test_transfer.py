@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ballotproof.impl.core import Receive
-from ballotproof.impl.raft.messages import RequestVote, TimeoutNow
+from ballotproof.impl.raft.messages import AppendEntries, RequestVote, TimeoutNow
 from ballotproof.impl.raft.requests import (
     AddLearner,
     ChangeMembership,
@@ -103,3 +103,12 @@ def test_3_10_a_command_refused_while_handing_over_names_the_request() -> None:
     c.give(0, Transfer(1))
     c.propose(0, b"x")
     assert c.told[0][-1] == Rejected(Propose(b"x"), Reason.TRANSFER, 0)
+
+
+def test_6_4_1_a_late_order_does_not_free_who_follows_another_leader_of_that_term() -> None:
+    """That leader has handed nothing over, and its lease may rest on this follower."""
+    c = Cluster(5)
+    c.give(4, Receive(0, AppendEntries(2, 0, 0, (), 0)))
+    c.give(4, Receive(1, RequestVote(2, 0, 0, handed_over=True)))
+    assert c.give(4, Receive(1, RequestVote(3, 0, 0))) == ()
+    assert c.servers[4].voted_for is None

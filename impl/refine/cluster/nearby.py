@@ -1,0 +1,71 @@
+"""Clients that read from their server's own copy (``serializable``), judged by the weaker models.
+
+Their reads may be old. But a client that stays with one running server sees the log of each group
+in order, its own writes included. So the history is sequentially consistent while there is one
+group, and for each key when there are several; and in the end all servers agree.
+"""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from collections import Counter
+from collections.abc import Hashable, Iterable
+from random import Random
+from typing import Any, get_args
+
+from ....asking import Consistency, check_history
+from .workload import Asked, Wrong
+
+__all__ = ["Nearby"]
+
+KEYS = "hq"
+
+
+class Nearby:
+    """``events`` is the history, as ``ballotproof linearize`` reads it."""
+
+    def __init__(self, chance: Random) -> None:
+        self.chance = chance
+        self.events: list[dict[str, Any]] = []
+        self.clients: dict[Hashable, int] = {}
+
+    def invoke(self, connection: Hashable) -> Asked:
+        """The next request on a connection, which has one at a time."""
+        number, key = len(self.events) + 1, self.chance.choice(KEYS)
+        event = {"process": self.clients.setdefault(connection, number), "key": key}
+        if self.chance.random() < 0.75:
+            read = {"key": key.encode(), "serializable": True}
+            asked = Asked("kv/range", read, event | {"f": "read"})
+        else:
+            put = {"key": key.encode(), "value": b"%d" % number}
+            asked = Asked("kv/put", put, event | {"f": "write", "value": number})
+        self.events.append(asked.event | {"type": "invoke"})
+        return asked
+
+    def answered(self, asked: Asked, status: int, answer: Any) -> None:
+        """Who does not know whether it has written goes on as another client. **Errors** Wrong."""
+        event = asked.ended(status, answer)
+        if event["type"] == "info":
+            self.clients = {c: n for c, n in self.clients.items() if n != event["process"]}
+        self.events.append(event)
+
+    def judge(self, copies: Iterable[Any], *, moved: bool) -> Counter[str]:
+        """With each server's copy of all keys, at rest. **Errors** Wrong, also if undecided."""
+        for copy in copies:
+            found = {b64decode(kv["key"]).decode(): {"kvs": [kv]} for kv in copy.get("kvs", ())}
+            client = len(self.events) + 1
+            for key in KEYS:
+                last = Asked("kv/range", {}, {"process": client, "f": "read", "key": key})
+                self.events.append(last.event | {"type": "invoke"})
+                self.answered(last, 200, found.get(key, {}))
+        for keys in KEYS if moved else [KEYS]:
+            history = check_history(x for x in self.events if x["key"] in keys).history
+            for model in reversed(get_args(Consistency)[1:]):
+                if not (result := check_history(history, consistency=model)):
+                    raise Wrong(str(result))
+        return Counter(
+            {
+                "answers to nearby clients": sum(x["type"] == "ok" for x in self.events),
+                "runs with old reads": int(not check_history(self.events)),
+            }
+        )
