@@ -4,7 +4,8 @@
 
 A case names actions in their order. Each is taken by everybody who can take it, and the goal must
 be false before and true after. A message that names neither sender nor receiver goes to all. An
-action that sends is one message delay, and a step that changes what is durable is one sync.
+action that sends is one message delay, and a step that changes what is durable is one sync. A
+value has 100 bytes, and each other field of a message 8, but for its sender and receiver.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from __future__ import annotations
 import argparse
 import inspect
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, is_dataclass, replace
 from typing import Any
 
 from ballotproof.impl.refine.specification import Specification
@@ -115,8 +116,16 @@ def instance(name: str, servers: int) -> Specification:
     return Specification(replace(model, network=None, lengths=None, integers=None))
 
 
-def cost(case: Case, servers: int) -> tuple[int, int, int]:
-    """Messages, message delays, syncs. In Raft the first server is the one that leads."""
+def size(x: object, value_bytes: int) -> int:
+    if is_dataclass(x):
+        x = tuple(part for name, part in vars(x).items() if name not in (*SENDERS, "dest"))
+    if isinstance(x, tuple | frozenset):
+        return sum(size(part, value_bytes) for part in x)
+    return value_bytes if type(x).__name__ in ("Value", "Command") else 8 * (x is not None)
+
+
+def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, int, int]:
+    """Messages, message delays, syncs, bytes. In Raft the first server is the one that leads."""
     spec = instance(case.spec, servers)
     first = {sort.__name__: spec.elements(sort)[0] for sort in spec.model.sizes}
     (state,) = spec.initial()
@@ -124,9 +133,9 @@ def cost(case: Case, servers: int) -> tuple[int, int, int]:
     def sent(shown: Any) -> set[Any]:
         return {m for name in spec.networks or ["sent"] for m in shown[name]}
 
-    def phase(action: str) -> tuple[int, int]:
+    def phase(action: str) -> tuple[int, int, int]:
         nonlocal state
-        messages = syncs = 0
+        messages = syncs = weight = 0
         by_leader = (
             "Server" in first
             and "s" in inspect.signature(spec.execution.actions[action]).parameters
@@ -136,9 +145,11 @@ def cost(case: Case, servers: int) -> tuple[int, int, int]:
             if after is not None and not (by_leader and step.arguments[0] != first["Server"]):
                 old, new, state = spec.shown(state), spec.shown(after), after
                 for m in sent(new) - sent(old):
-                    messages += 1 if any(hasattr(m, x) for x in SENDERS) else servers
+                    copies = 1 if any(hasattr(m, x) for x in SENDERS) else servers
+                    messages += copies
+                    weight += copies * size(m, value_bytes)
                 syncs += any(old[x] != new[x] for x in DURABLE if x in old)
-        return messages, syncs
+        return messages, syncs, weight
 
     def reached() -> bool:
         with spec.execution.universe:
@@ -152,14 +163,16 @@ def cost(case: Case, servers: int) -> tuple[int, int, int]:
     early, phases = reached(), [phase(action) for action in case.counted.split()]
     if early or not reached():
         raise AssertionError(f"{case.spec}: these actions are not {case.what}")
-    return sum(m for m, _ in phases), sum(m > 0 for m, _ in phases), sum(s for _, s in phases)
+    messages, syncs, weight = map(sum, zip(*phases, strict=True))
+    return messages, sum(m > 0 for m, _, _ in phases), syncs, weight
 
 
 def table(servers: int) -> str:
-    rows = ["| specification | what | messages | round trips | syncs |", "| --- " * 5 + "|"]
+    rows = ["| specification | what | messages | round trips | syncs | bytes |", "| --- " * 6 + "|"]
     for case in CASES:
-        messages, delays, syncs = cost(case, servers)
-        rows.append(f"| `{case.spec}` | {case.what} | {messages} | {delays / 2:g} | {syncs} |")
+        messages, delays, syncs, weight = cost(case, servers)
+        counts = f"{messages} | {delays / 2:g} | {syncs} | {weight}"
+        rows.append(f"| `{case.spec}` | {case.what} | {counts} |")
     return "\n".join(rows)
 
 

@@ -106,6 +106,19 @@ def disks_in(entries: Iterable[Entry]) -> dict[NodeId, int]:
     return disks
 
 
+def _joined(held: list[Held], compacted: int) -> list[Held]:
+    """Neighbours that came before a compaction differ no more. Without this, ranges that move by
+    themselves would leave ever more pieces."""
+    found: list[Held] = []
+    for x in sorted(held, key=lambda x: x.span):
+        last = found[-1] if found else None
+        if last and last.span[1] == x.span[0] and max(last.arrived, x.arrived) < compacted:
+            found[-1] = Held((last.span[0], x.span[1]))
+        else:
+            found.append(x)
+    return found
+
+
 class Machine:
     """``index`` is of the last entry that was applied."""
 
@@ -177,6 +190,7 @@ class Machine:
                 return self.perform(command)
             case Compaction(revision):
                 keys.compact(revision)
+                state.held = _joined(state.held, revision)
             case Grant(name, ttl):
                 if name in state.leases:
                     raise Why.LEASE_EXISTS()

@@ -98,7 +98,7 @@ class SharedReads(Raft):
     max_rounds = Const[int]()  # and no more rounds in a term
 
     executed_to: Volatile[Map[Server, int]]  # lastApplied: entries up to here were executed
-    asked: Durable[Map[Server, int]]  # how many questions a server has asked
+    questions: Durable[Map[Server, int]]  # how many questions a server has asked
     round: Volatile[Map[Server, int]]  # the last round that a leader has begun
     echoed: Volatile[Map[tuple[Server, Server], int]]  # the last that another server has echoed
     confirmed: Volatile[Map[Server, int]]  # the last that a quorum has
@@ -111,7 +111,7 @@ class SharedReads(Raft):
     def init(self) -> None:
         super().init()
         self.executed_to = fill(Server, 0)
-        self.asked = fill(Server, 0)
+        self.questions = fill(Server, 0)
         self.round = fill(Server, 0)
         self.echoed = fill((Server, Server), 0)
         self.confirmed = fill(Server, 0)
@@ -172,13 +172,13 @@ class SharedReads(Raft):
     @action
     def ask(self, s: Server) -> None:
         """6.4. Reads have come; ask whoever leads."""
-        self.asked[s] += 1
+        self.questions[s] += 1
 
     @action
     def take(self, s: Server, r: Server, n: int) -> None:
         """6.4, step 2. Question n of server r waits for the next round: one that is under way may
         have been echoed before the question was asked."""
-        require(n in range(1, self.asked[r] + 1))
+        require(n in range(1, self.questions[r] + 1))
         require(self.role[s] == Role.LEADER and self.read_index(s) > 0)
         self.pending.add(
             Pending(Question(r, n), self.term[s], self.read_index(s), self.round[s] + 1)
@@ -222,8 +222,8 @@ class SharedReads(Raft):
     @constraint
     def few_reads(self) -> bool:
         """And only a server that reads has a state machine, at which nothing else looks."""
-        return sum(self.asked[s] for s in Server) <= self.max_reads and all(
-            self.round[s] <= self.max_rounds and (self.asked[s] > 0 or self.executed_to[s] == 0)
+        return sum(self.questions[s] for s in Server) <= self.max_reads and all(
+            self.round[s] <= self.max_rounds and (self.questions[s] > 0 or self.executed_to[s] == 0)
             for s in Server
         )
 
@@ -339,7 +339,7 @@ class SharedLeases(SharedReads, Transfer):
     @action
     def take_by_lease(self, s: Server, r: Server, n: int) -> None:
         """6.4.1. Under a lease a question waits for no round."""
-        require(n in range(1, self.asked[r] + 1))
+        require(n in range(1, self.questions[r] + 1))
         require(self.has_lease(s))
         require(self.read_index(s) > 0)
         self.pending.add(Pending(Question(r, n), self.term[s], self.read_index(s), 0))
@@ -381,7 +381,7 @@ class SharedReadsWithHistory(SharedReads):
     def ask(self, s: Server) -> None:
         """6.4. The read begins."""
         super().ask(s)
-        self.owed.add(Mark(Question(s, self.asked[s]), self.acknowledged))
+        self.owed.add(Mark(Question(s, self.questions[s]), self.acknowledged))
 
     @invariant
     def fresh_read(self) -> bool:

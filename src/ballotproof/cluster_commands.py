@@ -317,7 +317,8 @@ def move(client: Client, name: str, group: int) -> None:
 def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """Hold the traces of all servers against the specifications.
 
-    Exit code 12 if no behaviour of raft.deployed and sharding.handover explains them.
+    Exit code 12 if raft.deployed, raft.pipelined_sessions or sharding.handover does not explain
+    them.
     """
     import tempfile
 

@@ -32,6 +32,6 @@ def test_a_cluster_spends_what_its_specification_does(servers, what, path):
     )
     began, synced = world.now, sum(world.syncs.values())
     world.call(leader, path, key=b"a")
-    messages, delays, syncs = cost(next(x for x in CASES if x.what == what), servers)
+    messages, delays, syncs, _ = cost(next(x for x in CASES if x.what == what), servers)
     assert (len(sent), sum(world.syncs.values()) - synced) == (messages, syncs)
     assert world.now - began == 10 * delays + (syncs > 0)

@@ -77,3 +77,15 @@ def test_a_server_that_lags_in_one_group_does_not_go_back_when_a_range_returns_t
     world.after(500, lambda: delattr(lagging, "apply"))
     (kv,) = world.call(n, "kv/range", key=b"a", serializable=True)["kvs"]
     assert b64decode(kv["value"]) == b"new"
+
+
+def test_a_compaction_forgets_in_which_pieces_the_keys_have_come():
+    world = started(1)
+    for key in KEYS[:3]:
+        for verb in ("split", "move", "merge"):
+            world.call(0, f"ranges/{verb}", key=key, group=1)
+    state = world.up[0].node.state
+    assert len(state.held) == 4
+    revision = world.call(0, "kv/put", key=b"b")["header"]["revision"]
+    world.call(0, "kv/compaction", revision=revision)
+    assert (len(state.held), list(content(world))) == (1, [b"b"])

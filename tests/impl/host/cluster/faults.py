@@ -4,13 +4,11 @@
 
 Each server is a process in a network namespace of its own, with a small tmpfs for a disk. Servers
 are killed, stopped and paused, links drop all packets, disks fill up, and clocks jump, while
-clients write and ranges move. The seed decides the faults, not the timing; the files of a wrong run
-are kept.
+clients write and ranges move, by order or by traffic. Every third run has lease reads, and no
+jumps. The seed decides the faults, not the timing; the files of a wrong run are kept.
 """
 
 import ctypes
-import http.client
-import json
 import multiprocessing
 import os
 import shutil
@@ -18,7 +16,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -26,16 +23,15 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from random import Random
 
-import msgspec
-
 from ballotproof.cluster_commands import read
 from ballotproof.impl.host.cluster import server, serving
 from ballotproof.impl.host.cluster.client import Refusal
 from ballotproof.impl.host.live.address import Address
 from ballotproof.impl.host.storage.failures import DiskFull
-from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of, pages_of
-from ballotproof.impl.refine.cluster.workload import EVERYTHING, REGISTERS, Workload, Wrong
-from benchmarks.servers import Ours, eventually
+from ballotproof.impl.refine.cluster.traces import Nonconforming
+from ballotproof.impl.refine.cluster.workload import REGISTERS, Wrong
+from benchmarks.servers import Ours
+from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import Network, ip
 
 MODULE = "tests.impl.host.cluster.faults"
@@ -45,10 +41,18 @@ election_ms = 300
 snapshot_entries = 20
 keep_entries = 2
 chunk_bytes = 1000
+lease_reads = {leases}
+balance_ms = 1500
+split_requests = {split}
 [limits]
 request_ms = 1000
 """
-FAULTS, CLIENTS, MOST_REQUESTS = 4, 3, 200
+FAULTS = 4
+KINDS = ("kills", "kills", "stops", "pauses", "cuts", "cuts", "full disks", "jumps")
+TOLD = (
+    "become_leader", "handle_install_snapshot", "adopt", "lose_tail", "take", "take_by_lease",
+    "answer", "skip",
+)  # fmt: skip
 CLONE_NEWNET, FULL = 0x40000000, 28
 FORKS = multiprocessing.get_context("forkserver")  # so that a start costs no imports
 
@@ -71,10 +75,12 @@ class Run(Ours):
     def __init__(self, folder, network, seed):
         hosts = map(network.address, range(3))
         addresses = [(Address(host, 2379), Address(host, 2380)) for host in hosts]
-        super().__init__(folder, 3, TABLES, trace=True, addresses=addresses)
+        leases = seed % 3 == 2
+        self.kinds = KINDS[:-1] if leases else KINDS
+        tables = TABLES.format(leases=str(leases).lower(), split=20 * (seed % 2))
+        super().__init__(folder, 3, tables, trace=True, addresses=addresses)
         self.network, self.chance, self.counts = network, Random(seed), Counter()
-        self.workload = Workload(Random(seed))
-        self.lock, self.over = threading.Lock(), threading.Event()
+        self.clients = Clients(self, seed)
 
     def start(self, n, *options):
         arguments = self.network.names[n], self.files[n], self.log(n), bool(options)
@@ -89,39 +95,15 @@ class Run(Ours):
         if process.exitcode not in (0, FULL, -signal.SIGKILL, -signal.SIGTERM):
             self.counts["unexpected ends"] += 1
 
-    def ask(self, n):
-        client, connection = self.client(n, 1.5), None
-        for _ in range(MOST_REQUESTS):
-            if self.over.wait(0.05):
-                break
-            try:
-                connection = connection or client.connection()
-            except Refusal:
-                continue
-            with self.lock:
-                asked = self.workload.invoke()
-            try:
-                connection.request("POST", f"/v3/{asked.path}", msgspec.json.encode(asked.request))
-                response = connection.getresponse()
-                got = response.status, json.loads(response.read())
-            except (OSError, http.client.HTTPException):
-                got, connection = (0, None), connection.close()
-            with self.lock:
-                self.workload.answered(asked, *got)
-        if connection is not None:
-            connection.close()
-
     def operate(self, chance):
         key = chance.choice(REGISTERS).encode()
         for verb in ("split", "move", "merge"):
             with suppress(Refusal):
                 self.client(chance.randrange(3), 1.5).ask(f"ranges/{verb}", key=key, group=1)
-            self.over.wait(chance.random())
+            self.clients.over.wait(chance.random())
 
     def fault(self, n, mend):
-        kind = self.chance.choice(
-            ("kills", "kills", "stops", "pauses", "cuts", "cuts", "full disks", "jumps")
-        )
+        kind = self.chance.choice(self.kinds)
         process, others = self.processes[n], [k for k in range(3) if k != n]
         self.counts[kind] += 1
         if kind in ("kills", "stops", "full disks"):
@@ -157,8 +139,8 @@ class Run(Ours):
                 subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "disk", disk], check=True)
                 stack.callback(subprocess.run, ["umount", disk], check=True)
             stack.enter_context(self)
-            with ThreadPoolExecutor(CLIENTS + 1) as pool:
-                clients = [pool.submit(self.ask, n) for n in range(CLIENTS)]
+            with ThreadPoolExecutor(7) as pool:
+                clients = self.clients.started(pool, range(3))
                 if self.chance.random() < 0.5:
                     clients.append(pool.submit(self.operate, Random(self.chance.random())))
                 for _ in range(FAULTS):
@@ -167,19 +149,14 @@ class Run(Ours):
                         for n in self.chance.sample(range(3), self.chance.choice((1, 1, 2))):
                             self.fault(n, mend)
                         time.sleep(self.chance.uniform(0.2, 0.8))
-                self.over.set()
+                self.clients.over.set()
             for client in clients:
                 client.result()
-            everything = eventually(lambda: self.client(0).ask("kv/range", **EVERYTHING))
+            self.counts += self.clients.judged(range(3))
         if self.counts["unexpected ends"]:
             raise Wrong("a server has ended with an error")
-        self.workload.judge(everything)
-        taken = explained(logs_of([pages_of(x) for x in self.folder.glob("*.trace")]))
-        told = {
-            name: taken[name]
-            for name in ("become_leader", "handle_install_snapshot", "adopt", "lose_tail")
-        }
-        return self.counts + Counter(told, answers=self.workload.done, steps=taken.total())
+        taken = self.clients.conformed()
+        return self.counts + Counter({name: taken[name] for name in TOLD}, steps=taken.total())
 
 
 def runs(names, seeds):
