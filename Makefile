@@ -143,8 +143,8 @@ test-lowest test-newest: test-%:
 		--editable '.[live,proofs,sat,tla]' hypothesis pytest pytest-xdist
 	build/$*/bin/pytest --quiet --numprocesses 2 -p no:cacheprovider $(SELECTION)
 
-soak: $(READY_DEV)  ## 50,000 random specifications by all engines: how many disagree (two hours; goes on where it was left)
-	$(BIN)/python -m tests.agree.soak --resume soak.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
+soak: $(READY_DEV)  ## 50,000 random specifications by all engines: how many disagree (40 minutes on two cores; goes on where it was left)
+	$(BIN)/python -m tests.agree.soak --jobs --resume soak.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
 
 bench: $(READY_DEV)  ## measure speed, memory and proofs, beside TLC and Spin where installed (half an hour)
 	$(BIN)/python -m benchmarks $(ROWS) $(if $(MYPYVY),--mypyvy $(MYPYVY))

@@ -13,13 +13,16 @@ from __future__ import annotations
 import argparse
 import gc
 import json
+import os
 import signal
 import sys
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from ballotproof.model_check.backends.interpret import Interpreter
@@ -44,7 +47,8 @@ BY_MACHINE = 47
 """Every so many-th program is run by the machine."""
 BY_FORMULAS = 13
 """Every so many-th specification is asked about by formulas."""
-LONGEST_S = 20
+FOR_A_PROCESS = 1_000
+LONGEST_S = 60
 """Processor time after which one specification is given up, and counted as that."""
 
 
@@ -107,12 +111,36 @@ def _in_time(seed: int) -> Iterator[None]:
         signal.signal(signal.SIGVTALRM, before)
 
 
+def _outcome(seed: int, states: int) -> tuple[str, str]:
+    """How the comparison has ended, and what there is to say."""
+    try:
+        with _in_time(seed):
+            compare(seed, states=states, python=20, formulas=seed % BY_FORMULAS == 0)
+    except (AssertionError, Unsupported, _GivenUp) as error:
+        ends = {Unsupported: "refused", _GivenUp: "given up"}
+        return ends.get(type(error), "differ"), str(error)
+    return "agree", ""
+
+
+def _outcomes(seeds: range, states: int, jobs: int) -> Iterator[tuple[str, str]]:
+    """In the order of the seeds. Processes are replaced now and then: they keep machine code."""
+    one = partial(_outcome, states=states)
+    if jobs == 1:
+        yield from map(one, seeds)
+        return
+    for first in range(0, len(seeds), jobs * FOR_A_PROCESS):
+        with ProcessPoolExecutor(jobs) as pool:
+            yield from pool.map(one, seeds[first : first + jobs * FOR_A_PROCESS])
+
+
 def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.agree.soak", description=__doc__)
     parser.add_argument("--start", type=int, default=0, help="the first seed")
     parser.add_argument("--count", type=int, default=50_000)
     parser.add_argument("--states", type=int, default=100, help="where a search is cut off")
     parser.add_argument("--resume", type=Path, help="the file that says how far it is")
+    parser.add_argument("--jobs", type=int, nargs="?", default=1, const=os.cpu_count())
+    start_s = time.monotonic()
     given = parser.parse_args(arguments)
     ends = Counter(start=given.start)
     if given.resume is not None and given.resume.exists():
@@ -121,19 +149,16 @@ def main(arguments: Sequence[str] | None = None) -> int:
             ends = noted
     seeds = range(given.start + ends["done"], given.start + given.count)
     print(f"seeds from {seeds.start} to {seeds.stop - 1}", flush=True)
-    for seed in seeds:
-        try:
-            with _in_time(seed):
-                compare(seed, states=given.states, python=20, formulas=seed % BY_FORMULAS == 0)
-        except (AssertionError, Unsupported, _GivenUp) as error:
-            ends[{Unsupported: "refused", _GivenUp: "given up"}.get(type(error), "differ")] += 1
-            print(f"{error}\n  python -m tests.agree.soak --start {seed} --count 1", flush=True)
+    for seed, (end, message) in zip(seeds, _outcomes(seeds, given.states, given.jobs), strict=True):
+        ends[end] += 1
+        if message:
+            print(f"{message}\n  python -m tests.agree.soak --start {seed} --count 1", flush=True)
         ends["done"] += 1
         if ends["done"] % EVERY == 0 or seed == seeds[-1]:
             print(
                 f"{ends['done']:,} specifications, {ends['differ']} disagreements, "
                 f"{ends['refused']} refused by the native engine, {ends['given up']} given up "
-                f"({time.process_time():,.0f} s of processor time in this run)",
+                f"({time.monotonic() - start_s:,.0f} s in this run)",
                 flush=True,
             )
             if given.resume is not None:
