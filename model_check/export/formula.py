@@ -11,7 +11,7 @@ the step, ``⊥`` is None, and the records of a class in a set are ``Promise ∩
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import assert_never
+from typing import assert_never, cast
 
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, EnumSort
@@ -163,6 +163,7 @@ def _joined(sign: str, parts: tuple[n.Expr, ...], level: int) -> tuple[str, int]
 
 
 def _piece(e: n.Expr) -> tuple[str, int]:
+    e = cast("n.AnyExpr", e)
     match e:
         case n.Literal():
             return _literal(e), ATOM

@@ -197,7 +197,7 @@ def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
         kept = only_of(e, sort)
         if kept is None:
             return None
-        tests, made = [n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span)], kept
+        return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
     elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
         made = narrow(e, union_of(common))

@@ -51,14 +51,14 @@ from ...spec.lang.errors import Span
 from .sorts import BOOL, INT, ElementSort, RecordSort, Sort, SubsetSort, TupleSort
 
 __all__ = [
-    "Action", "Add", "After", "All", "And", "As", "Assign", "At", "Attr", "Bind", "Branch",
-    "Call", "Choose", "Concat", "Constant", "Count", "Div", "Eq", "Expr", "Field", "FieldDecl",
-    "Fill", "First", "Fold", "Function", "Generator", "Get", "If", "Implies", "In", "Intersect",
-    "IsNone", "IsRecord", "Item", "LIVENESS", "Le", "Let", "Literal", "Loop", "Lt", "MapOf", "Max",
-    "Members", "Min", "Minus", "Mod", "Mul", "NOWHERE", "Network", "Not", "Of", "Op", "Or",
-    "Parameter", "Perform", "Persistence", "Property", "PropertyKind", "Put", "Range", "Record",
-    "Refinement", "Require", "Return", "Seq", "SetOf", "Size", "Slice", "Some", "Spec", "Stmt",
-    "Sub", "Tuple", "UnionOf", "Unwrap", "Var", "With", "Within", "Without",
+    "Action", "Add", "After", "All", "And", "AnyExpr", "As", "Assign", "At", "Attr", "Bind",
+    "Branch", "Call", "Choose", "Concat", "Constant", "Count", "Div", "Eq", "Expr", "Field",
+    "FieldDecl", "Fill", "First", "Fold", "Function", "Generator", "Get", "If", "Implies", "In",
+    "Intersect", "IsNone", "IsRecord", "Item", "LIVENESS", "Le", "Let", "Literal", "Loop", "Lt",
+    "MapOf", "Max", "Members", "Min", "Minus", "Mod", "Mul", "NOWHERE", "Network", "Not", "Of",
+    "Op", "Or", "Parameter", "Perform", "Persistence", "Property", "PropertyKind", "Put", "Range",
+    "Record", "Refinement", "Require", "Return", "Seq", "SetOf", "Size", "Slice", "Some", "Spec",
+    "Stmt", "Sub", "Tuple", "UnionOf", "Unwrap", "Var", "With", "Within", "Without",
 ]  # fmt: skip
 
 NOWHERE = Span("<built>", 0, 0, 0, 0)
@@ -72,8 +72,15 @@ class Node:
 
 
 # ------------------------------------------------------------------------------- expressions
+class Expr(Node):
+    """Base of expressions. As a union of its classes it would cost type checkers minutes."""
+
+    __slots__ = ()
+    sort: Sort
+
+
 @dataclass(frozen=True, slots=True)
-class Binary(Node):
+class Binary(Expr):
     """Base of expressions of two parts, the left one evaluated first."""
 
     left: Expr
@@ -81,7 +88,7 @@ class Binary(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Literal(Node):
+class Literal(Expr):
     """True, False, an int, the index of an enum member, or None (of an option sort)."""
 
     value: bool | int | None
@@ -89,20 +96,20 @@ class Literal(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class First(Node):
+class First(Expr):
     """The least element of a total order."""
 
-    sort: ElementSort
+    sort: ElementSort  # pyright: ignore[reportIncompatibleVariableOverride]  # frozen
 
 
 @dataclass(frozen=True, slots=True)
-class Var(Node):
+class Var(Expr):
     name: str
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Field(Node):
+class Field(Expr):
     """A state field; inside an action, with the effects of the statements before."""
 
     name: str
@@ -110,7 +117,7 @@ class Field(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class After(Node):
+class After(Expr):
     """A state field after the step; in step invariants only."""
 
     name: str
@@ -118,19 +125,19 @@ class After(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Constant(Node):
+class Constant(Expr):
     name: str
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Record(Node):
-    sort: RecordSort
+class Record(Expr):
+    sort: RecordSort  # pyright: ignore[reportIncompatibleVariableOverride]  # frozen
     args: tuple[Expr, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Attr(Node):
+class Attr(Expr):
     """One field of a record, or of a union all of whose records have it."""
 
     of: Expr
@@ -139,14 +146,14 @@ class Attr(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class IsRecord(Node):
+class IsRecord(Expr):
     of: Expr
     record: RecordSort
     sort: Sort = BOOL
 
 
 @dataclass(frozen=True, slots=True)
-class As(Node):
+class As(Expr):
     """A union value known to be this record (after a test, as mypy narrows)."""
 
     of: Expr
@@ -154,26 +161,26 @@ class As(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Tuple(Node):
+class Tuple(Expr):
     items: tuple[Expr, ...]
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Item(Node):
+class Item(Expr):
     of: Expr
     index: int
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Some(Node):
+class Some(Expr):
     of: Expr
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Unwrap(Node):
+class Unwrap(Expr):
     of: Expr
     sort: Sort
     passed_on: bool = field(default=False, repr=False)
@@ -181,25 +188,25 @@ class Unwrap(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class IsNone(Node):
+class IsNone(Expr):
     of: Expr
     sort: Sort = BOOL
 
 
 @dataclass(frozen=True, slots=True)
-class Not(Node):
+class Not(Expr):
     of: Expr
     sort: Sort = BOOL
 
 
 @dataclass(frozen=True, slots=True)
-class And(Node):
+class And(Expr):
     parts: tuple[Expr, ...]
     sort: Sort = BOOL
 
 
 @dataclass(frozen=True, slots=True)
-class Or(Node):
+class Or(Expr):
     parts: tuple[Expr, ...]
     sort: Sort = BOOL
 
@@ -210,7 +217,7 @@ class Implies(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class If(Node):
+class If(Expr):
     test: Expr
     then: Expr
     orelse: Expr
@@ -272,14 +279,14 @@ class Max(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class Get(Node):
+class Get(Expr):
     of: Expr
     key: Expr
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Put(Node):
+class Put(Expr):
     """The map with one entry replaced."""
 
     of: Expr
@@ -289,7 +296,7 @@ class Put(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Fill(Node):
+class Fill(Expr):
     """The map with the same value at every key."""
 
     value: Expr
@@ -297,7 +304,7 @@ class Fill(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class MapOf(Node):
+class MapOf(Expr):
     """The map with ``value`` at the key ``names`` (several for a tuple key)."""
 
     names: tuple[str, ...]
@@ -306,7 +313,7 @@ class MapOf(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class In(Node):
+class In(Expr):
     """Membership in a set, bag, sequence, subset element or range."""
 
     of: Expr
@@ -315,7 +322,7 @@ class In(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class With(Node):
+class With(Expr):
     """A set with the element, or a bag with one more copy."""
 
     collection: Expr
@@ -324,7 +331,7 @@ class With(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Without(Node):
+class Without(Expr):
     """A set without the element, or a bag with one copy less (which must be there)."""
 
     collection: Expr
@@ -333,7 +340,7 @@ class Without(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Count(Node):
+class Count(Expr):
     bag: Expr
     element: Expr
     sort: Sort = INT
@@ -362,13 +369,13 @@ class Within(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class SetOf(Node):
+class SetOf(Expr):
     items: tuple[Expr, ...]
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Size(Node):
+class Size(Expr):
     """Length of a sequence, number of elements of a set, subset or sort, copies in a bag."""
 
     of: Expr
@@ -376,7 +383,7 @@ class Size(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class At(Node):
+class At(Expr):
     """An element of a sequence, 0-based. An index outside is a mistake at run time."""
 
     of: Expr
@@ -385,7 +392,7 @@ class At(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Slice(Node):
+class Slice(Expr):
     """``of[low:high]``, cut to the length as in Python; negative bounds are mistakes."""
 
     of: Expr
@@ -400,13 +407,13 @@ class Concat(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class Seq(Node):
+class Seq(Expr):
     items: tuple[Expr, ...]
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class All(Node):
+class All(Expr):
     """All elements of a sort; ``sort`` is the set of them."""
 
     of: Sort
@@ -414,7 +421,7 @@ class All(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Range(Node):
+class Range(Expr):
     """The ints from ``low`` to ``high`` exclusive, in order; ``sort`` is a sequence of int."""
 
     low: Expr
@@ -423,7 +430,7 @@ class Range(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Members(Node):
+class Members(Expr):
     """The set of the members of a subset element (a quorum)."""
 
     of: Expr
@@ -431,7 +438,7 @@ class Members(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Of(Node):
+class Of(Expr):
     """The different elements of a set or bag of a union that are of this record class."""
 
     collection: Expr
@@ -464,7 +471,7 @@ class Generator(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Fold(Node):
+class Fold(Expr):
     """A comprehension. ``default`` is the value of MIN and MAX over nothing, if one is given."""
 
     op: Op
@@ -475,7 +482,7 @@ class Fold(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Bind(Node):
+class Bind(Expr):
     name: str
     value: Expr
     body: Expr
@@ -483,7 +490,7 @@ class Bind(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Call(Node):
+class Call(Expr):
     """A pure helper applied to arguments; expanded by the pass ``inline``."""
 
     function: str
@@ -491,13 +498,14 @@ class Call(Node):
     sort: Sort
 
 
-Expr = (
+AnyExpr = (
     Literal | First | Var | Field | After | Constant | Record | Attr | IsRecord | As | Tuple | Item
     | Some | Unwrap | IsNone | Not | And | Or | Implies | If | Eq | Lt | Le | Add | Sub | Mul | Div
     | Mod | Min | Max | Get | Put | Fill | MapOf | In | With | Without | Count | UnionOf | Intersect
     | Minus | Within | SetOf | Size | At | Slice | Concat | Seq | All | Range | Members | Of | Fold
     | Bind | Call
 )  # fmt: skip
+"""What an expression is cast to before a ``match`` that must have a case for each class."""
 
 
 # -------------------------------------------------------------------------------- statements

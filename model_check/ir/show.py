@@ -10,7 +10,7 @@ shares its name with a local is written ``self.f``.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import assert_never
+from typing import assert_never, cast
 
 from . import nodes as n
 from . import walk
@@ -188,6 +188,7 @@ class _Printer:
         return f"{self.expr(left, first)} {operator} {self.expr(right, level + 1)}", level
 
     def piece(self, e: n.Expr) -> tuple[str, int]:
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Literal():
                 return _literal(e), ATOM

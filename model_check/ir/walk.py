@@ -35,7 +35,7 @@ def _parts_of(cls: Any) -> tuple[str, ...]:
     return tuple(f.name for f in fields(cls) if "Expr" in str(f.type))
 
 
-_PARTS: dict[Any, tuple[str, ...]] = {cls: _parts_of(cls) for cls in get_args(n.Expr)}
+_PARTS: dict[Any, tuple[str, ...]] = {cls: _parts_of(cls) for cls in get_args(n.AnyExpr)}
 """For each class of expressions, the attributes that can hold expressions."""
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from enum import Enum
-from typing import NoReturn, assert_never
+from typing import NoReturn, assert_never, cast
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError
@@ -436,6 +436,7 @@ class _Checker:
 
     def implied(self, e: n.Expr) -> Sort | None:
         """The sort that the parts of an operation give it; None if any declared one will do."""
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Record():
                 self.need(len(e.args) == len(e.sort.fields), e, "wrong number of fields")

@@ -157,4 +157,4 @@ def test_the_table_leaves_nothing_out() -> None:
         for part in (one.init, *one.actions, *one.properties):
             nodes = [*statements_in(part.body), *everything_in(part.body)]
             met |= {*map(type, nodes), *(x.op for x in nodes if isinstance(x, n.Fold))}
-    assert {*get_args(n.Expr), *get_args(n.Stmt), *n.Op} - met == set()
+    assert {*get_args(n.AnyExpr), *get_args(n.Stmt), *n.Op} - met == set()

@@ -184,7 +184,7 @@ def test_all_engines_agree() -> None:
     assert sum(v for k, v in population.lengths.items() if k > 1) >= 0.02 * FORMULAS, population
     assert min(population.kinds.values()) >= 0.01 * population.specs, population
     assert population.codes["BP504"], population  # an index that is out of range
-    missing = {*get_args(n.Expr), *get_args(n.Stmt)} - RARE - set(population.nodes)
+    missing = {*get_args(n.AnyExpr), *get_args(n.Stmt)} - RARE - set(population.nodes)
     assert not missing, population
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
-from typing import NoReturn, TypeVar, assert_never
+from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
@@ -115,6 +115,7 @@ class Evaluator:
             self.cannot(e, str(error))
 
     def _value(self, e: n.Expr, env: Env) -> Value:
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Literal():
                 return self._literal(e)

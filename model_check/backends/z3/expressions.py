@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import field
-from typing import TypeGuard, assert_never
+from typing import TypeGuard, assert_never, cast
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
@@ -123,6 +123,7 @@ class Expressions:
 
     def _expr(self, e: n.Expr, names: Names, state: State) -> Guarded:
         values, circuit = self.values, self.circuit
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Literal():
                 return values.constant(e.sort, e.value)

@@ -6,7 +6,7 @@ Everything that does not depend on the state is computed here, once.
 from __future__ import annotations
 
 from functools import partial
-from typing import assert_never
+from typing import assert_never, cast
 
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
@@ -75,6 +75,7 @@ class Body(Function):
         return self.named_value(made, LARGEST_TERM) if self.program.compact else made
 
     def computed(self, e: n.Expr) -> Val:
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Literal() | n.First() | n.Constant() | n.All():
                 raise InternalError(f"{e.span}: a value that is known is not")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import assert_never
+from typing import assert_never, cast
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
@@ -127,6 +127,7 @@ class Writer:
     # ----------------------------------------------------------------------------- expressions
     def of(self, e: n.Expr, scope: Scope) -> str:  # one case for each kind of node
         """An expression, in brackets if it could be torn apart."""
+        e = cast("n.AnyExpr", e)
         match e:
             case n.Literal(value, sort):
                 return self.literal(value, sort)

@@ -39,7 +39,7 @@ def test_mapping_with_the_identity_changes_nothing() -> None:
 
 def test_every_kind_of_expression_is_known() -> None:
     """A node class added to the IR must say which of its attributes hold expressions."""
-    for cls in get_args(n.Expr):
+    for cls in get_args(n.AnyExpr):
         assert cls in walk._PARTS
 
 
