@@ -12,12 +12,10 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import BallotproofError, UsageError
-from ..answers.document import ModelAnswer, answer_of
 from ..answers.evidence import versions
 from ..answers.paint import paint_for
 from ..answers.verdict import ExitCode, worst
 from ..tla.command import Order, check_file, deeply, examine
-from ..tla.document import broken_answer, module_answer
 from ..tla.engines import Engine
 from ..tla.model import load
 from ..tla.walks import Walks
@@ -54,35 +52,45 @@ def run_tla(options: Options, named: Sequence[str], command: str = "check") -> i
         )
     if len(modules) > 1 and (options.itf or options.config or options.replay_module):
         raise UsageError("--config, --itf and --replay-module are for one module")
-    start_s = time.monotonic()
+    orders = [order_of(module, options) for module in modules]
+    if command == "simulate":
+        orders = [replace(order, walks=walks_of(options)) for order in orders]
+    return int(as_document(orders, command) if options.json else as_text(orders))
+
+
+def as_text(orders: Sequence[Order]) -> ExitCode:
     codes: list[ExitCode] = []
-    answers: list[ModelAnswer] = []
-    for number, module in enumerate(modules):
-        if number and not options.json:
+    for order in orders:
+        if codes:
             say("")
-        order = order_of(module, options)
-        if command == "simulate":
-            order = replace(order, walks=walks_of(options))
         try:
-            if options.json:
-                answers.append(module_answer(module, examine(order)))
-                codes.append(ExitCode(answers[-1].exit_code))
-            else:
-                lines, code = check_file(order, paint_for(sys.stdout))
-                say(lines)
-                codes.append(code)
+            lines, code = check_file(order, paint_for(sys.stdout))
+            say(lines)
         except BallotproofError as error:
-            text, known = describe(error) or (str(error), ExitCode.SPEC)
-            codes.append(ExitCode(known))
-            if options.json:
-                answers.append(broken_answer(module, error, codes[-1]))
-            else:
-                click.echo(text, err=True)
-    code = worst(codes)
-    if options.json:
-        seconds = time.monotonic() - start_s
-        say(answer_of(command, code, seconds, versions(), answers).decode())
-    return int(code)
+            text, code = described(error)
+            click.echo(text, err=True)
+        codes.append(code)
+    return worst(codes)
+
+
+def as_document(orders: Sequence[Order], command: str) -> ExitCode:
+    from ..answers.document import answer_of  # noqa: PLC0415  # brings msgspec
+    from ..tla.document import broken_answer, module_answer  # noqa: PLC0415  # likewise
+
+    start_s, answers = time.monotonic(), []
+    for order in orders:
+        try:
+            answers.append(module_answer(order.module, examine(order)))
+        except BallotproofError as error:
+            answers.append(broken_answer(order.module, error, described(error)[1]))
+    code = worst(ExitCode(answer.exit_code) for answer in answers)
+    say(answer_of(command, code, time.monotonic() - start_s, versions(), answers).decode())
+    return code
+
+
+def described(error: BallotproofError) -> tuple[str, ExitCode]:
+    text, code = describe(error) or (str(error), ExitCode.SPEC)
+    return text, ExitCode(code)
 
 
 def walks_of(options: Options) -> Walks:
@@ -99,7 +107,7 @@ def order_of(module: Path, options: Options) -> Order:
         properties=options.properties,
         limits=limits(options),
         deadlock=options.deadlock,
-        symmetry=options.symmetry is not False,
+        symmetry=options.symmetry,
         engine=Engine(options.engine, options.memory_bytes),
         keep_going=options.keep_going,
         quiet=options.quiet or options.json,

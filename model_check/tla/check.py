@@ -29,10 +29,10 @@ from ..explore.search import NO_LIMITS, Limits, Why
 from . import syntax as s
 from .engines import AUTO, Engine, MistakeInState, finished
 from .errors import TlaError
+from .evaluate.haste import Outgrown, Overdue, hastily, within
 from .evaluate.machine import Machine
 from .evaluate.natives import REGISTERS
 from .evaluate.values import Function, show
-from .liveness import LongRun
 from .model import Claim, Fairness, Formula, Model
 from .names import Constant
 from .report import Trace, trace_of
@@ -50,12 +50,16 @@ LONGEST = 60
 @dataclass(frozen=True, slots=True)
 class Answer:
     """The verdict, and a behaviour for each claim that is broken, by its name. ``slow`` is what
-    kept the search from machine code, ``doubt`` a line that may not respect SYMMETRY."""
+    kept the search from machine code, ``doubt`` a line that may not respect SYMMETRY, and
+    ``unreduced`` how many states a search without it has seen for that reason. ``unused`` are
+    constants of the configuration that the module does not have."""
 
     verdict: Verdict
     traces: Mapping[str, Trace]
     slow: str = ""
     doubt: str = ""
+    unreduced: int = 0
+    unused: tuple[str, ...] = ()
 
 
 def check(
@@ -65,23 +69,29 @@ def check(
     deadlock: bool | None = None,
     keep_going: bool = False,
     safety: bool = False,
+    trusting: bool = False,
     walks: Walks | None = None,
     engine: Engine = AUTO,
     report: Callable[[Found], None] | None = None,
 ) -> Answer:
     """Visit every state of a model, or those on some random ``walks``, and judge all that is
-    claimed of it; with ``safety``, only what is claimed of every state and step.
+    claimed of it; with ``safety``, only what is claimed of every state and step. A SYMMETRY
+    that cannot be shown sound is followed by a search without it, unless one is ``trusting``.
 
     **Errors** TlaError, before the search for what is out of reach; MistakeInState from within.
     """
     examination = _Examination(model, limits, keep_going, report)
-    examination.walks, examination.engine = walks, engine
+    examination.walks, examination.engine, examination.trusting = walks, engine, trusting
     examination.deadlock = model.configuration.deadlock if deadlock is None else deadlock
     if safety:
         for parts in examination.parts.values():
             parts.initial, parts.long_run = [], []
-    with examination.machine.explained():
-        return examination.answer()
+    try:
+        with examination.machine.explained(), within(limits.seconds):
+            return replace(examination.answer(), unused=model.unused)
+    except Overdue:
+        examination.found.stopped = Why.TIME
+        return examination.judged(long_run=False)
 
 
 class _Examination:
@@ -98,11 +108,14 @@ class _Examination:
         self.reader = Reader(self.machine)
         self.deadlock = True
         self.engine = AUTO
+        self.trusting, self.doubt, self.unreduced = False, "", 0
         self.walks: Walks | None = None
         self.parts = {claim.name: self.reader.parts(claim) for claim in model.properties}
         self.found = Found()
 
     def answer(self) -> Answer:
+        mode = "bfs" if self.walks is None else "simulate"
+        REGISTERS["config"] = Function(REGISTERS["config"], deadlock=self.deadlock, mode=mode)
         false = self.false_assumption()
         if false is not None:
             return Answer(AssumptionFalse(self.evidence(), *false), {})
@@ -119,20 +132,42 @@ class _Examination:
             return Answer(Holds(self.evidence()), {})
         self.machine.x.impure = ""  # the assumptions are behind
         search = self.search()
-        found = self.found = search.found
-        whole = found.stopped is None and not self.halted
-        doubted = doubt(search) if whole and search.group else ""
+        self.found, start = search.found, search.start
+        if search.group and self.whole:
+            self.doubt = doubt(search)
+        if self.doubt and not self.trusting:
+            search = self.confirmed()
+        found, whole = self.found, self.whole
         judged = False
         try:
             judged = whole and self.long_run(search)
-        except Enough:
+        except (Enough, Overdue):
             found.stopped = Why.TIME
         except MemoryError:
             found.stopped = Why.MEMORY
-        found.seconds = time.monotonic() - search.start
+        found.seconds = time.monotonic() - start
         if whole and self.model.postcondition is not None:
             self.afterwards(self.model.postcondition)
-        return replace(self.judged(long_run=judged), slow=found.slow, doubt=doubted)
+        return replace(
+            self.judged(long_run=judged),
+            slow=found.slow,
+            doubt=self.doubt,
+            unreduced=self.unreduced,
+        )
+
+    def confirmed(self) -> Search:
+        """A search without SYMMETRY, whose verdict counts. The figures stay those with it, which
+        are TLC's, if it finds nothing."""
+        search = self.search(symmetry=False)
+        self.unreduced = len(search.found.states)
+        if search.found.broken:
+            self.found = search.found
+        self.found.stopped = search.found.stopped
+        return search
+
+    @property
+    def whole(self) -> bool:
+        return self.found.stopped is None and not self.halted
 
     @property
     def halted(self) -> bool:
@@ -140,7 +175,7 @@ class _Examination:
 
     def false_assumption(self) -> tuple[str, str] | None:
         for name, e, scope in self.model.root.assumptions:
-            if self.machine.value(e, scope) is not True:
+            if not self.engine.holds(self.machine, self.machine.assumption(e, scope)):
                 place = f"{e.at.file.rsplit('/', 1)[-1]}:{e.at.line}"
                 return name or f"ASSUME at {place}", f"It is false of these constants ({place})."
         return None
@@ -150,7 +185,7 @@ class _Examination:
         """What is claimed of the long run."""
         return [c for c in self.model.properties if self.parts[c.name].long_run]
 
-    def search(self) -> Search:
+    def search(self, *, symmetry: bool = True) -> Search:
         invariants, steps = list(self.model.invariants), []
         for claim in self.model.properties:
             parts = self.parts[claim.name]
@@ -176,14 +211,15 @@ class _Examination:
             step_claims=steps,
             deadlock=self.deadlock,
             keep_going=self.keep_going,
-            edges=bool(self.claimed) and not self.model.symmetry,
+            edges=bool(self.claimed) and not (symmetry and self.model.symmetry),
+            symmetry=symmetry,
             report=self.report,
         )
 
     def graph(self, search: Search) -> Search:
         """All states with the steps between them. Of those that SYMMETRY takes for one, each: a
         cycle of representatives need not be one of states."""
-        if not self.model.symmetry:
+        if search.found.edges is not None:
             return search
         return self.engine.search(
             self.machine,
@@ -211,7 +247,8 @@ class _Examination:
             for formula in self.parts[claim.name].initial:
                 holds = self.machine.function(formula)
                 with self.machine.explained():
-                    lost = found.outside or search.view  # then not all initial states are kept
+                    # Then not all initial states are kept.
+                    lost = found.outside or search.view or self.model.symmetry
                     for state in self.machine.initial() if lost else found.states[: found.initial]:
                         if holds(state) is not True:
                             found.broken.append(Broken(Kind.REFINEMENT, claim, (state,)))
@@ -233,6 +270,8 @@ class _Examination:
             for promise in self.parts[claim.name].long_run:
                 if rules_out(together((negated(promise), *assumed))):
                     continue
+                from .liveness import LongRun  # noqa: PLC0415  # most checks never need it
+
                 judge = judge or LongRun(
                     self.machine, self.reader, graph.found, fairness, assumed, graph.look
                 )
@@ -310,7 +349,8 @@ class _Examination:
                     (c.name, text)
                     for c in root.constants.values()
                     if (text := self.shown(c)) != c.name  # a model value of that name says no more
-                ),
+                )
+                + (("SYMMETRY", "trusted"),) * bool(self.doubt and self.trusting),
                 constraints=tuple(c.name for c in model.constraints),
             ),
             engine=found.engine,
@@ -342,7 +382,10 @@ class _Examination:
         if constant.arity:
             return "as configured"
         try:
-            text = show(self.machine.value(s.Apply(constant.name), self.model.root.scope))
+            with hastily():
+                text = show(self.machine.value(s.Apply(constant.name), self.model.root.scope))
+        except Outgrown:
+            return "as configured"
         except TlaError:
             return "without a value"
         return text if len(text) <= LONGEST else f"{text[: LONGEST - 3]}..."

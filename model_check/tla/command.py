@@ -42,7 +42,8 @@ DEEPEST = 200_000
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Order:
-    """What is asked for: a module, its configuration, and how to check it."""
+    """What is asked for: a module, its configuration, and how to check it. ``symmetry`` says
+    to trust SYMMETRY, or to ignore it."""
 
     module: Path
     configuration: Path | None = None
@@ -50,7 +51,7 @@ class Order:
     properties: tuple[str, ...] = ()
     limits: Limits = NO_LIMITS
     deadlock: bool | None = None
-    symmetry: bool = True
+    symmetry: bool | None = None
     keep_going: bool = False
     quiet: bool = False
     walks: Walks | None = None
@@ -107,7 +108,7 @@ def examine(order: Order) -> Answer:
         REGISTERS.update(AT_FIRST)
         nonlocal model
         model = load(order.module, order.configuration, order.constants)
-        if not order.symmetry:
+        if order.symmetry is False:
             model.symmetry.clear()
         if order.properties:
             only(model, order.properties)
@@ -116,6 +117,7 @@ def examine(order: Order) -> Answer:
             limits=order.limits,
             deadlock=order.deadlock,
             keep_going=order.keep_going,
+            trusting=order.symmetry is True,
             walks=order.walks,
             engine=order.engine,
             report=report,
@@ -177,6 +179,9 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
     for name, trace in answer.traces.items():
         lines += [*trace.text(paint), "", paint("bad", broken_text(verdict, name)), ""]
     said = headline(verdict)
+    trusted = answer.doubt and not answer.unreduced
+    if trusted and code_of(verdict) is ExitCode.HOLDS:
+        said += ", if SYMMETRY is sound,"
     good = "good" if code_of(verdict) is ExitCode.HOLDS else "bad"
     lines.append(f"  {paint(good, said)} for {evidence.bounds}")
     if isinstance(verdict, AssumptionFalse):
@@ -184,7 +189,12 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
     if evidence.states:
         lines.append(f"  {figures(evidence)}")
     if answer.doubt:
-        lines.append(f"  SYMMETRY is taken on trust: {answer.doubt} may tell its values apart")
+        lines.append(f"  {answer.doubt} may tell the values of SYMMETRY apart")
+    if answer.unreduced:
+        again = f"{answer.unreduced:,} states were searched without it"
+        lines.append(f"  so {again}; --symmetry takes it on trust")
+    if answer.unused:
+        lines.append(f"  in the configuration, and not in the module: {', '.join(answer.unused)}")
     if answer.slow and evidence.seconds > 1:
         lines.append(f"  searched in Python: machine code cannot take {answer.slow}")
     if evidence.seed is not None:

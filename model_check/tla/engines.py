@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Unsupported
 from ..native.search.memory import machine_bytes
 from .errors import EvaluationError, TlaError
-from .evaluate.haste import Outgrown
+from .evaluate.haste import Outgrown, hastily, on_time
 from .evaluate.machine import Machine
+from .evaluate.natives import REGISTERS
 from .report import Trace, trace_of
 from .search import Search
 
@@ -64,11 +67,30 @@ class Engine:
             search.found.slow = str(reason)
         return finished(search)
 
+    @property
+    def room(self) -> int:
+        return min(self.memory_bytes or MOST_BYTES, machine_bytes())
+
+    def holds(self, machine: Machine, assumption: Callable[[], object]) -> bool:
+        """Machine code confirms an assumption that takes long; the evaluator has the last word."""
+        if self.name != "interpret":
+            registers = dict(REGISTERS)
+            with suppress(Outgrown), hastily():
+                return assumption() is True
+            REGISTERS.update(registers)
+            from .native.heap import Unfit  # noqa: PLC0415  # as above
+            from .native.runner import Runner  # noqa: PLC0415  # as above
+
+            with suppress(Unfit, MemoryError):
+                if Runner(machine.x, self.room, on_time).confirms(assumption):
+                    return True
+        return assumption() is True
+
     def native(self, machine: Machine, settings: dict[str, Any]) -> Search:
         from .native.heap import Unfit  # noqa: PLC0415  # as above
         from .native.search import NativeSearch  # noqa: PLC0415  # as above
 
-        room = min(self.memory_bytes or MOST_BYTES, machine_bytes())
+        room = self.room
         while True:
             try:
                 return NativeSearch(room, machine, **settings)

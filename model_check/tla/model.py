@@ -16,6 +16,7 @@ from .config import Configuration, Given, read_configuration
 from .errors import TlaError, out_of_reach
 from .evaluate.expressions import Expressions
 from .evaluate.levels import NEXT, TEMPORAL, children
+from .evaluate.strict import set_of
 from .evaluate.values import ModelValue, Value
 from .modules import Root, read_file
 from .names import Constant, Defined, Meaning, Scope, Substituted
@@ -66,6 +67,7 @@ class Model:
     alias: Claim | None = None
     postcondition: Claim | None = None
     configured: bool = True  # by a file that says something
+    unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
 
 def load(path: Path, configuration: Path | None = None, constants: tuple[str, ...] = ()) -> Model:
@@ -83,8 +85,8 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
-    Binder(root).bind(config.constants)
-    return replace(Reader(root, config).read(), configured=configured)
+    unused = Binder(root).bind(config.constants)
+    return replace(Reader(root, config).read(), configured=configured, unused=unused)
 
 
 def claim_of(model: Model, name: str) -> Claim:
@@ -104,12 +106,21 @@ class Binder:
     def __init__(self, root: Root) -> None:
         self.root = root
 
-    def bind(self, constants: list[Given]) -> None:
-        waiting = []
+    def bind(self, constants: list[Given]) -> tuple[str, ...]:
+        """The names that the module does not have. TLC passes over those; here they are a mistake
+        only on the command line, or if some constant is left without a value."""
+        waiting, unused = [], []
+        whole = self.root.constants.keys() <= {given.name for given in constants}
         for given in constants:
             if given.replaces:
                 self.replace(given)
                 continue
+            if whole and not (
+                given.module or given.at is s.NOWHERE or self.root.scope.find(given.name)
+            ):
+                if given.text != given.name:
+                    unused.append(given.name)
+                    continue
             e = self.parsed(given)
             if literal(e):
                 self.give(given, value_of(e))
@@ -117,6 +128,7 @@ class Binder:
                 waiting.append((given, e))
         for given, e in waiting:
             self.give(given, self.computed(e, given))
+        return tuple(unused)
 
     def parsed(self, given: Given) -> s.Expr:
         try:
@@ -217,7 +229,7 @@ def value_of(e: s.Expr) -> Value:
         case s.Apply(name):
             return ModelValue.named(name)
         case s.SetLiteral(items):
-            return frozenset([value_of(i) for i in items])
+            return set_of([value_of(i) for i in items])
         case s.TupleLiteral(items):
             return tuple([value_of(i) for i in items])
         case _:

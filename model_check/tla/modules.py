@@ -7,6 +7,7 @@ modules, and ``standard/`` with those that are written in TLA+.
 from __future__ import annotations
 
 import inspect
+import math
 from collections.abc import Mapping
 from difflib import get_close_matches
 from pathlib import Path
@@ -49,6 +50,12 @@ _NATIVES: dict[str, dict[str, Meaning]] = {}
 
 def arity_of(function: object) -> int:
     assert callable(function)
+    if inspect.isfunction(function):
+        return function.__code__.co_argcount - len(function.__defaults__ or ())
+    if inspect.isclass(function) and not inspect.isfunction(function.__init__):
+        return 0
+    if inspect.isbuiltin(function) and function in (sum, math.prod):  # the signature is parsed
+        return 1
     try:
         parameters = inspect.signature(function).parameters.values()
     except ValueError:  # of C, such as sum

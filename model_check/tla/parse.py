@@ -83,6 +83,8 @@ def parse(text: str, file: str) -> list[s.Module]:
     """The modules of a text, mostly one. **Errors** TlaError where it is no TLA+."""
     source = plain(text).encode()
     tree = parser().parse(source)
+    if tree.root_node.has_error:  # the grammar reserves these names, which fields may have
+        tree = parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), source))
     reader = _Reader(source, file)
     modules = [n for n in tree.root_node.children if n.type == "module"]
     if not modules and "MODULE" not in text:

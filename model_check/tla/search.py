@@ -11,17 +11,17 @@ from ...spec.lang.classes import dataclass
 from ..explore.claims import Kind
 from ..explore.search import Limits, Why
 from .errors import EvaluationError
-from .evaluate.haste import Outgrown, hastily
+from .evaluate.haste import Outgrown, Overdue, hastily, on_time
 from .evaluate.machine import Machine, State
-from .evaluate.memory import same_kinds
 from .evaluate.natives import REGISTERS
 from .evaluate.steps import Label
 from .evaluate.symmetry import Orbits, permuter
+from .evaluate.values import ModelValue, contains
 from .model import Claim
 
 __all__ = ["Broken", "Enough", "Found", "NO_PARENT", "Search"]
 
-BRIEF_STATES, BRIEF_S = 128, 0.15
+BRIEF_STATES, BRIEF_S = 64, 0.03
 """A brief search ends after so many states, or so much processor time."""
 
 LOOK_EVERY = 8
@@ -145,6 +145,8 @@ class Search:
                 self.expand()
         except Enough:
             pass
+        except Overdue:
+            found.stopped = Why.TIME
         except KeyboardInterrupt:
             found.stopped = Why.INTERRUPTED
         except MemoryError:
@@ -155,7 +157,6 @@ class Search:
     def begin(self) -> None:
         def add(state: State) -> None:
             self.place = NO_PARENT, state
-            self.tell_apart(state, NO_PARENT)
             if self.meet(state, NO_PARENT) is not None:
                 self.found.initial += 1
                 if not self.found.initial % LOOK_EVERY:
@@ -166,17 +167,17 @@ class Search:
         self.machine.starts()(add)
         self.found.levels.append(self.found.initial)
 
-    def tell_apart(self, state: State, parent: int) -> None:
+    def was_met(self, key: object) -> bool:
         """To Python TRUE is 1, so a new state may look like a known one. Machine code knows better.
 
         **Errors** Outgrown if that can take over, else EvaluationError.
         """
-        number = self.known.get(state)
-        if number is None or self.states[number] != state or same_kinds(self.states[number], state):
-            return
+        if key not in self.known and key not in self.beyond:
+            return False
+        if contains(self.known, key) or contains(self.beyond, key):
+            return True
         if self.until is not None:
             raise Outgrown
-        self.place = parent, state
         raise EvaluationError(
             "two states differ only in that one has a boolean where the other has a number",
             "write a model value for what is no number, or check with --engine native",
@@ -187,11 +188,11 @@ class Search:
         if parent != NO_PARENT:
             REGISTERS["level"] = len(self.found.levels) + 1
         key = self.seen(state)
-        if key in self.known or key in self.beyond:
+        if self.was_met(key):
             return None
         if self.orbits is not None:
             key = self.orbits.first(state)
-            if key in self.known or key in self.beyond:
+            if self.was_met(key):
                 return None
         found = self.found
         if self.within is not None and self.within(state) is not True:
@@ -240,6 +241,12 @@ class Search:
         self.holds = self.machine.claims(self.invariants)
         self.steps_hold = self.machine.claims(self.step_claims, steps=True)
 
+    def arbitrary(self) -> set[int]:
+        """The lines at which the order of values that SYMMETRY exchanges has decided something."""
+        choices, moved = self.machine.x.choices, set[ModelValue]().union(*self.group)
+        assert choices is not None
+        return {line for line, among in choices.among.items() if among & moved}
+
     def stuck(self, number: int) -> None:
         self.breaks(Broken(Kind.DEADLOCK, None, self.found.path(number)))
 
@@ -267,7 +274,7 @@ class Search:
         successors, _ = self.machine.successors()
         plain = not (self.view or self.allowed or self.steps_hold or found.edges is not None)
         for number in range(first, end):
-            if not number % LOOK_EVERY:
+            if self.until is not None or not number % LOOK_EVERY:
                 self.look()
             state = states[number]
             self.place = number, None
@@ -282,8 +289,7 @@ class Search:
                 found.enabled[label] += 1
             for label, target in steps:
                 found.taken[label] += 1
-                self.tell_apart(target, number)
-                if target in (known if plain else met):
+                if contains(known if plain else met, target):
                     continue
                 met.add(target)
                 before = len(states)
@@ -317,6 +323,7 @@ class Search:
             raise Outgrown
         if self.report is not None:
             self.report(found)
+        on_time()
         if self.limits.seconds is not None and found.seconds >= self.limits.seconds:
             found.stopped = Why.TIME
             raise Enough

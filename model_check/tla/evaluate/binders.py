@@ -11,7 +11,7 @@ from ..errors import TlaError
 from ..names import Local, Scope
 from .frames import Frame
 from .levels import mentions
-from .sets import LazySet
+from .sets import MANY, LazySet
 from .values import function
 
 if TYPE_CHECKING:
@@ -49,16 +49,16 @@ def store_all(x: Expressions, codes: Sequence[str]) -> ast.expr:
 
 
 def elements(x: Expressions, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-    """A set to go through: a constant one in order, so that each run takes the same way; a range of
-    numbers need not become one."""
+    """A set to go through: a small constant one in order, so that each run takes the same way; a
+    range of numbers need not become one."""
     known = x.known(e, scope)
-    if known is not None and isinstance(known[0], frozenset):
-        return x.code.name(x.ordered(known[0]))
+    if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
+        return x.code.call("listing", x.code.name(x.ordered(known[0])))
     if known is None and isinstance(e, s.Apply) and e.name == "..":
-        low, high = (x.expression(a, scope, frame) for a in e.args)
+        low, high = (x.number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
-        return x.code.call("range", low, after)
-    return x.expression(e, scope, frame)
+        return x.code.call("each", x.code.call("range", low, after))
+    return x.code.call("each", x.expression(e, scope, frame))
 
 
 def generators(
@@ -72,15 +72,20 @@ def quantified(x: Expressions, e: s.Quantified, scope: Scope, frame: Frame) -> a
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal(e)
     over, inside = generators(x, e.bounds, scope, frame, e)
-    body = x.expression(e.body, inside, frame)
+    body = x.truth(e.body, inside, frame)
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
 
 
-def choose(x: Expressions, e: s.Choose, scope: Scope, frame: Frame) -> ast.expr:
+def choose(x: Expressions, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
+    """Of what is chosen, only the ``field`` is used, if there is one."""
     if e.bound.domain is None:
         return x.code.call("anything_else", x.code.constant(f"{e.at.line}:{e.at.column + 1}"))
     over = x.expression(e.bound.domain, scope, frame)
-    return x.code.call("choose", over, predicate(x, e.bound, e.body, scope, frame))
+    test = predicate(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
+    if x.choices is None:
+        return x.code.call("choose", over, test)
+    line = x.code.constant(x.code.where["lineno"])
+    return x.code.call("chosen", line, over, test, x.code.constant(field))
 
 
 def predicate(x: Expressions, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
@@ -98,21 +103,22 @@ def filtered(x: Expressions, e: s.Filter, scope: Scope, frame: Frame) -> ast.exp
         over = x.expression(e.bound.domain, scope, frame)
         return x.code.call("Filtered", over, predicate(x, e.bound, e.body, scope, frame))
     (target,), inside = generators(x, (e.bound,), scope, frame, e)
-    target.ifs = [x.expression(e.body, inside, frame)]
-    return x.code.call("frozenset", x.code.comprehension(load(x, target.target), [target]))
+    target.ifs = [x.truth(e.body, inside, frame)]
+    return x.code.call("set_of", x.code.comprehension(load(x, target.target), [target]))
 
 
 def image(x: Expressions, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
     over, inside = generators(x, e.bounds, scope, frame, e)
     body = x.expression(e.body, inside, frame)
-    return x.code.call("frozenset", x.code.comprehension(body, over))
+    return x.code.call("set_of", x.code.comprehension(body, over))
 
 
 def function_literal(x: Expressions, e: s.FunctionLiteral, scope: Scope, frame: Frame) -> ast.expr:
     """``[x \\in S |-> e]``: a tuple if S is 1..n, which is mostly known beforehand."""
     code = x.code
     known = domain_known(x, e, scope)
-    if isinstance(known, LazySet) and not known.finite:
+    domains = [found[0] for b in e.bounds if b.domain and (found := x.known(b.domain, scope))]
+    if any(isinstance(domain, LazySet) and not domain.finite for domain in domains):
         return code.call("LazyFunction", *rule_of(x, e, scope, frame))
     over, inside = generators(x, e.bounds, scope, frame, e)
     body = x.expression(e.body, inside, frame)
@@ -150,11 +156,23 @@ def rule_of(
         domain = e.bounds[0].domain
         assert domain is not None
         return x.expression(domain, scope, frame), predicate(x, e.bounds[0], e.body, scope, frame)
-    over, inside = bind(x, e.bounds, scope, frame, e)
+    _, inside = bind(x, e.bounds, scope, frame, e)
     names = [n for b in e.bounds for n in b.names]
-    codes = [inside.names[n].code for n in names]  # type: ignore[union-attr]  # bind makes Locals
-    rule = code.function(codes, x.expression(e.body, inside, frame))
-    return code.call("Products", *[s for _, s in over]), code.call("spread", rule)
+    codes = {n: inside.names[n].code for n in names}  # type: ignore[union-attr]  # bind makes Locals
+    body, parameters = x.expression(e.body, inside, frame), []
+    for bound in e.bounds:
+        own = [codes[name] for name in bound.names]
+        if bound.tuple and len(e.bounds) > 1:
+            whole = code.fresh("parts")
+            body, own = (
+                code.call(code.call("spread", code.function(own, body)), code.name(whole)),
+                [whole],
+            )
+        parameters += own
+    rule = code.function(parameters, body)
+    sets = [b.domain for b in e.bounds if b.domain for _ in (b.names[:1] if b.tuple else b.names)]
+    parts = [x.expression(of, scope, frame) for of in sets]
+    return parts[0] if len(parts) == 1 else code.call("Products", *parts), code.call("spread", rule)
 
 
 def function_set(x: Expressions, e: s.FunctionSet, scope: Scope, frame: Frame) -> ast.expr:
@@ -173,7 +191,7 @@ def fields(
 
 def set_literal(x: Expressions, e: s.SetLiteral, scope: Scope, frame: Frame) -> ast.expr:
     items = [x.expression(i, scope, frame) for i in e.items]
-    return x.code.call("frozenset", x.code.tuple(items))
+    return x.code.call("set_of", x.code.tuple(items))
 
 
 def tuple_literal(x: Expressions, e: s.TupleLiteral, scope: Scope, frame: Frame) -> ast.expr:
@@ -183,30 +201,14 @@ def tuple_literal(x: Expressions, e: s.TupleLiteral, scope: Scope, frame: Frame)
 def index(x: Expressions, e: s.Index, scope: Scope, frame: Frame) -> ast.expr:
     of = x.expression(e.function, scope, frame)
     keys = [x.expression(a, scope, frame) for a in e.args]
-    return applied(x, of, keys[0] if len(keys) == 1 else x.code.tuple(keys))
+    return x.code.call("apply", of, keys[0] if len(keys) == 1 else x.code.tuple(keys))
 
 
 def dot(x: Expressions, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
-    return applied(x, x.expression(e.record, scope, frame), x.code.constant(e.field))
-
-
-def applied(x: Expressions, of: ast.expr, key: ast.expr) -> ast.expr:
-    """``of[key]``; at once where it is a Function and both are quickly said twice."""
-    if not (quick(of) and quick(key)):
-        return x.code.call("apply", of, key)
-    kind = ast.Attribute(of, "__class__", ast.Load(), **x.code.where)
-    test = x.code.compare(kind, ast.Is(), x.code.name("Function"))
-    return x.code.conditional(test, x.code.item(of, key), x.code.call("apply", of, key))
-
-
-def quick(code: ast.expr) -> bool:
-    match code:
-        case ast.Name() | ast.Constant():
-            return True
-        case ast.Subscript(ast.Name(), ast.Constant()):
-            return True
-        case _:
-            return False
+    if isinstance(e.record, s.Choose) and x.choices is not None:
+        chosen = choose(x, e.record, scope, frame, e.field)
+        return x.code.call("apply", chosen, x.code.constant(e.field))
+    return x.code.call("apply", x.expression(e.record, scope, frame), x.code.constant(e.field))
 
 
 def excepted(x: Expressions, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
@@ -225,14 +227,15 @@ def excepted(x: Expressions, e: s.Except, scope: Scope, frame: Frame) -> ast.exp
 
 
 def conditional(x: Expressions, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
-    return x.code.conditional(*(x.expression(p, scope, frame) for p in (e.test, e.then, e.orelse)))
+    test = x.truth(e.test, scope, frame)
+    return x.code.conditional(test, *(x.expression(p, scope, frame) for p in (e.then, e.orelse)))
 
 
 def case(x: Expressions, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     found = x.code.call("no_case") if e.other is None else x.expression(e.other, scope, frame)
     for test, value in reversed(e.arms):
         found = x.code.conditional(
-            x.expression(test, scope, frame), x.expression(value, scope, frame), found
+            x.truth(test, scope, frame), x.expression(value, scope, frame), found
         )
     return found
 

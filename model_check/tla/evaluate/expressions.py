@@ -29,13 +29,14 @@ from ..names import (
     Variable,
 )
 from .binders import BINDERS, rule_of
+from .choices import IN_ORDER, Choices
 from .code import FILENAME, Code
 from .frames import CLOSED, Frame, Whole
 from .haste import Outgrown, hastily
-from .levels import IMPURE, LOCAL, NEXT, NOW, PRIMED, TEMPORAL, Levels, mentions, strict
-from .memory import costly, kept, postponed, remembered
+from .levels import ENABLES, IMPURE, LOCAL, NEXT, NOW, PRIMED, TEMPORAL, Levels, mentions, strict
+from .memory import costly, counted, kept, postponed, remembered
 from .operators import ANY, BUILT_IN, HELPERS
-from .values import Value, in_order
+from .values import Missing, Value, in_order
 
 __all__ = ["Expressions"]
 
@@ -43,16 +44,26 @@ Given = tuple[s.Expr, Scope]
 """An argument with the scope where it stands."""
 
 PLAIN = (int, str, bool)
+TESTS = frozenset({"all", "any", "between", "both_ways", "equal", "member", "subset", "truth"})
+COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
 
 class Expressions:
-    """Reads expressions of one module and all that it is made of."""
+    """Reads expressions of one module and all that it is made of. ``choices`` is told
+    wherever the order of values decides."""
 
-    def __init__(self, root: Root) -> None:
-        self.root = root
+    def __init__(self, root: Root, choices: Choices | None = None) -> None:
+        self.root, self.choices = root, choices
         self.levels = Levels(root)
         self.code = Code()
         self.globals: dict[str, Any] = dict(HELPERS)
+        self.globals["unset"] = Missing(
+            EvaluationError(
+                "a variable is used before it has a value", "give it one in an earlier conjunct"
+            )
+        )
+        if choices is not None:
+            self.globals |= {"chosen": choices.chosen, "watched": choices.watched}
         self.functions: dict[tuple[int, ...], _Made] = {}
         self.constants: dict[tuple[int, int], str | None] = {}
         self.values: dict[int, str] = {}
@@ -71,6 +82,21 @@ class Expressions:
             return self.folded(e, scope) or self.plain(e, scope, frame)
         finally:
             self.code.where = before
+
+    def truth(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+        """The same, where anything but TRUE or FALSE is a mistake."""
+        match code := self.expression(e, scope, frame):
+            case ast.Call(ast.Name(name)) if name in TESTS:
+                return code
+            case ast.Compare() | ast.BoolOp() | ast.UnaryOp(ast.Not()) | ast.Constant(bool()):
+                return code
+            case _:
+                return ast.copy_location(self.code.call("truth", code), code)
+
+    def number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+        code = self.expression(e, scope, frame)
+        sure = isinstance(e, s.Number) or isinstance(code, ast.BinOp)
+        return code if sure else self.code.call("number", code)
 
     def plain(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         match e:
@@ -123,6 +149,8 @@ class Expressions:
 
     def computed(self, code: ast.expr, name: str) -> str:
         """The name of a constant; if that takes long, of a function that computes it once."""
+        if isinstance(code, ast.Name) and code.id in self.globals and code.id not in self.sources:
+            return code.id
         try:
             with hastily():
                 return self.hold(self.run(code), name)
@@ -202,7 +230,7 @@ class Expressions:
                     return self.code.constant(True)
                 now = self.expression(inner, scope, frame)
                 then = self.expression(s.Apply("'", (inner,), at=e.at), scope, frame)
-                return self.code.compare(now, ast.Eq(), then)
+                return self.code.call("equal", now, then)
             case "ENABLED", (action,):
                 assert self.enabled is not None
                 return self.enabled(action, scope, frame)
@@ -262,6 +290,9 @@ class Expressions:
                 if key not in self.values:
                     self.values[key] = self.hold(function, "op")
                 given = [self.argument(a, frame) for a in args]
+                if self.choices is not None and name in IN_ORDER and not self.commutes(*args[0]):
+                    line = code.constant(code.where["lineno"])
+                    given[IN_ORDER[name]] = code.call("watched", line, given[IN_ORDER[name]])
                 if name == "AssertError":
                     given = [code.call("attempt", code.function([], a)) for a in given]
                 return code.call(self.values[key], *given)
@@ -271,6 +302,12 @@ class Expressions:
                 return self.defined(meaning, args, e, frame)
             case _:
                 raise AssertionError(meaning)
+
+    def commutes(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether it is an operator with which the order of a fold does not matter."""
+        if not isinstance(e, s.Apply) or e.args or e.name not in COMMUTING:
+            return False
+        return self.levels.find(e, scope)[0] is None
 
     def arity(self, name: str, takes: int, given: int, e: s.Expr) -> TlaError:
         return TlaError(
@@ -367,7 +404,10 @@ class Expressions:
             raise self.temporal(e)
         if not level and not args:
             return self.once(defined)
-        if level & PRIMED or (level & NEXT and isinstance(frame.then, type(None))):
+        # ENABLED may prime an argument, or take it for an action.
+        by_name = level & ENABLES and any(self.levels.of(*arg) & (NOW | NEXT) for arg in args)
+        by_name = by_name and not mentions(body, definition.name)
+        if by_name or level & PRIMED or (level & NEXT and frame.then is None):
             names = [p.name for p in definition.parameters]
             given = {n: Substituted(*a) for n, a in zip(names, args, strict=True)}
             return self.expression(body, defined.scope.inside(given), frame)
@@ -460,6 +500,8 @@ class Expressions:
             call.args += [code.name(n) for n in made.captured]
         self.define(code.define(made.name, [*names, *made.captured], [code.give(body)]))
         assert not isinstance(definition.body, s.Instance)
+        if made.calls:
+            self.globals[made.name] = counted(self.globals[made.name])
         if here is None and costly(definition.body):
             if not locals_ and level & (NOW | NEXT) == NOW:
                 self.globals[made.name] = remembered(self.globals[made.name])

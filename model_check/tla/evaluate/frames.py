@@ -11,7 +11,13 @@ from ..errors import TlaError
 from ..names import Variable
 from .code import Code
 
-__all__ = ["CLOSED", "Frame", "Parts", "Whole"]
+__all__ = ["CLOSED", "Frame", "Parts", "Whole", "early"]
+
+
+def early(name: str) -> tuple[str, str]:
+    """What is wrong, and what to write."""
+    advice = f"write `{name} = ...` in a conjunct before this one"
+    return f"{name} is used before it has a value", advice
 
 
 @dataclass(eq=False, slots=True)
@@ -29,33 +35,31 @@ class Whole:
 
 @dataclass(eq=False, slots=True)
 class Parts:
-    """A state being made: the names that hold the values found so far, by variable."""
+    """A state being made: the names that hold the values found so far, by variable. It is
+    ``branched`` where other ways through the action have found others: this may be no way."""
 
     size: int
     prime: str = "'"
     codes: dict[int, str] = field(default_factory=dict)
+    branched: bool = False
 
     def read(self, code: Code, variable: Variable, at: Span) -> ast.expr:
         if variable.index not in self.codes:
             name = f"{variable.name}{self.prime}"
-            raise TlaError(
-                f"{name} is used before it has a value",
-                f"write `{name} = ...` in a conjunct before this one",
-                at,
-                "TLA201",
-            )
+            if self.branched:
+                return code.call("too_early", code.constant(name))
+            raise TlaError(*early(name), at, "TLA201")
         return code.name(self.codes[variable.index])
 
-    def all(self, code: Code) -> ast.expr:
+    def all(self, code: Code, *, open_ended: bool = False) -> ast.expr:
+        """What has no value yet is a mistake to read, or, if ``open_ended``, None."""
+        unset = code.constant(None) if open_ended else code.name("unset")
         return code.tuple(
-            [
-                code.name(self.codes[i]) if i in self.codes else code.constant(None)
-                for i in range(self.size)
-            ]
+            [code.name(self.codes[i]) if i in self.codes else unset for i in range(self.size)]
         )
 
     def with_(self, index: int, name: str) -> Parts:
-        return Parts(self.size, self.prime, {**self.codes, index: name})
+        return Parts(self.size, self.prime, {**self.codes, index: name}, self.branched)
 
 
 @dataclass(eq=False, slots=True)

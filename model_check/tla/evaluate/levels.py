@@ -25,13 +25,13 @@ from ..names import (
 )
 
 __all__ = [
-    "IMPURE", "LOCAL", "NEXT", "NOW", "PARAMETER", "PRIMED", "TEMPORAL", "Levels", "children",
-    "mentions", "strict",
+    "ENABLES", "IMPURE", "LOCAL", "NEXT", "NOW", "PARAMETER", "PRIMED", "TEMPORAL", "Levels",
+    "children", "mentions", "strict",
 ]  # fmt: skip
 
-NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL = 1, 2, 4, 8, 16, 32
+NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES = 1, 2, 4, 8, 16, 32, 64
 """Reads a state; reads the next one; speaks of behaviours; depends on a parameter, on a primed one;
-or on a name of the Python code around. They are added up."""
+or on a name of the Python code around; has ENABLED in it. They are added up."""
 
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
@@ -64,10 +64,12 @@ class Levels:
 
     def _find(self, e: s.Expr, scope: Scope) -> int:
         match e:
-            case s.Number() | s.String():
-                return 0
             case s.Apply():
                 return self._apply(e, scope)
+            case s.Number() | s.String():
+                return 0
+            case s.Dot():
+                return self.of(e.record, scope)
             case s.Part():
                 return self.of(*self.part(e, scope))
             case s.Let(definitions, body):
@@ -117,7 +119,9 @@ class Levels:
                     return level | primed(level)
                 case "ENABLED":
                     hidden = level & ~(NEXT | PRIMED | PARAMETER)
-                    return hidden | NOW | (PARAMETER if level & (PRIMED | PARAMETER) else 0)
+                    return (
+                        hidden | NOW | ENABLES | (PARAMETER if level & (PRIMED | PARAMETER) else 0)
+                    )
                 case "\\cdot":
                     return level | NEXT
                 case _:

@@ -11,9 +11,10 @@ from .. import syntax as s
 from ..errors import EvaluationError
 from ..model import Claim, Fairness, Formula, Model
 from ..names import Meaning, Scope, Substituted
+from .choices import Choices
 from .code import FILENAME, place_of
 from .expressions import Expressions
-from .frames import Frame, Whole
+from .frames import CLOSED, Frame, Whole
 from .steps import Label, Steps
 from .symmetry import Exchange, group
 from .values import Value, show
@@ -30,7 +31,7 @@ class Machine:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.x = Expressions(model.root)
+        self.x = Expressions(model.root, Choices() if model.symmetry else None)
         self.steps_of = Steps(self.x)
         self.names = tuple(v.name for v in model.root.variables)
         self._detailed: Callable[[State], list[Step]] | None = None
@@ -49,11 +50,11 @@ class Machine:
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
     def initial(self) -> list[State]:
-        """The initial states, each once."""
-        found: dict[State, None] = {}
+        """The initial states; some may come twice."""
+        found: list[State] = []
         with self.explained():
-            self.starts()(found.setdefault)
-        return list(found)
+            self.starts()(found.append)
+        return found
 
     def conjunction(self, parts: Sequence[Formula]) -> Formula:
         """Formulas of several scopes as one."""
@@ -91,7 +92,8 @@ class Machine:
     # -------------------------------------------------------------------------- expressions
     def predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
         """The conjunction of formulas as a function of a state, or of a state and the next."""
-        return self.function(self.conjunction(formulas), steps=steps)
+        e, scope = self.conjunction(formulas)
+        return self.function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
 
     def function(self, formula: Formula, *, steps: bool = False) -> Any:
         """A formula as a function of a state, or of a state and the next."""
@@ -105,7 +107,8 @@ class Machine:
 
     def alias(self) -> Any:
         """ALIAS as a function of a state and the next; None without one."""
-        return self.model.alias and self.claims([self.model.alias], steps=True)
+        alias = self.model.alias
+        return alias and self.function((alias.formula, alias.scope), steps=True)
 
     def claims(self, claims: Sequence[Claim], *, steps: bool = False) -> Any:
         """All of them as one function; None if there are none."""
@@ -120,6 +123,12 @@ class Machine:
         """A constant expression. **Errors** EvaluationError with its place."""
         with self.explained():
             return self.x.value(e, scope)
+
+    def assumption(self, e: s.Expr, scope: Scope) -> Callable[[], Value]:
+        """A constant expression as a function."""
+        code, name = self.x.code, self.x.code.fresh("assumed")
+        self.x.define(code.define(name, [], [code.give(self.x.expression(e, scope, CLOSED))]))
+        return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     def action(self, fairness: Fairness) -> Callable[[State], list[State]]:
         """What a fair action leads to from a state, if it changes the subscript."""

@@ -7,12 +7,11 @@ from functools import cache
 
 from .. import syntax as s
 from ..errors import EvaluationError
-from .haste import long_work
+from .haste import long_work, work
 from .levels import bound_names, children
-from .sets import LazySet
-from .values import LazyFunction, Value
+from .values import Value, same_kinds
 
-__all__ = ["costly", "kept", "postponed", "remembered", "same_kinds"]
+__all__ = ["costly", "counted", "kept", "postponed", "remembered"]
 
 MOST = 10_000
 
@@ -60,19 +59,14 @@ def kept(function: Callable[..., Value]) -> Callable[..., Value]:
     return of
 
 
-def same_kinds(a: Value, b: Value) -> bool:
-    """Of two values that Python takes for equal, that none has TRUE where the other has 1."""
-    if a is b or isinstance(a, int):
-        return a.__class__ is b.__class__
-    a, b = (x.force() if isinstance(x, LazyFunction) else x for x in (a, b))
-    a, b = (x.force() if isinstance(x, LazySet) and x.finite else x for x in (a, b))
-    if isinstance(a, tuple):
-        return all(map(same_kinds, a, b))
-    if not isinstance(a, frozenset | dict):
-        return True
-    twins = {x: x for x in b}
-    keys = all(same_kinds(x, twins[x]) for x in a)
-    return keys and (isinstance(a, frozenset) or all(same_kinds(a[x], b[x]) for x in a))
+def counted(function: Callable[..., Value]) -> Callable[..., Value]:
+    """A function that calls itself: each call is work."""
+
+    def of(*args: Value) -> Value:
+        work(1)
+        return function(*args)
+
+    return of
 
 
 def postponed(function: Callable[[], Value]) -> Callable[[], Value]:

@@ -16,7 +16,19 @@ from typing import Any
 
 from ..errors import EvaluationError
 from .sets import BOOLEAN, Described, Integers, LazySet, Sequences, Strings, Subsets
-from .values import Function, LazyFunction, Missing, Value, apply, domain, function, in_order, show
+from .strict import a_set, cup, each, equal, truth
+from .values import (
+    Function,
+    LazyFunction,
+    Missing,
+    Value,
+    apply,
+    contains,
+    domain,
+    function,
+    in_order,
+    show,
+)
 
 __all__ = ["AT_FIRST", "MODULES", "OPERATORS", "REGISTERS", "choose", "merge"]
 
@@ -77,15 +89,13 @@ SEQUENCES: dict[str, Operator] = {
     "Head": head,
     "Tail": tail,
     "SubSeq": sub_seq,
-    "SelectSeq": lambda q, test: tuple(x for x in a_sequence(q) if test(x)),
+    "SelectSeq": lambda q, test: tuple(x for x in a_sequence(q) if truth(test(x))),
 }
 
 
 # -------------------------------------------------------------------------------- FiniteSets
 def cardinality(s: Any) -> int:
-    if not isinstance(s, frozenset | LazySet):
-        raise fail(f"{show(s)} is no set")
-    return len(s)
+    return len(a_set(s))
 
 
 FINITE_SETS: dict[str, Operator] = {
@@ -99,6 +109,7 @@ def merge(f: Value, g: Value) -> Value:
     """``f @@ g``: where both are defined, f."""
     entries = dict(items_of(g))
     entries.update(items_of(f))
+    cup(domain(f), domain(g))  # which tells TRUE from 1
     return function(entries)
 
 
@@ -193,11 +204,12 @@ def bag(counts: dict[Value, int]) -> Value:
 
 
 def bag_of(b: Value, x: Value) -> int:
-    return apply(b, x) if x in domain(b) else 0
+    return apply(b, x) if contains(domain(b), x) else 0
 
 
 def bag_sum(a: Value, b: Value) -> Value:
     counts = dict(items_of(a))
+    cup(domain(a), domain(b))  # which tells TRUE from 1
     for x, n in items_of(b):
         counts[x] = counts.get(x, 0) + n
     return function(counts)
@@ -226,7 +238,7 @@ BAGS: dict[str, Operator] = {
     "IsABag": lambda b: all(n.__class__ is int and n > 0 for _, n in items_of(b)),
     "BagToSet": domain,
     "SetToBag": lambda s: function(dict.fromkeys(s, 1)),
-    "BagIn": lambda x, b: x in domain(b),
+    "BagIn": lambda x, b: contains(domain(b), x),
     "EmptyBag": lambda: (),
     "CopiesIn": lambda x, b: bag_of(b, x),
     "\\oplus": bag_sum,
@@ -247,7 +259,7 @@ BAGS: dict[str, Operator] = {
 # ------------------------------------------------------------------------------------ choice
 def choose(s: Any, test: Callable[[Value], bool]) -> Value:
     """``CHOOSE x \\in s : test(x)``: the first in the order of values."""
-    if len(s) == 1:
+    if len(each(s)) == 1:
         found = next(iter(s))
         if test(found):
             return found
@@ -273,7 +285,7 @@ MODULES: dict[str, dict[str, Operator]] = {
     "TLC": TLC,
     "Bags": BAGS,
     "TLCExt": {
-        "AssertEq": lambda a, b: a == b,
+        "AssertEq": equal,
         "AssertError": lambda _, x: isinstance(x, Missing),
         "TLCModelValue": lambda name: name,
         "TLCCache": lambda x, _: x,

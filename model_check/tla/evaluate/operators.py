@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, Any
 
 from .. import syntax as s
 from ..errors import EvaluationError
-from ..names import Scope
-from .frames import Frame
+from ..names import Defined, Local, Scope
+from . import strict
+from .frames import Frame, early
+from .haste import work
 from .natives import choose
-from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval, listed
+from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .values import (
     Function,
     LazyFunction,
@@ -21,8 +23,10 @@ from .values import (
     ModelValue,
     Value,
     apply,
+    contains,
     domain,
     function,
+    same,
     show,
 )
 
@@ -36,7 +40,7 @@ __all__ = ["ANY", "BUILT_IN", "HELPERS"]
 def put(f: Value, key: Value, value: Value) -> Value:
     """``[f EXCEPT ![key] = value]``; nothing happens outside the domain, as in TLA+."""
     if f.__class__ is Function:
-        if key not in f:
+        if not contains(f, key):
             return f
         made = Function(f)
         made[key] = value
@@ -46,6 +50,8 @@ def put(f: Value, key: Value, value: Value) -> Value:
             return f
         return (*f[: key - 1], value, *f[key:])
     if isinstance(f, LazyFunction):
+        if isinstance(f.domain, LazySet) and not f.domain.finite:
+            return LazyFunction(f.domain, lambda x: value if same(x, key) else f.apply(x))
         return put(f.force(), key, value)
     raise EvaluationError(f"{show(f)} is no function, and is to be changed at {show(key)}",
                           "use EXCEPT on functions and records")  # fmt: skip
@@ -54,7 +60,7 @@ def put(f: Value, key: Value, value: Value) -> Value:
 def alter(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
     """The same with a path into the function, and the old value given to the new one."""
     key, *rest = path
-    if key not in domain(f):
+    if not contains(domain(f), key):
         return f
     old = apply(f, key)
     return put(f, key, alter(old, tuple(rest), new) if rest else new(old))
@@ -105,35 +111,41 @@ def no_case() -> Value:
 
 def union(s: Any) -> Any:
     """``UNION s``"""
-    if all(not isinstance(x, LazySet) or x.finite for x in s):
-        return frozenset().union(*map(listed, s))
+    if all(not isinstance(x, LazySet) or x.finite for x in strict.a_set(s)):
+        return strict.set_of([x for part in s for x in strict.each(part)])
     return reduce(or_, s)
 
 
-def subset(a: Any, b: Any) -> bool:
-    return bool(a <= b)
-
-
-def without(a: Any, b: Any) -> Any:
-    return a - b
-
-
 def between(low: int, x: Value, high: int) -> bool:
-    return x.__class__ is not ModelValue and bool(low <= x <= high)
+    if isinstance(x, Missing):
+        raise x.error
+    return x.__class__ is int and bool(low <= x <= high)
+
+
+def listing(items: tuple[Value, ...]) -> tuple[Value, ...]:
+    """The elements of a constant set, about to be gone through."""
+    work(len(items))
+    return items
+
+
+def too_early(name: str) -> Value:
+    raise EvaluationError(*early(name))
 
 
 def both_ways(a: Value, b: Value) -> bool:
-    return (a is True) == (b is True)
+    return strict.truth(a) is strict.truth(b)
 
 
 def power(a: int, b: int) -> int:
-    if b < 0:
+    strict.number(a)
+    if strict.number(b) < 0:
         raise EvaluationError(f"{a} ^ {b} is no integer", "use exponents from 0 on")
     return int(a**b)
 
 
 def remainder(a: int, b: int) -> int:
-    if b <= 0:
+    strict.number(a)
+    if strict.number(b) <= 0:
         raise EvaluationError(f"{a} % {b}: the divisor must be positive", "use a positive divisor")
     return a % b
 
@@ -143,15 +155,17 @@ HELPERS: dict[str, Any] = {
     "LazyFunction": LazyFunction, "LazySet": LazySet, "Products": Products, "Records": Records,
     "Subsets": Subsets, "all": all, "alter": alter, "any": any, "anything_else": anything_else,
     "apply": apply, "attempt": attempt, "both_ways": both_ways, "choose": choose,
-    "domain": domain, "frozenset": frozenset, "function": function, "interval": interval,
+    "domain": domain, "function": function, "interval": interval,
     "no_case": no_case, "power": power, "put": put, "range": range, "recursive": recursive,
-    "remainder": remainder, "spread": spread, "subset": subset, "tuple": tuple, "union": union,
-    "between": between, "without": without,
+    "remainder": remainder, "spread": spread, "tuple": tuple, "union": union,
+    "between": between, "listing": listing, "too_early": too_early,
+    **{name: getattr(strict, name) for name in strict.__all__},
 }  # fmt: skip
 
 
 # ------------------------------------------------------------------------------------- code
 Make = Callable[["Expressions", s.Apply, Scope, Frame], ast.expr]
+ELEMENT = s.Apply("the element")
 
 
 def called(name: str) -> Make:
@@ -163,7 +177,7 @@ def called(name: str) -> Make:
 
 def compared(op: Callable[[], ast.cmpop]) -> Make:
     def make(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-        left, right = (x.expression(a, scope, frame) for a in e.args)
+        left, right = (x.number(a, scope, frame) for a in e.args)
         return x.code.compare(left, op(), right)
 
     return make
@@ -171,7 +185,7 @@ def compared(op: Callable[[], ast.cmpop]) -> Make:
 
 def computed(op: Callable[[], ast.operator]) -> Make:
     def make(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-        left, right = (x.expression(a, scope, frame) for a in e.args)
+        left, right = (x.number(a, scope, frame) for a in e.args)
         return x.code.binary(left, op(), right)
 
     return make
@@ -182,30 +196,60 @@ def member(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     code = x.code
     item, over = e.args
     if isinstance(over, s.Apply) and over.name == ".." and x.folded(over, scope) is None:
-        low, high = (x.expression(a, scope, frame) for a in over.args)
+        low, high = (x.number(a, scope, frame) for a in over.args)
         value = x.expression(item, scope, frame)
         return code.call("between", low, value, high)
-    return code.compare(
-        x.expression(item, scope, frame), ast.In(), x.expression(over, scope, frame)
-    )
+    if (test := described(x, over, scope)) is not None:
+        name = code.fresh("element")
+        body = x.truth(test[0], test[1].inside({ELEMENT.name: Local(name)}), frame)
+        return code.call(code.function([name], body), x.expression(item, scope, frame))
+    return code.call("member", x.expression(item, scope, frame), x.expression(over, scope, frame))
+
+
+def described(x: Expressions, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
+    """What it takes for ELEMENT to be in ``{f \\in [S -> T] : P}`` or ``UNION {[S -> T] : ...}``,
+    and in the like: they are types, and far too large to be listed."""
+    match e:
+        case s.Apply(_, ()) if isinstance(found := x.levels.find(e, scope)[0], Defined):
+            body = found.definition.body
+            return None if isinstance(body, s.Instance) else described(x, body, found.scope)
+        case s.Filter(s.Bound((name,), domain, False), test) if domain and is_large(domain):
+            named = s.Let((s.Definition(name, (), ELEMENT, at=e.at),), test, at=e.at)
+            return s.Apply(
+                "/\\", (s.Apply("\\in", (ELEMENT, domain), at=e.at), named), at=e.at
+            ), scope
+        case s.Apply("UNION", (s.Image(part, bounds),)) if is_large(part):
+            return s.Quantified(
+                "\\E", bounds, s.Apply("\\in", (ELEMENT, part), at=e.at), at=e.at
+            ), scope
+        case _:
+            return None
+
+
+def is_large(e: s.Expr) -> bool:
+    return isinstance(e, s.FunctionSet) or (isinstance(e, s.Apply) and e.name in ("SUBSET", "Seq"))
+
+
+def opposite(make: Make) -> Make:
+    return lambda x, e, scope, frame: x.code.unary(ast.Not(), make(x, e, scope, frame))
 
 
 def junction(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-    parts = [x.expression(a, scope, frame) for a in e.args]
+    parts = [x.truth(a, scope, frame) for a in e.args]
     return x.code.both(parts) if e.name == "/\\" else x.code.either(parts)
 
 
 def implied(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-    left, right = (x.expression(a, scope, frame) for a in e.args)
+    left, right = (x.truth(a, scope, frame) for a in e.args)
     return x.code.either([x.code.unary(ast.Not(), left), right])
 
 
 def negated(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-    return x.code.unary(ast.Not(), x.expression(e.args[0], scope, frame))
+    return x.code.unary(ast.Not(), x.truth(e.args[0], scope, frame))
 
 
 def minus(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-    return x.code.unary(ast.USub(), x.expression(e.args[0], scope, frame))
+    return x.code.unary(ast.USub(), x.number(e.args[0], scope, frame))
 
 
 ANY = -1
@@ -216,17 +260,17 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("=>", 2): implied,
     ("<=>", 2): called("both_ways"),
     ("~", 1): negated,
-    ("=", 2): compared(ast.Eq),
-    ("#", 2): compared(ast.NotEq),
+    ("=", 2): called("equal"),
+    ("#", 2): opposite(called("equal")),
     ("\\in", 2): member,
-    ("\\notin", 2): compared(ast.NotIn),
+    ("\\notin", 2): opposite(member),
     ("<", 2): compared(ast.Lt),
     (">", 2): compared(ast.Gt),
     ("<=", 2): compared(ast.LtE),
     (">=", 2): compared(ast.GtE),
     ("\\subseteq", 2): called("subset"),
-    ("\\cup", 2): computed(ast.BitOr),
-    ("\\cap", 2): computed(ast.BitAnd),
+    ("\\cup", 2): called("cup"),
+    ("\\cap", 2): called("cap"),
     ("\\", 2): called("without"),
     ("+", 2): computed(ast.Add),
     ("-", 2): computed(ast.Sub),

@@ -12,22 +12,16 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
-from .haste import long_work
-from .values import Function, LazyFunction, Value, domain, function, in_order, show
+from .haste import long_work, work
+from .values import Function, LazyFunction, Value, contains, domain, function, in_order, same, show
 
 __all__ = [
-    "BOOLEAN", "Described", "Filtered", "Functions", "Integers", "LazySet", "Products", "Records",
-    "Sequences", "Strings", "Subsets", "Union", "interval",
+    "BOOLEAN", "Described", "Filtered", "Functions", "Integers", "LazySet", "MANY", "Products",
+    "Records", "Sequences", "Strings", "Subsets", "Union", "interval",
 ]  # fmt: skip
 
 
-class _Booleans(frozenset[bool]):
-    def __contains__(self, x: object) -> bool:
-        return x.__class__ is not int and super().__contains__(x)  # to Python, 1 is True
-
-
-BOOLEAN = _Booleans({True, False})
-LONGEST_LIST = 1_000_000
+BOOLEAN = frozenset({True, False})
 MOST_KEPT = 4096
 MANY = 1000
 """Going through a set of more elements is long work."""
@@ -44,7 +38,7 @@ class LazySet:
         return iter(self.force())
 
     def __contains__(self, x: object) -> bool:
-        return x in self.force()
+        return contains(self.force(), x)
 
     def force(self) -> frozenset[Value]:
         """The set as a list of its elements. **Errors** EvaluationError if there is no end."""
@@ -80,7 +74,11 @@ class LazySet:
             if not (self.finite and other.finite):
                 return self._same(other)
             return self.force() == other.force()
-        return self.finite and isinstance(other, frozenset) and self.force() == other
+        return (
+            self.finite and self.force() == other
+            if isinstance(other, frozenset)
+            else NotImplemented
+        )
 
     def _same(self, other: LazySet) -> bool:
         return type(self) is type(other) and repr(self) == repr(other)
@@ -98,18 +96,10 @@ class LazySet:
     def __ror__(self, other: Any) -> Any:
         return self | other
 
-    def __and__(self, other: Any) -> Any:
-        if not self.finite:
-            return frozenset(x for x in other if x in self)
-        return frozenset(x for x in self if x in other)
-
-    def __rand__(self, other: Any) -> Any:
-        return frozenset(x for x in other if x in self)
-
     def __sub__(self, other: Any) -> Any:
         if not self.finite:
-            return Filtered(self, lambda x: x not in other)
-        return frozenset(x for x in self if x not in other)
+            return Filtered(self, lambda x: not contains(other, x))
+        return frozenset(x for x in self if not contains(other, x))
 
     def __rsub__(self, other: Any) -> Any:
         return frozenset(x for x in other if x not in self)
@@ -117,7 +107,7 @@ class LazySet:
     def __le__(self, other: Any) -> bool:
         if not self.finite:
             return isinstance(other, LazySet) and (self == other or _wider(other, self))
-        return all(x in other for x in self)
+        return all(contains(other, x) for x in self)
 
     def __ge__(self, other: Any) -> bool:
         return all(x in self for x in other)
@@ -172,6 +162,7 @@ class Described(LazySet):
 
     def __iter__(self) -> Iterator[Value]:
         try:
+            work(len(self._made))
             return iter(self._made)
         except AttributeError:
             pass
@@ -180,9 +171,14 @@ class Described(LazySet):
             long_work()
         if size > MOST_KEPT or not hasattr(self, "_seen"):
             self._seen = True
-            return self.each()
+            return self.counted()
         self._made = tuple(self.each())
         return iter(self._made)
+
+    def counted(self) -> Iterator[Value]:
+        for x in self.each():
+            work(1)
+            yield x
 
 
 class Subsets(Described):
@@ -197,7 +193,7 @@ class Subsets(Described):
     def __contains__(self, x: object) -> bool:
         if not isinstance(x, frozenset | LazySet):
             return False
-        return bool(x <= self.of)
+        return x <= self.of if isinstance(x, LazySet) else all(contains(self.of, v) for v in x)
 
     def each(self) -> Iterator[Value]:
         items = in_order(self.of)
@@ -225,13 +221,13 @@ class Functions(Described):
         if isinstance(x, LazyFunction):
             x = x.force()
         if isinstance(x, tuple):
-            return all(v in self.range for v in x) and domain(x) == self.domain
+            return all(contains(self.range, v) for v in x) and same(domain(x), self.domain)
         if not isinstance(x, Function):
             return False
         return (
             len(x) == len(self.domain)
-            and all(k in self.domain for k in x)
-            and all(v in self.range for v in x.values())
+            and all(contains(self.domain, k) for k in x)
+            and all(contains(self.range, v) for v in x.values())
         )
 
     def each(self) -> Iterator[Value]:
@@ -258,7 +254,7 @@ class Records(Described):
     def __contains__(self, x: object) -> bool:
         if not isinstance(x, Function) or len(x) != len(self.fields):
             return False
-        return all(name in x and x[name] in of for name, of in self.fields.items())
+        return all(name in x and contains(of, x[name]) for name, of in self.fields.items())
 
     def each(self) -> Iterator[Value]:
         names = sorted(self.fields)
@@ -287,7 +283,7 @@ class Products(Described):
         return (
             isinstance(x, tuple)
             and len(x) == len(self.parts)
-            and all(v in of for v, of in zip(x, self.parts, strict=True))
+            and all(contains(of, v) for v, of in zip(x, self.parts, strict=True))
         )
 
     def each(self) -> Iterator[Value]:
@@ -310,7 +306,7 @@ class Sequences(LazySet):
         self.of = of
 
     def __contains__(self, x: object) -> bool:
-        return isinstance(x, tuple) and all(v in self.of for v in x)
+        return isinstance(x, tuple) and all(contains(self.of, v) for v in x)
 
     def __repr__(self) -> str:
         return f"Seq({show(self.of)})"
@@ -326,7 +322,7 @@ class Union(LazySet):
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in (left, right))
 
     def __contains__(self, x: object) -> bool:
-        return x in self.left or x in self.right
+        return contains(self.left, x) or contains(self.right, x)
 
     def at_most(self) -> int:
         return sum(
@@ -335,7 +331,7 @@ class Union(LazySet):
 
     def __iter__(self) -> Iterator[Value]:
         yield from self.left
-        yield from (x for x in self.right if x not in self.left)
+        yield from (x for x in self.right if not contains(self.left, x))
 
     def __repr__(self) -> str:
         return f"({show(self.left)} \\cup {show(self.right)})"
@@ -364,4 +360,5 @@ def interval(low: int, high: int) -> Any:
     """``low..high``"""
     if low.__class__ is not int or high.__class__ is not int:
         raise EvaluationError(f"{show(low)}..{show(high)} is no range of numbers", "use numbers")
+    work(max(high - low, 0) // 8)
     return frozenset(range(low, high + 1))

@@ -134,7 +134,7 @@ class Steps:
         parts = frame.now if mode.initial else frame.then
         assert isinstance(parts, Parts)
         if mode.partial:
-            return [code.do(code.call("add", parts.all(code)))]
+            return [code.do(code.call("add", parts.all(code, open_ended=True)))]
         missing = [v for v in self.variables if v.index not in parts.codes]
         if missing:
             name = code.constant(missing[0].name + parts.prime)
@@ -196,8 +196,14 @@ class Steps:
         if made is None:
             return None
         around, variables = made
+        module = around
         for each in reversed(inside):
-            around = around.inside(each.names)
+            moved = {
+                name: Substituted(m.expression, module)
+                for name, m in each.names.items()
+                if isinstance(m, Substituted) and m.scope is at
+            }
+            around = around.inside({**each.names, **moved})
         return around, variables
 
     def by_itself(
@@ -205,13 +211,14 @@ class Steps:
     ) -> tuple[Scope, list[tuple[Variable, Substituted]]] | None:
         given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}
         found: list[tuple[Variable, Substituted]] = []
-        for name, meaning in given.items():
-            if (
-                isinstance(meaning, Substituted)
-                and self.x.levels.of_meaning(meaning) & NOW
-                and self.variable(s.Apply(name), scope, primed=False) is None
-            ):
-                found.append((Variable(name, len(self.variables) + len(found), module.at), meaning))
+        taken: list[Variable | None] = [None]
+        for name, meaning in sorted(given.items()):
+            if isinstance(meaning, Substituted) and self.x.levels.of_meaning(meaning) & NOW:
+                variable = self.variable(s.Apply(name), scope, primed=False)
+                if variable in taken:
+                    index = len(self.variables) + len(found)
+                    found.append((Variable(name, index, module.at), meaning))
+                taken.append(variable)
         if not found:
             return None
         given.update({v.name: v for v, _ in found})
@@ -238,7 +245,7 @@ class Steps:
         """Go on if an expression is true."""
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:  # one test each: places
             return self.conjunction(e.args, scope, frame, place, then)
-        code = self.x.expression(e, scope, frame)
+        code = self.x.truth(e, scope, frame)
         if isinstance(code, ast.Constant) and code.value is True:
             return then.make(frame, place)
         return [self.code.when(code, then.make(frame, place))]
@@ -337,7 +344,7 @@ class Steps:
             else:
                 found = self.act(other, scope, frame, place, after)
             for test, action in reversed(arms):
-                code = self.x.expression(test, scope, frame)
+                code = self.x.truth(test, scope, frame)
                 found = [self.code.when(code, self.act(action, scope, frame, place, after), found)]
             return found
 
@@ -359,7 +366,7 @@ class Steps:
 
         def call(after: Frame, _: _Place) -> list[ast.stmt]:
             codes = self.target(after).codes
-            new = tuple(i for i in codes if i not in known)
+            new = tuple(sorted(codes.keys() - known))
             if new not in found:
                 parts = self.target(frame)
                 for i in new:
@@ -374,8 +381,12 @@ class Steps:
         place = replace(place, head=False, loops=0)
         functions = []
         for new, (name, inside) in found.items():
-            parameters = [self.target(inside).codes[i] for i in new]
-            functions.append(code.define(name, parameters, then.make(inside, place)))
+            parts = self.target(inside)
+            after = (
+                self.retarget(inside, replace(parts, branched=True)) if len(found) > 1 else inside
+            )
+            parameters = [parts.codes[i] for i in new]
+            functions.append(code.define(name, parameters, then.make(after, place)))
         return [*functions, *body]
 
     def target(self, frame: Frame) -> Parts:
@@ -430,6 +441,7 @@ class Steps:
         place = replace(place, head=False)
         if e.name == "=":
             return [code.assign(name, value), *then.make(inner, place)]
+        value = code.call("each", value)
         return self.loop([(code.store(name), value)], place, lambda p: then.make(inner, p))
 
     def loop(

@@ -7,7 +7,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from .sets import LazySet
-from .values import Function, LazyFunction, ModelValue, Value, function
+from .values import Function, LazyFunction, ModelValue, Value, contains, function
 
 __all__ = ["Exchange", "Orbits", "group", "permuter"]
 
@@ -44,9 +44,10 @@ def permuter(exchange: Exchange) -> Callable[[Value], Value]:
             return value
         if kind is ModelValue:
             return exchange.get(value, value)
-        found = known.get(value)
-        if found is None:
-            found = known[value] = inside(value)
+        if contains(known, value):
+            return known[value]
+        found = inside(value)
+        known.setdefault(value, found)
         return found
 
     def inside(value: Value) -> Value:
@@ -119,7 +120,7 @@ class Orbits:
         """What a value looks like if elements cannot be told apart, and the mark of each."""
         kind = value.__class__
         if kind is int or kind is str or kind is bool:
-            return hash((kind, value)), {}
+            return hash((0, value)), {}
         if kind is ModelValue:
             at = self.number.get(value)
             return (hash(value), {}) if at is None else (at + 1, {value: 1})

@@ -1,4 +1,5 @@
-"""The values of TLA+ as Python objects that are equal exactly when the values are.
+"""The values of TLA+ as Python objects that are equal when the values are. Python also takes
+``True`` for 1 and ``False`` for 0; :func:`same` and :func:`contains` do not.
 
 | TLA+ | here |
 |---|---|
@@ -15,6 +16,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
+from .haste import work
 
 __all__ = [
     "Function",
@@ -23,9 +25,12 @@ __all__ = [
     "ModelValue",
     "Value",
     "apply",
+    "contains",
     "domain",
     "function",
     "in_order",
+    "same",
+    "same_kinds",
     "show",
 ]
 
@@ -85,13 +90,14 @@ class LazyFunction:
         self._whole: Value = None
 
     def apply(self, argument: Value) -> Value:
-        try:
+        if contains(self._known, argument):
             return self._known[argument]
-        except KeyError:
-            if argument not in self.domain:
-                raise outside(self, argument) from None
-            found = self._known[argument] = self._rule(argument)
-            return found
+        if not contains(self.domain, argument):
+            raise outside(self, argument)
+        work(1)
+        found = self._rule(argument)
+        self._known.setdefault(argument, found)
+        return found
 
     def force(self) -> Value:
         if self._whole is None:
@@ -124,6 +130,48 @@ class Missing:
     __add__ = __radd__ = __sub__ = __rsub__ = __or__ = __ror__ = __and__ = __bool__ = _used
 
 
+def same_kinds(a: Value, b: Value) -> bool:
+    """Of two values that Python takes for equal, that none has TRUE where the other has 1."""
+    if a is b or isinstance(a, (int, str)):
+        return a.__class__ is b.__class__
+    if a.__class__ is not b.__class__ or hasattr(a, "force"):
+        a, b = (x.force() if getattr(x, "finite", hasattr(x, "force")) else x for x in (a, b))
+    if isinstance(a, tuple):
+        return all(map(same_kinds, a, b))
+    if isinstance(a, dict):
+        return all(same_kinds(v, b[k]) and contains(b, k) for k, v in a.items())
+    return not isinstance(a, frozenset) or all(contains(b, x) for x in a)
+
+
+def same(a: Value, b: Value) -> bool:
+    return bool(a == b) and same_kinds(a, b)
+
+
+class _Exactly:
+    """Looks a value up in a set or a dict."""
+
+    __slots__ = ("value",)
+
+    def __init__(self, value: Value) -> None:
+        self.value = value
+
+    def __hash__(self) -> int:
+        return hash(self.value)
+
+    def __eq__(self, other: object) -> bool:
+        return same(self.value, other)
+
+
+def contains(s: Any, x: Value) -> bool:
+    """Whether a value is in a set, or among the keys of a dict."""
+    if x not in s:
+        return False
+    kind = x.__class__
+    if kind is str or kind is ModelValue or (kind is int and x > 1):
+        return True
+    return not isinstance(s, (frozenset, dict, set)) or _Exactly(x) in s
+
+
 def function(entries: dict[Value, Value]) -> Value:
     """The function with these values, in its one form.
 
@@ -133,7 +181,7 @@ def function(entries: dict[Value, Value]) -> Value:
     size = len(entries)
     if not size:
         return ()
-    if 1 in entries and size in entries:
+    if contains(entries, 1) and size in entries:
         try:
             return tuple([entries[i] for i in range(1, size + 1)])
         except KeyError:
@@ -145,10 +193,9 @@ def apply(f: Value, argument: Value) -> Value:
     """``f[argument]``"""
     kind = f.__class__
     if kind is Function:
-        try:
+        if contains(f, argument):
             return f[argument]
-        except KeyError:
-            raise outside(f, argument) from None
+        raise outside(f, argument)
     if kind is tuple:
         if argument.__class__ is int and 0 < argument <= len(f):
             return f[argument - 1]

@@ -5,11 +5,12 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Mapping, Sequence
 
-from ..evaluate import natives, operators, sets, values
+from ..evaluate import natives, operators, sets, strict, values
 from ..evaluate.haste import Outgrown, hastily
 from ..evaluate.library import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
+from .community import COMMUNITY
 from .kernel import layout as at
 from .terms import Term, Terms
 
@@ -21,7 +22,7 @@ def tuple_of(*items: Value) -> Value:
 
 
 def set_of(*items: Value) -> Value:
-    return frozenset(items)
+    return strict.set_of(items)
 
 
 def called(t: Terms, function: Callable[..., Value], *args: Term) -> Term:
@@ -37,6 +38,8 @@ def called(t: Terms, function: Callable[..., Value], *args: Term) -> Term:
         return t(DIRECT[function], *args)
     if function in COMPOSED:
         return COMPOSED[function](t, *args)
+    if function in COMMUNITY:
+        return t.lets(args, lambda *named: COMMUNITY[function](t, *named))
     return t.lets(args, lambda *named: t.python(function, *named))
 
 
@@ -80,6 +83,12 @@ def opened(t: Terms, s: Term) -> Term:
 
 def contains(t: Terms, s: Term, x: Term) -> Term:
     """``x \\in s``, without listing a set that is described."""
+    if s.op == "interval":
+        return t("between", s.args[0], x, s.args[1])
+    if isinstance(s.value, frozenset) and len(s.value) > 16:
+        for low in (0, 1):
+            if is_range(s.value, low):
+                return t("between", t.constant(low), x, t.constant(low + len(s.value) - 1))
     if s.op == "domain":
         return t("has", s.args[0], x)
     if not s.described:
@@ -148,7 +157,7 @@ def minus(t: Terms, a: Term, b: Term) -> Term:
 DIRECT: dict[object, str] = {
     operator.lt: "less", operator.le: "at_most", operator.add: "plus", operator.mul: "times",
     operator.sub: "subtract",
-    operator.floordiv: "quotient", operator.or_: "cup", operators.remainder: "remainder",
+    operator.floordiv: "quotient", strict.cup: "cup", operators.remainder: "remainder",
     operators.put: "put", operators.union: "union", values.domain: "domain",
     sets.interval: "interval", sets.Subsets: "subsets", sets.Sequences: "sequences",
     natives.head: "head", natives.tail: "tail", natives.concat: "concat",
@@ -158,16 +167,17 @@ DIRECT: dict[object, str] = {
 }  # fmt: skip
 
 COMPOSED: dict[object, Callable[..., Term]] = {
-    operator.eq: equal,
-    operator.ne: lambda t, a, b: t.negated(equal(t, a, b)),
+    strict.equal: equal,
+    strict.truth: lambda t, x: x if x.boolean else t("truth", x),
+    strict.number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: Terms.negated,
-    operator.contains: contains,
-    operator.and_: cap,
-    operators.without: minus,
-    operators.subset: subset,
+    strict.member: lambda t, x, s: contains(t, s, x),
+    strict.cap: cap,
+    strict.without: minus,
+    strict.subset: subset,
     operators.both_ways: lambda t, a, b: t("equal", t.negated(a), t.negated(b)),
     values.apply: Terms.applied,
     sets.Functions: functions,

@@ -21,19 +21,13 @@ from .terms import LOOPS, Procedure, Term, Terms, slots_of
 
 __all__ = ["Program"]
 
-CHUNK = 1 << 16
+CHUNK = 1 << 20
 FIRST_RESULTS = 64
 MOST_PATHS = 3
 """A variable of which more parts are read is a key as a whole."""
 MOST_GUARDS = 30
 
 Keys = tuple[Term, ...]
-
-TRUTHS = frozenset({
-    "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
-    "has", "any", "all", "all_values", "key", "bad",
-})  # fmt: skip
-"""Terms that are TRUE, FALSE or without a value."""
 
 SETS, TUPLES, FUNCTIONS = (256 << kind for kind in (at.SET, at.TUPLE, at.FUNCTION))
 MADE_OF = {
@@ -116,7 +110,7 @@ class Program:
     def truth(self, term: Term, around: Keys | None = None) -> int:
         """An operand that is BAD unless it is TRUE or FALSE."""
         found = self.operand(term, around)
-        return found if is_truth(term) else self.laid("truth", [found])
+        return found if term.boolean else self.laid("truth", [found])
 
     def computed(self, term: Term, around: Keys | None) -> int:
         if term not in self.operands:
@@ -140,6 +134,8 @@ class Program:
                 return self.constant(at.BAD)
             case "and" | "or":
                 op, data, truths = "junction", (at.TRUE if op == "and" else at.FALSE,), len(args)
+            case "otherwise":
+                op, data = "junction", (at.BAD,)
             case "not" | "if":
                 truths = 1
             case "open":
@@ -310,12 +306,6 @@ class Program:
                     rests[i] = t.both(*actions[i].args[1:])
         operands = [*map(self.action, rests), *opens]
         return self.laid("select" if opens else "either", operands, len(rests), guarded)
-
-
-def is_truth(term: Term) -> bool:
-    if term.op in ("let", "if"):
-        return all(map(is_truth, term.args[1:]))
-    return term.op in TRUTHS or isinstance(term.value, bool)
 
 
 def is_plain(path: Term) -> bool:

@@ -45,6 +45,13 @@ class Runner:
             raise MemoryError
         return found
 
+    def confirms(self, assumption: Callable[[], object]) -> bool:
+        """Whether a constant expression is TRUE for sure. **Errors** Unfit."""
+        return (
+            self.call("constant", self.program.operand(self.specialiser.root(assumption)))
+            == at.TRUE
+        )
+
     def ask(self, what: int, of: int) -> int:
         """No exception passes through machine code: it is kept, and the kernel gives up."""
         try:

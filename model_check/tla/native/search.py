@@ -7,6 +7,7 @@ claim that seems broken. So every error and every counterexample is the evaluato
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -15,6 +16,7 @@ from ...explore.claims import Kind
 from ...explore.search import Why
 from ..evaluate.machine import State
 from ..evaluate.values import function as function_of
+from ..evaluate.values import same
 from ..search import NO_PARENT, Broken, Enough, Search
 from .heap import Heap, Unfit
 from .kernel import layout as at
@@ -27,6 +29,7 @@ __all__ = ["NativeSearch"]
 
 T = TypeVar("T")
 MOST_NUMBERS = (1 << 31) - 2
+LONG_WORK = 1 << 32
 
 
 class Column(Sequence[T]):
@@ -70,14 +73,17 @@ class NativeSearch(Search):
     def action(self, of: Callable[..., Any], *, labelled: bool = False) -> int:
         return self.program.action(self.term(of, labelled=labelled))
 
-    def lay_out(self) -> None:
-        heap, words = self.heap, self.heap.words
-        successors, labels = self.machine.successors()
-        words[at.NEXT] = self.action(successors, labelled=True)
+    def lay_out_terms(self) -> None:
+        words = self.heap.words
+        words[at.NEXT] = self.action(self.machine.successors()[0], labelled=True)
         words[at.HOLDS], words[at.WITHIN] = self.truth(self.holds), self.truth(self.within)
         if self.allowed or self.steps_hold:
             words[at.ALLOWED] = self.truth(self.allowed)
             words[at.STEP_HOLDS] = self.truth(self.steps_hold)
+
+    def lay_out(self) -> None:
+        heap, words = self.heap, self.heap.words
+        self.lay_out_terms()
         words[at.EXCHANGES] = heap.number(((), *map(function_of, self.group)))
         words[at.DEADLOCK], words[at.WIDTH] = self.deadlock, self.width
         words[at.KEY] = self.width if self.view or self.group else 0
@@ -85,7 +91,7 @@ class NativeSearch(Search):
         record = words[at.RECORD] = words[at.KEY] + words[at.KEY_WIDTH]
         most = MOST_NUMBERS if self.limits.states is None else self.limits.states
         words[at.MOST_STATES] = min(most, MOST_NUMBERS)
-        words[at.COUNTS] = heap.allocate(4 * len(labels) + 4)
+        words[at.COUNTS] = heap.allocate(4 * len(self.found.labels) + 4)
         self.share(at.STORE, at.STORE_ROOM, record + 1, 4)
         self.share(at.STEPS, at.STEPS_ROOM, record + at.STEP_HEAD, 16)
         words[at.ORDER] = heap.allocate(words[at.STEPS_ROOM] // 2 + at.SLACK)
@@ -150,6 +156,9 @@ class NativeSearch(Search):
 
     def level(self, first: int, end: int) -> None:
         self.look()
+        if self.heap.words[at.WORK] > LONG_WORK and self.specialiser.unroll_more():
+            with suppress(Unfit):  # the terms so far will do
+                self.lay_out_terms()
         self.through("expand", first, end)
 
     def through(self, name: str, *args: int) -> None:
@@ -166,6 +175,10 @@ class NativeSearch(Search):
     def look(self) -> None:
         self.tally()
         super().look()
+
+    def arbitrary(self) -> set[int]:
+        noted = {line for line, word in self.program.watched.items() if ld(word, 0)}
+        return super().arbitrary() | noted
 
     def tally(self) -> None:
         found, words = self.found, self.heap.words
@@ -228,10 +241,10 @@ class NativeSearch(Search):
         path = [broken.path[0]]
         for wanted in broken.path[1:]:
             steps = self.machine.successors()[0](path[-1])
-            same = [target for _, target in steps if target == wanted]
-            if not same:
+            found = [target for _, target in steps if same(target, wanted)]
+            if not found:
                 raise disagreement("a step of a counterexample")
-            path.append(same[0])
+            path.append(found[0])
         super().breaks(replace(broken, path=tuple(path)))
         if broken.kind is Kind.INVARIANT:
             self.heap.words[at.HOLDS] = self.truth(self.holds)

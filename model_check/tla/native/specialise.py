@@ -12,11 +12,15 @@ import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from itertools import chain, islice
 from typing import Any
 
-from ..evaluate import natives, sets, values
+from ..evaluate import sets, strict, values
 from ..evaluate.expressions import Expressions
+from ..evaluate.levels import IMPURE
+from ..evaluate.library import MODULES
 from ..evaluate.values import Function, Value, in_order
+from .community import COMMUNITY, Operator
 from .heap import Unfit
 from .kernel import layout as at
 from .operators import called, record, set_of, tuple_of
@@ -26,16 +30,22 @@ __all__ = ["ANYTHING", "Specialiser"]
 
 MOST_ACTIONS, MOST_FORMULAS = 96, 12
 """So many copies of an action, and of any other formula, may be made by unrolling."""
-ENOUGH_TERMS = 30_000
+FEW_TERMS, MANY_TERMS = 700, 30_000
+"""Unrolling ends with so many terms in one root: at first, and in a search that turns out long."""
 
 ANYTHING = values.ModelValue("anything", -1)
 """The value of a variable of which a fair action says nothing."""
 
+USUAL = frozenset({"truth", "number", "member", "cup", "cap", "without", "subset", "interval"})
+"""Functions that take nothing but plain values."""
+IMPURE_NAMES: dict[object, str] = {
+    some[name]: name for some in MODULES.values() for name in IMPURE if name in some
+}
+
 SIGNS: dict[type[ast.AST], Callable[..., Value]] = {
-    ast.Eq: operator.eq, ast.NotEq: operator.ne, ast.Lt: operator.lt, ast.LtE: operator.le,
-    ast.Gt: operator.gt, ast.GtE: operator.ge, ast.Add: operator.add, ast.Sub: operator.sub,
-    ast.Mult: operator.mul, ast.FloorDiv: operator.floordiv, ast.BitOr: operator.or_,
-    ast.BitAnd: operator.and_, ast.Not: operator.not_, ast.USub: operator.neg,
+    ast.Lt: operator.lt, ast.LtE: operator.le, ast.Gt: operator.gt, ast.GtE: operator.ge,
+    ast.Add: operator.add, ast.Sub: operator.sub, ast.Mult: operator.mul,
+    ast.FloorDiv: operator.floordiv, ast.Not: operator.not_, ast.USub: operator.neg,
 }  # fmt: skip
 
 
@@ -56,6 +66,10 @@ class _NoTerm(Exception):
     """The expression around this is for Python."""
 
 
+class _Drawn(Unfit):
+    """A random value."""
+
+
 class Specialiser:
     def __init__(self, x: Expressions) -> None:
         self.x = x
@@ -63,7 +77,8 @@ class Specialiser:
         self.t = t = Terms(2 * width + 1)
         self.now = tuple(map(t.slot, range(width)))
         self.then = tuple(map(t.slot, range(width, 2 * width)))
-        self.copies = 1
+        self.copies, self.budget, self.enough = 1, FEW_TERMS, 0
+        self.rolled: set[ast.expr] = set()  # loops that were too large to unroll
         self.labelled = False
         self.known: dict[object, Term] = {}
         self.open: dict[object, tuple[Procedure, list[Thing | None]]] = {}
@@ -75,10 +90,17 @@ class Specialiser:
         code, self.labelled = self.x.sources[function.__name__], labelled
         names = dict(zip(parameters(code), (self.now, self.then), strict=False))
         names.pop("add", None)
+        self.enough = len(self.t.made) + self.budget
         try:
             return self.block(code.body, names)
         except _NoTerm:
             raise Unfit("an operator in the place of a value") from None
+
+    def unroll_more(self) -> bool:
+        """Spend more time on the roots to come; whether that changes anything."""
+        changes = bool(self.rolled) and self.budget < MANY_TERMS
+        self.budget, self.rolled, self.known = MANY_TERMS, set(), {}
+        return changes
 
     @contextmanager
     def at_depth(self, depth: int) -> Iterator[None]:
@@ -160,8 +182,6 @@ class Specialiser:
                 return self.call(function, args, names)
             case ast.Subscript(of, ast.Constant(int(index))):
                 return self.state(of, names)[index]
-            case ast.IfExp(ast.Compare(ops=[ast.Is()]), _, general):
-                return self.plain(general, names)
             case ast.IfExp(test, then, orelse):
                 guard = self.term(test, names)
                 if guard in (t.true, t.false):
@@ -170,9 +190,6 @@ class Specialiser:
             case ast.BoolOp(op, parts):
                 joined = "and" if isinstance(op, ast.And) else "or"
                 return t.junction(joined, (self.term(part, names) for part in parts))
-            case ast.Compare(left, [ast.In() | ast.NotIn() as sign], [right]):
-                inside = self.apply(operator.contains, [right, left], names)
-                return inside if isinstance(sign, ast.In) else t.negated(inside)
             case ast.Compare(left, [ast.AST() as which], [right]) | ast.BinOp(left, which, right):
                 return self.apply(SIGNS[type(which)], [left, right], names)
             case ast.UnaryOp(prefix, of):
@@ -204,7 +221,11 @@ class Specialiser:
         if name in names:
             return self.enter(names[name], args, names)
         if name in self.x.sources:
-            return self.defined(self.x.sources[name], args, names)
+            return self.defined(self.x.sources[name], args, names) if args else self.closed(name)
+        if name in USUAL:
+            return self.apply(self.x.globals[name], args, names)
+        if impure := IMPURE_NAMES.get(self.x.globals.get(name)):
+            raise _Drawn(impure) if impure.startswith("Random") else Unfit(impure)
         found = self.collected(name, args, names) or self.special(name, args, names)
         if found is not None:
             return found
@@ -232,11 +253,31 @@ class Specialiser:
                 if all(field.known for field in fields.values()):
                     return t.constant(Function({k: v.value for k, v in fields.items()}))
                 return record(t, fields)
-            case _, [over, ast.Lambda() as test] if self.x.globals[name] is SELECT_SEQ:
-                q = self.term(over, names)
-                return t.loop("select_seq", q, lambda x: self.of(test, x, names))
+            case "chosen", [ast.Constant(line), over, test, ast.Constant(field)]:
+                return self.watched(
+                    line, field, self.term(over, names), lambda x: self.of(test, x, names)
+                )
+            case "watched", [ast.Constant(line), over]:
+                return t.let(self.term(over, names), lambda s: t("watched", s, s, data=(line,)))
             case _:
                 return None
+
+    def watched(self, line: object, field: object, over: Term, test: Operator) -> Term:
+        """A CHOOSE that notes if several elements fit, and differ in the field that is used."""
+        t = self.t
+        if over.op == "interval":
+            return t.loop("choose", over, test)
+
+        def among(fitting: Term) -> Term:
+            first = t("head", t("ordered", fitting))
+            found = t("otherwise", first, t.loop("choose", over, test))
+            if field:
+                seen = t.loop("image", fitting, lambda x: t.applied(x, t.constant(field)))
+                one = t("equal", t("size", seen, data=(at.SET,)), t.constant(1))
+                return t("watched", t("if", one, seen, fitting), found, data=(line,))
+            return t("watched", fitting, found, data=(line,))
+
+        return t.let(t.loop("filter", over, test), among, needed=False)
 
     def altered(self, f: Term, keys: Sequence[Term], new: ast.expr, names: Names) -> Term:
         if not keys:
@@ -251,11 +292,11 @@ class Specialiser:
         match name, args:
             case "all" | "any", [ast.GeneratorExp(body, loops)]:
                 return self.nested(name, loops, body, names)
-            case "frozenset", [ast.Tuple(items)]:
+            case "set_of", [ast.Tuple(items)]:
                 return self.apply(set_of, items, names)
-            case "frozenset", [ast.ListComp(_, [ast.comprehension(ifs=[test])] as loops)]:
+            case "set_of", [ast.ListComp(_, [ast.comprehension(ifs=[test])] as loops)]:
                 return self.nested("filter", loops, test, names)
-            case "frozenset", [ast.ListComp(body, loops)]:
+            case "set_of", [ast.ListComp(body, loops)]:
                 return self.nested("image", loops, body, names)
             case _, [ast.ListComp(body, [_] as loops) | ast.DictComp(_, body, [_] as loops)]:
                 return self.nested("function", loops, body, names)
@@ -277,6 +318,8 @@ class Specialiser:
     def domain(self, e: ast.expr, names: Names) -> Term:
         """The set that a loop goes through."""
         match e:
+            case ast.Call(ast.Name("each" | "listing"), [inner]):
+                return self.domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
             case ast.Call(ast.Name("range"), [_, ast.Constant(int(end))]):
@@ -301,14 +344,25 @@ class Specialiser:
             return self.matched(target, x, names, body)
 
         short = isinstance(over.value, frozenset) and copies * len(over.value) <= most
-        if op not in ("any", "all") or not short or len(t.made) > ENOUGH_TERMS:
+        if op not in ("any", "all") or not short or target in self.rolled:
+            return t.loop(op, over, of)
+        if len(t.made) > self.enough and len(over.value) > 1:
+            self.rolled.add(target)
             return t.loop(op, over, of)
         self.copies *= len(over.value)
         try:
+            before = len(t.made)
             parts = (of(t.constant(x)) for x in in_order(over.value))
-            return t.junction("or" if op == "any" else "and", parts)
+            first = list(islice(parts, 1))
+            if (
+                len(over.value) < 3
+                or before + (len(t.made) - before) * len(over.value) <= self.enough
+            ):
+                return t.junction("or" if op == "any" else "and", chain(first, parts))
         finally:
             self.copies = copies
+        self.rolled.add(target)
+        return t.loop(op, over, of)
 
     def matched(
         self, target: ast.expr, x: Term, names: Names, body: Callable[[Names], Term]
@@ -406,6 +460,15 @@ class Specialiser:
                 self.known[key] = self.block(code.body, names)
         return self.known[key]
 
+    def closed(self, name: str) -> Term:
+        """A definition that reads nothing. If it draws random values, Python computes it, once."""
+        if name not in self.known:
+            try:
+                return self.defined(self.x.sources[name], [], {})
+            except _Drawn:
+                self.known[name] = self.t.constant(self.x.globals[name]())
+        return self.known[name]
+
     def defined(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
@@ -457,24 +520,41 @@ class Specialiser:
         def body(things: list[Thing]) -> Term:
             (key,) = things
             assert isinstance(key, Term)
-            inside = called(self.t, operator.contains, self.term(over, names), key)
+            inside = called(self.t, strict.member, key, self.term(over, names))
             return self.t("if", inside, self.of(rule, key, names), self.t.bad)
 
         return self.recursive(f, [x], body)
 
     # ------------------------------------------------------------------------------ Python
-    def higher(self, function: ast.expr, args: list[ast.expr], names: Names) -> Term:
-        """A built-in operator that takes operators: Python's, of values that the kernel finds."""
-        code = self.x.code
+    def higher(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
+        """A built-in operator that takes operators. Unless it has a term, it is Python's, of values
+        that the kernel finds."""
+        code, make = self.x.code, COMMUNITY.get(self.x.globals[function.id])
         pairs = [(f"argument{i}", arg) for i, arg in enumerate(args)]
         call = code.call(function, *[code.name(name) for name, _ in pairs])
-        return self.given(
-            pairs,
-            names,
-            lambda things: self.by_python(call, {f"argument{i}": x for i, x in enumerate(things)}),
-        )
+
+        def of(things: list[Thing]) -> Term:
+            given = [x if isinstance(x, Term) else self.operator(x) for x in things]
+            if make is not None and all(given):
+                return make(self.t, *given)
+            return self.by_python(call, {f"argument{i}": x for i, x in enumerate(things)})
+
+        return self.given(pairs, names, of)
+
+    def operator(self, thing: Thing) -> Operator | None:
+        if not isinstance(thing, Closure) or not isinstance(code := thing.code, ast.Lambda):
+            return None
+
+        def applied(*args: Term) -> Term:
+            if len(args) != len(code.args.args):
+                raise _NoTerm
+            return self.body(thing, code, list(args))
+
+        return applied
 
     def by_python(self, e: ast.expr, names: Names) -> Term:
+        if self.x.impure:  # its results would be remembered
+            raise Unfit(self.x.impure)
         needed: dict[Term, int] = {}
         make = self.rebuilt(Closure(e, names, 0), needed)
         return self.t.python(lambda *given: make(given), *needed)
@@ -516,9 +596,6 @@ class Specialiser:
                 case _:
                     pass
         return found
-
-
-SELECT_SEQ = natives.SEQUENCES["SelectSeq"]
 
 
 def parameters(code: ast.Lambda | ast.FunctionDef) -> list[str]:

@@ -21,6 +21,12 @@ LOOPS = frozenset(
 )
 """Their first argument is gone through; in the second, the slot ``data[0]`` has the element."""
 
+TRUTHS = frozenset({
+    "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
+    "has", "any", "all", "all_values", "key", "truth", "bad",
+})  # fmt: skip
+"""Terms that are TRUE, FALSE or without a value."""
+
 MOST_TERMS = 400_000
 ROUNDS = 6
 """So often a loop is thought to run."""
@@ -70,6 +76,12 @@ class Term:
     @property
     def known(self) -> bool:
         return self.op == "constant"
+
+    @property
+    def boolean(self) -> bool:
+        if self.op in ("let", "if"):
+            return all(arg.boolean for arg in self.args[1:])
+        return self.op in TRUTHS or isinstance(self.value, bool)
 
     @property
     def described(self) -> bool:
@@ -184,7 +196,7 @@ class Terms:
         """One of the LOOPS. Its set gets a name, so that results are remembered by that. If the
         body begins by asking about the element alone, as for the type of a message, the set is
         sieved first: what is left is the same in many states."""
-        if not over.path and not over.described:
+        if not over.path and not over.described and over.op != "tuple":
             return self.let(over, lambda named: self.loop(op, named, body))
         made, slot = self.inside(body), self.depth
 

@@ -5,7 +5,7 @@ import re
 
 # In a form, `t` is an expression of the type t, `t+u` one that also knows the new name $ of type u,
 # and `t+u+v` one that knows $ and $$. Types: b truth, i number, p process, S set of numbers, P set
-# of processes, q sequence, f function of processes, r record, R set of records.
+# of processes, q sequence, f function of processes, r record, R set of records, B bag of numbers.
 LEAVES = {
     "b": ["TRUE", "FALSE", "n > 1", "s = {}", "w = p1"],
     "i": ["0", "1", "2", "-1", "n", "n", "f[w]", "Len(q)"],
@@ -14,6 +14,7 @@ LEAVES = {
     "P": ["Proc", "{w}"],
     "q": ["q", "q", "<<>>", "<<2, 1>>"],
     "f": ["f"],
+    "B": ["SetToBag(s)", "BagAdd(n :> 2, 1)"],
     "r": ["[k |-> n, by |-> w]", '[by |-> p2, k |-> 0, say |-> "no"]'],
     "R": ["net", "net", "[k : 0..1, by : Proc]"],
 }
@@ -27,13 +28,18 @@ FORMS = {
         `R` \subseteq [k : `S`, by : `P`] \cup [k : Int, by : Proc, say : STRING];
         <<`i`, `p`>> \in `S` \X `P`; <<`i`, `S`>> = <<`i`, `S`>>; `i` \in `i`..`i`;
         \E <<$, $$>> \in `S` \X `P` : `b+i+p`; ENABLED (n' \in `S` /\ n' > `i`); Even(`i` % 5);
-        "say" \in DOMAIN `r`; IsPrefix(`q`, `q`)""",
+        "say" \in DOMAIN `r`; IsPrefix(`q`, `q`); Contains(`q`, `i`); BagIn(`i`, `B`); `B` = `B`;
+        `S` \in {$ \in SUBSET Nat : `b+S`}; `i` \in 0..20""",
     "i": r"""`i` + `i`; `i` - `i`; `i` * `i`; -`i`; `i` % 3; `i` \div 2; 2 ^ (`i` % 3); `f`[`p`];
         `r`.k; Len(`q`); Cardinality(`S`); Cardinality(`R`); Sum(`S`); Head(Append(`q`, 1));
         Or(q # <<>>, Head(q), `i`); Twice(LAMBDA $ : `i+i`, `i`); (`i` * 1000000007) % 5;
         FoldSet(LAMBDA $, $$ : $ + $$ + `i`, 0, `S`); CASE `b` -> `i` [] OTHER -> `i`;
         LET g$[$ \in 0..3] == IF $ = 0 THEN `i` ELSE g$[$ - 1] + `i+i` IN g$[`i` % 4];
         [$ \in 0..1, $$ \in Proc |-> `i+i+p`][`i` % 2, `p`]; Tower[`i` % 3];
+        Max(`S` \cup {0}); Min(`S` \cup {1}); SumSet(`S`); Quantify(`R`, LAMBDA $ : `b+r`);
+        FoldLeft(LAMBDA $, $$ : `i+i+i` - $, `i`, `q`); FoldFunction(-, `i`, `f`); SumFunction(`f`);
+        Last(<<0>> \o `q`); BagCardinality(`B`); CopiesIn(`i`, `B`); ReduceSet(-, `S`, `i`);
+        FoldBag(LAMBDA $, $$ : `i+i+i` - $, 1, `B`); SumFunction(Restrict(`f`, `P`));
         CHOOSE $ \in `S` \cup {3} : $ = 3 \/ `b+i`; (`q` \o <<0>>)[1 + (`i` % 2)]""",
     "p": r"`r`.by; CHOOSE $ \in Proc : $ = p3 \/ `b+p`",
     "S": r"""{`i`, `i`}; `S` \cup `S`; `S` \cap `S`; `S` \ `S`; `i`..2; {$ \in `S` : `b+i`};
@@ -43,7 +49,9 @@ FORMS = {
     "P": r"{`p`, `p`}; `P` \ `P`; {$ \in `P` : `b+p`}; DOMAIN `f`",
     "q": r"""<<`i`, `i`>>; Append(`q`, `i`); Tail(<<`i`>> \o `q`); [`q` EXCEPT ![`i`] = @ + 1];
         SelectSeq(`q`, LAMBDA $ : `b+i`); [$ \in 1..(`i` % 3) |-> `i+i`]; SubSeq(q, 2, Len(q));
-        (1 :> `i`) @@ `q`; Reverse(`q`); CHOOSE $ \in {`q`, `q`} : TRUE""",
+        (1 :> `i`) @@ `q`; Reverse(`q`); CHOOSE $ \in {`q`, `q`} : TRUE; Front(`q`);
+        SetToSeq(`S`)""",
+    "B": "SetToBag(`S`); `B` (+) `B`; `B` (-) `B`; BagAdd(`B`, `i`); BagRemove(`B`, `i`)",
     "f": r"""[$ \in Proc |-> `i+p`]; [`f` EXCEPT ![`p`] = `i`, ![`p`] = @ - 1]; (`p` :> `i`) @@ `f`;
         CHOOSE $ \in [Proc -> {`i`, 1}] : $[`p`] = 1; [<<`f`>> EXCEPT ![1][`p`] = @ + `i`][1]""",
     "r": r"""[k |-> `i`, by |-> `p`]; [`r` EXCEPT !.k = `i`]; CHOOSE $ \in `R` \cup {`r`} : TRUE;
@@ -59,7 +67,7 @@ CHANGES = {
     "f": ["f' = `f`", r"f' = `f` \/ f' = f"],
     "net": ["net' = `R`", r"net' = net \cup {`r`}"],
 }
-HEAD = r"""EXTENDS Integers, Sequences, FiniteSets, TLC, SequencesExt
+HEAD = r"""EXTENDS Integers, Sequences, FiniteSets, TLC, SequencesExt, BagsExt
 CONSTANTS p1, p2, p3
 VARIABLES n, w, s, q, f, net
 Proc == {p1, p2, p3}

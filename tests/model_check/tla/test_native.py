@@ -14,7 +14,7 @@ import pytest
 from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.tla.check import MistakeInState, check
-from ballotproof.model_check.tla.command import deeply
+from ballotproof.model_check.tla.command import deeply, text_of
 from ballotproof.model_check.tla.engines import Engine
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.liveness import LongRun
@@ -111,23 +111,96 @@ def test_symmetry_and_views(more, tmp_path):
     assert checked(path, "native")[1].asked == 0
 
 
-def test_symmetry_is_shown_doubted_or_refuted(tmp_path):
-    def doubted(claim):
-        configuration = "CONSTANT P = {a, b} INIT Init NEXT Next SYMMETRY All INVARIANT Inv"
-        return checked(put(tmp_path, f"{GOSSIP}\nInv == {claim}", configuration), "auto")[0].doubt
-
-    assert doubted(r"knows \in [P -> SUBSET P]") == ""
-    assert doubted(r"(CHOOSE p \in P : knows[p] # {}) \in P").endswith("It.tla:10")
-    module = r"""EXTENDS TLC
-CONSTANTS a, b
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize(("claim", "doubted", "verdict"), [
+    (r"x \in SUBSET P", False, "Holds"),
+    (r"Cardinality(x) = 1 => (CHOOSE p \in P : p \in x) \in x", False, "Holds"),
+    (r"(CHOOSE i \in {3, Cardinality(x)} : TRUE) < 4", False, "Holds"),
+    (r"(CHOOSE r \in [by : P, has : {x}] : TRUE).has = x", False, "Holds"),
+    (r"FoldFunction(+, 0, [p \in x |-> 1]) < 4", False, "Holds"),
+    (r"x # {} => (CHOOSE p \in x : TRUE) \in P", True, "Holds"),
+    (r"x # {} => (CHOOSE p \in P : TRUE) \in x", True, "Violated"),
+    (r"x # {} => (CHOOSE p \in P \cup x : TRUE) \in x", True, "Violated"),
+    (r"x # {} => (CHOOSE r \in {[by |-> p, c |-> p \in x] : p \in P} : TRUE).c", True, "Violated"),
+    (r"x # {} => SetToSeq(P \cup x)[1] \in x", True, "Violated"),
+    (r"x # {} => FoldSet(LAMBDA p, q : Append(q, p \in x), <<>>, P)[1]", True, "Violated"),
+    (r"x # {c}", True, "Violated"),
+])  # fmt: skip
+def test_symmetry_is_shown_sound_or_left_out(engine, claim, doubted, verdict, tmp_path):
+    module = rf"""EXTENDS SequencesExt
+CONSTANTS P, c
 VARIABLE x
-Init == x \in {a, b}
-Next == x' = IF x = b THEN "wrong" ELSE x
-All == Permutations({a, b})"""
-    with pytest.raises(TlaError, match="are not alike"):
-        checked(
-            put(tmp_path, module, "CONSTANTS a = a b = b INIT Init NEXT Next SYMMETRY All"), "auto"
-        )
+Init == x = {{}}
+Next == \E p \in P : x' = x \cup {{p}}
+All == Permutations(P)
+Inv == {claim}"""
+    constants = "CONSTANTS P = {one, two, three} c = three"
+    path = put(tmp_path, module, f"{constants} INIT Init NEXT Next SYMMETRY All INVARIANT Inv")
+    answer, _ = checked(path, engine)
+    assert (answer.doubt.endswith("It.tla:8"), type(answer.verdict).__name__) == (doubted, verdict)
+    if verdict == "Holds":
+        assert (answer.verdict.evidence.states, answer.unreduced) == (4, 8 * doubted)
+        said = text_of(checked(path, engine, trusting=True)[0])[2]
+        assert said.startswith("  holds, if SYMMETRY is sound," if doubted else "  holds for")
+
+
+def claimed(folder, claim):
+    module = rf"""EXTENDS SequencesExt, BagsExt
+VARIABLES one, yes
+Init == one = 1 /\ yes = TRUE
+Next == UNCHANGED <<one, yes>>
+CanDouble(v) == ENABLED (v' = 2 * v)
+Can(A) == ENABLED A
+Sorted == {{f \in [1..30 -> 0..9] : f[1] <= f[2]}}
+Inv == {claim}"""
+    return put(folder, module, "INIT Init NEXT Next INVARIANT Inv CONSTANT stale = 1")
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize("claim", [
+    "TRUE = 1", "yes = one", "yes + 1 = 2", "yes > 0", r"one /\ yes", r"\A i \in <<one>> : yes",
+    "IF {one} THEN TRUE ELSE TRUE", r"[i \in 0..1 |-> yes][yes]", r"one \cup one = one",
+])  # fmt: skip
+def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
+    with pytest.raises(TlaError) as raised:
+        checked(claimed(tmp_path, claim), engine)
+    assert raised.value.span.line == 9
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize("claim", [
+    r"yes \notin {0, 1} /\ yes \notin 0..one /\ {<<one>>} \cap {<<yes>>} = {} /\ {one} # {yes}",
+    r"<<yes>> \notin Seq({one}) /\ ~({one} \subseteq BOOLEAN) /\ DOMAIN (yes :> 0) = {TRUE}",
+    r"CanDouble(one) /\ Can(one' = 5) /\ ~Can(one' \in {})",
+    r"[i \in 1..30 |-> one] \in Sorted /\ <<one>> \in UNION {[1..n -> 0..9] : n \in 0..30}",
+    r"<<one>> \in BoundedSeq(0..9, 15) /\ <<one>> \in Seq(Nat) \cap Seq({1})",
+    r"[[i, j \in Nat |-> i + j] EXCEPT ![one, 2] = 0][1, 2] = 0 /\ [Nat |-> one].Nat = 1",
+])  # fmt: skip
+def test_what_holds(engine, claim, tmp_path):
+    answer, _ = checked(claimed(tmp_path, claim), engine)
+    assert (type(answer.verdict).__name__, answer.unused) == ("Holds", ("stale",))
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+def test_implications_give_values(engine, tmp_path):
+    step = r"(x > 1 => x' = 0) /\ (x {} 1 => x' = x + 1) /\ x' # x"
+    assert len(checked(counter(tmp_path, step.format("<=")), engine)[1].found.states) == 3
+    with pytest.raises(MistakeInState, match="x' is used before"):
+        checked(counter(tmp_path, step.format("<")), engine)
+    with pytest.raises(MistakeInState, match="used before"):
+        checked(counter(tmp_path, r"Zero' /\ x' = 0", "Zero == x = 0"), engine)
+
+
+@pytest.mark.parametrize(("engine", "assumed", "verdict"), [
+    ("auto", r"\A a, b \in 1..400 : a + b <= 800", "Holds"),
+    ("auto", r"\A a, b \in 1..110 : a + b < 220", "AssumptionFalse"),
+    ("auto", r"\A a, b, c, d \in 1..999 : a * b + c > -d", "Unknown"),
+    ("interpret", r"\A s \in SUBSET (1..40) : 0 \notin s", "Unknown"),
+])  # fmt: skip
+def test_long_assumptions(engine, assumed, verdict, tmp_path):
+    model = load(put(tmp_path, f"EXTENDS Integers\nASSUME {assumed}", ""))
+    limits = Limits(seconds=0.05 if verdict == "Unknown" else None)
+    assert type(check(model, engine=Engine(engine), limits=limits).verdict).__name__ == verdict
 
 
 def counter(folder, step, more="", start="x = 0"):

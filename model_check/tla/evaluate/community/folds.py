@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..natives import Operator, bag, bag_of, choose, fail, items_of
-from ..sets import Functions, LazySet, listed
+from ..sets import Functions, listed
+from ..strict import a_set, cap, cup, number, set_of, without
 from ..values import Value, apply, domain, function, in_order, show
 
 __all__ = [
@@ -27,12 +28,6 @@ def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
     for x in values:
         base = op(x, base)
     return base
-
-
-def a_set(s: Any) -> Any:
-    if not isinstance(s, frozenset | LazySet):
-        raise fail(f"{show(s)} is no set")
-    return s
 
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
@@ -64,7 +59,7 @@ FOLDS: dict[str, Operator] = {"MapThenFoldSet": map_then_fold}
 # ---------------------------------------------------------------------------------- functions
 def values_of(f: Value) -> frozenset[Value]:
     """``Range(f)``"""
-    return frozenset(v for _, v in items_of(f))
+    return set_of([v for _, v in items_of(f)])
 
 
 def is_injective(f: Value) -> bool:
@@ -121,7 +116,7 @@ def extreme(pick: Callable[[Any], Value]) -> Operator:
     def of(s: Any) -> Value:
         if not len(a_set(s)):
             raise fail(f"{pick.__name__} of the empty set")
-        return pick(s)
+        return pick(map(number, s))
 
     return of
 
@@ -150,7 +145,7 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "MapThenFoldSet": map_then_fold,
     "Quantify": lambda s, test: sum(test(x) is True for x in s),
     "kSubset": k_subset,
-    "SymDiff": lambda a, b: (a | b) - (a & b),
+    "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
     "FlattenSet": lambda s: frozenset().union(*s),
     "UnionSet": lambda s: frozenset().union(*s),
     "Choices": lambda s: frozenset(map(frozenset, itertools.product(*s))),

@@ -12,6 +12,7 @@ from typing import Any
 
 from ..natives import Operator, items_of
 from ..sets import Records, Subsets
+from ..strict import cap
 from ..values import Function, Value, apply, function
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
@@ -56,7 +57,7 @@ def connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
 
 def bipartite(graph: Value, u: Any, v: Any) -> bool:
     return (
-        not u & v
+        not cap(u, v)
         and graph["node"] <= u | v
         and all((a in u and b in v) or (b in u and a in v) for a, b in graph["edge"])
     )
@@ -117,7 +118,7 @@ GRAPHS: dict[str, Operator] = {
     "DirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
         for n in Subsets(g["node"])
-        for e in Subsets(g["edge"] & pairs(n))
+        for e in Subsets(cap(g["edge"], pairs(n)))
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
@@ -152,7 +153,7 @@ GRAPHS: dict[str, Operator] = {
     "UndirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
         for n in Subsets(g["node"])
-        for e in Subsets(g["edge"] & pairs(n))
+        for e in Subsets(cap(g["edge"], pairs(n)))
         if all((b, a) in e for a, b in e)
     ),
     "Graphs": lambda s: Records({"node": frozenset({s}), "edge": Subsets(pairs(s))}),

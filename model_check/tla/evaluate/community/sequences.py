@@ -9,7 +9,8 @@ from typing import Any
 
 from ..natives import Operator, a_sequence, bag, concat, fail, sort_seq, sub_seq
 from ..sets import Functions
-from ..values import Value, apply, domain, in_order
+from ..strict import cup
+from ..values import Value, apply, domain, in_order, same
 from .folds import fold, function_fold, values_of
 
 __all__ = ["SEQUENCES_EXT"]
@@ -21,7 +22,7 @@ def parts(q: Value) -> Value:
 
 
 def is_prefix(a: Value, b: Value) -> bool:
-    return bool(parts(b)[: len(parts(a))] == a)
+    return same(parts(b)[: len(parts(a))], a)
 
 
 def prefixes(q: Value) -> frozenset[Value]:
@@ -103,8 +104,8 @@ def tuples(s: Any, n: int) -> Any:
     return Functions(frozenset(range(1, n + 1)), s)
 
 
-def bounded(s: Any, n: int) -> frozenset[Value]:
-    return frozenset(q for k in range(n + 1) for q in itertools.product(s, repeat=k))
+def bounded(s: Any, n: int) -> Any:
+    return reduce(cup, [tuples(s, k) for k in range(n + 1)], frozenset[Value]())
 
 
 SEQUENCES_EXT: dict[str, Operator] = {
@@ -119,11 +120,11 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "TupleOf": tuples,
     "SeqOf": bounded,
     "BoundedSeq": bounded,
-    "Contains": lambda q, x: x in a_sequence(q),
+    "Contains": lambda q, x: any(same(x, y) for y in a_sequence(q)),
     "IsSorted": lambda q, op: all(op(a, b) for a, b in itertools.combinations(a_sequence(q), 2)),
     "Reverse": lambda q: parts(q)[::-1],
-    "Remove": lambda q, x: tuple(y for y in a_sequence(q) if y != x),
-    "ReplaceAll": lambda q, old, new: tuple(new if x == old else x for x in a_sequence(q)),
+    "Remove": lambda q, x: tuple(y for y in a_sequence(q) if not same(x, y)),
+    "ReplaceAll": lambda q, old, new: tuple(new if same(x, old) else x for x in a_sequence(q)),
     "SelectInSeq": select_in,
     "SelectLastInSeq": select_last,
     "SelectInSubSeq": lambda q, low, high, test: between(q, low, high, select_in, test),
@@ -131,7 +132,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "InsertAt": lambda q, i, x: (*a_sequence(q)[: i - 1], x, *q[i - 1 :]),
     "ReplaceAt": replace_at,
     "RemoveAt": remove_at,
-    "RemoveFirst": lambda q, x: remove_match(q, lambda y: y == x),
+    "RemoveFirst": lambda q, x: remove_match(q, lambda y: same(x, y)),
     "RemoveFirstMatch": remove_match,
     "Cons": lambda x, q: (x, *a_sequence(q)),
     "Snoc": lambda x, q: (*a_sequence(q), x),

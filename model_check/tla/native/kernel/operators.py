@@ -101,7 +101,7 @@ def op_interval(a: int, b: int, to: int) -> int:
 def op_between(m: int, a: int, b: int, c: int) -> int:
     if a & b & c & 1:
         return truth(a <= b <= c)
-    return FALSE if a & c & 1 and shape(m, b) > at.INTEGER else BAD
+    return FALSE if a & c & 1 and b else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
@@ -334,11 +334,15 @@ def op_exchanged(m: int, a: int, b: int, to: int) -> int:
     return derived(m, b, item(m, a, 0), to) if a else BAD
 
 
-def op_watched(m: int, x: int, a: int, to: int) -> int:
-    """A set whose order matters. The word at the address X is set if SYMMETRY may change that."""
-    if shape(m, a) == SET and size(m, a) > 1 and not ld(x, 0):
-        ordered = derived(m, a, 0, to)
+def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
+    """The second operand, which depends on the order of the first: of a set, or of a function's
+    domain. The word at the address X is set if SYMMETRY may change that."""
+    s = shape(m, a) if kind(m, a) == FUNCTION else a
+    if b and not s:
+        sto(x, 0, 1)
+    if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
+        ordered = derived(m, s, 0, to)
         for j in range(size(m, ld(m, at.EXCHANGES))):
             if derived(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
                 sto(x, 0, 1)
-    return a
+    return b

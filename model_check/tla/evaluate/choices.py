@@ -1,0 +1,53 @@
+"""Where the order of model values has mattered: only there can an operator tell them apart."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+from .natives import choose
+from .operators import attempt
+from .sets import LazySet
+from .strict import set_of
+from .values import Function, LazyFunction, Missing, ModelValue, Value, apply
+
+__all__ = ["IN_ORDER", "Choices"]
+
+IN_ORDER = {
+    "SetToSeq": 0, "SetToSortSeq": 0, "ReduceSet": 1, "FoldSet": 2, "FoldFunction": 2, "FoldSeq": 2,
+    "FoldFunctionOnSet": 3, "FoldBag": 2,
+}  # fmt: skip
+"""Operators that go through a set, or a function's domain, in order; and which argument it is."""
+
+
+class Choices:
+    """``among`` has, by line, the model values in the elements among which the order decided."""
+
+    def __init__(self) -> None:
+        self.among: dict[int, set[ModelValue]] = {}
+
+    def watched(self, line: int, s: Value) -> Value:
+        """A set or a function that is gone through in order."""
+        elements = s.domain if isinstance(s, LazyFunction) else s
+        if isinstance(elements, frozenset | LazySet | Function) and len(elements) > 1:
+            self.among.setdefault(line, set()).update(*map(model_values, elements))
+        return s
+
+    def chosen(self, line: int, s: Value, test: Callable[[Value], bool], field: str) -> Value:
+        """CHOOSE. If only a ``field`` of it is used, elements that agree in that are one."""
+        found = choose(s, test)
+        fitting = attempt(lambda: set_of([apply(x, field) if field else x for x in s if test(x)]))
+        if isinstance(fitting, Missing):
+            self.watched(line, s)
+        elif len(fitting) > 1:
+            self.watched(line, frozenset(filter(test, s)) if field else fitting)
+        return found
+
+
+def model_values(value: Value) -> Iterator[ModelValue]:
+    if isinstance(value, ModelValue):
+        yield value
+    elif isinstance(value, LazyFunction):
+        yield from model_values(value.force())
+    elif not isinstance(value, int | str):
+        for part in value.items() if isinstance(value, Function) else value:
+            yield from model_values(part)

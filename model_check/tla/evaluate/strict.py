@@ -1,0 +1,123 @@
+"""Operators where Python takes more than TLA+ does: to Python ``True`` is 1, everything is true or
+false, and a tuple can be gone through like a set."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any
+
+from ..errors import EvaluationError
+from .haste import long_work, work
+from .sets import Filtered, LazySet
+from .values import Missing, Value, contains, same, show
+
+__all__ = [
+    "a_set",
+    "cap",
+    "cup",
+    "each",
+    "equal",
+    "member",
+    "number",
+    "set_of",
+    "subset",
+    "truth",
+    "without",
+]
+
+
+def wrong(value: Value, wanted: str) -> Exception:
+    if isinstance(value, Missing):
+        return value.error
+    return EvaluationError(
+        f"{show(value)} is no {wanted}",
+        "look at what each name can be here: numbers, truth values, sets, functions and strings do "
+        "not mix",
+    )
+
+
+def truth(value: Value) -> bool:
+    if isinstance(value, bool):
+        return value
+    raise wrong(value, "truth value")
+
+
+def number(value: Value) -> Value:
+    if value.__class__ is int or value.__class__ is float:
+        return value
+    raise wrong(value, "number")
+
+
+def a_set(value: Value) -> Any:
+    if isinstance(value, (frozenset, LazySet)):
+        return value
+    raise wrong(value, "set")
+
+
+def each(s: Value) -> Any:
+    """A set that is about to be gone through; a described one counts its own work."""
+    if isinstance(s, (frozenset, range)):
+        work(len(s) + 1)
+        return s
+    return a_set(s)
+
+
+def equal(a: Value, b: Value) -> bool:
+    if a.__class__ is not b.__class__ and isinstance(a, int) and isinstance(b, int):
+        raise EvaluationError(
+            f"TLA+ does not say whether {show(a)} is {show(b)}",
+            "write a model value for what is no number",
+        )
+    return same(a, b)
+
+
+def set_of(items: Collection[Value]) -> frozenset[Value]:
+    made = frozenset(items)
+    if len(made) < len(items):
+        apart(made, items)
+    return made
+
+
+def apart(s: frozenset[Value], items: Collection[Value]) -> None:
+    """**Errors** EvaluationError, or Outgrown in haste, if a set has taken an item for another."""
+    for x in items:
+        if not contains(s, x):
+            long_work()
+            raise EvaluationError(
+                f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
+                "write a model value for what is no number",
+            )
+
+
+def cup(a: Value, b: Value) -> Any:
+    made = a_set(a) | a_set(b)
+    if isinstance(made, frozenset) and len(made) < len(a) + len(b):
+        apart(made, b if isinstance(b, frozenset) else [*a, *b])
+    return made
+
+
+def cap(a: Value, b: Value) -> Any:
+    if isinstance(a_set(a), LazySet) and (isinstance(a_set(b), frozenset) or not a.finite):
+        a, b = b, a
+    a_set(b)
+    if isinstance(a, LazySet) and not a.finite:
+        return Filtered(a, lambda x: x in b)
+    return frozenset([x for x in a if contains(b, x)])
+
+
+def without(a: Value, b: Value) -> Any:
+    a_set(b)
+    if isinstance(a_set(a), LazySet):
+        return a - b
+    return frozenset([x for x in a if not contains(b, x)])
+
+
+def subset(a: Value, b: Value) -> bool:
+    a_set(b)
+    if isinstance(a_set(a), LazySet):
+        return bool(a <= b)
+    return all(contains(b, x) for x in each(a))
+
+
+def member(x: Value, s: Value) -> bool:
+    return contains(a_set(s), x)
