@@ -16,6 +16,7 @@ import math
 import os
 import random
 import shutil
+import ssl
 import tempfile
 import time
 from collections import Counter
@@ -29,6 +30,8 @@ import httptools
 import msgspec
 import uvloop
 from prometheus_client.parser import text_string_to_metric_families
+
+from ballotproof.impl.host.live.tls import Tls
 
 from . import syncobj
 from .servers import Etcd, Ours
@@ -44,11 +47,14 @@ STORED_BYTES = 130
 class Writer(asyncio.Protocol):
     """One client. It counts the writes that are answered with success before ``until``."""
 
-    def __init__(self) -> None:
+    def __init__(self, context: ssl.SSLContext, host: str) -> None:
         self.parser = httptools.HttpResponseParser(self)
         self.done, self.until, self.first = 0, 0.0, random.randrange(len(PUTS))
         self.over = asyncio.Event()
-        self.transport: asyncio.Transport
+        self.transport = Tls(self, context, host)
+
+    def below(self) -> Tls:
+        return self.transport
 
     def write(self) -> None:
         self.transport.write(PUTS[(self.first + self.done) % len(PUTS)])
@@ -85,8 +91,9 @@ async def load(cluster: Ours, clients: int, seconds: float) -> tuple[float, floa
     at, context = cluster.addresses[cluster.leader()][0], cluster.client(0).context
     loop, writers = asyncio.get_running_loop(), list[Writer]()
     for _ in range(clients):
-        transport, writer = await loop.create_connection(Writer, at.host, at.port, ssl=context)
-        writer.transport = transport
+        writer = Writer(context, at.host)
+        await loop.create_connection(writer.below, at.host, at.port)
+        await writer.transport.settled.wait()
         writers.append(writer)
     before, until = counted(cluster), time.monotonic() + seconds
     for writer in writers:

@@ -14,7 +14,9 @@ from .api import KeyValue
 from .errors import Why
 from .spans import Span
 
-__all__ = ["Keys", "SavedKeys", "size_of"]
+__all__ = ["VERSION_BYTES", "Keys", "SavedKeys", "size_of"]
+
+VERSION_BYTES = 256
 
 _revision = attrgetter("mod_revision")
 
@@ -22,7 +24,7 @@ _revision = attrgetter("mod_revision")
 def size_of(kv: KeyValue) -> int:
     """What a version counts for the quota: its bytes, and about what Python needs to hold them.
     A deletion is free: the latest outlasts every compaction, and must not keep a store full."""
-    return len(kv.key) + len(kv.value) + 256 if kv.version else 0
+    return len(kv.key) + len(kv.value) + VERSION_BYTES if kv.version else 0
 
 
 class SavedKeys(Struct, frozen=True):
@@ -64,6 +66,9 @@ class Keys:
         return versions[n - 1] if n and versions[n - 1].version else None
 
     def within(self, span: Span, revision: int = 0) -> list[KeyValue]:
+        if revision <= 0:
+            versions = self.versions
+            return [kv for key in self._names(span) if (kv := versions[key][-1]).version]
         return [kv for key in self._names(span) if (kv := self.get(key, revision)) is not None]
 
     def since(self, revision: int, most: int) -> list[KeyValue]:
@@ -95,6 +100,21 @@ class Keys:
         self.add(kv)
         self.changes.append(kv)
         self.revision = kv.mod_revision
+
+    def put(self, key: bytes, value: bytes) -> int:
+        """The most frequent :meth:`change`: a value without a lease, at the next revision."""
+        self.revision = revision = self.revision + 1
+        versions = self.versions.get(key)
+        if versions is not None and (old := versions[-1]).version:
+            kv = KeyValue(old.key, old.create_revision, revision, old.version + 1, value)
+            if old.lease:
+                self._detach(old)
+            versions.append(kv)
+            self.size += len(key) + len(value) + VERSION_BYTES
+        else:
+            self.add(kv := KeyValue(key, revision, revision, 1, value))
+        self.changes.append(kv)
+        return revision
 
     def add(self, kv: KeyValue) -> None:
         """A version that no watch is told of."""

@@ -184,6 +184,12 @@ class Machine:
     def command(self, command: Command) -> Answer:
         """**Errors** Failure, Again; then nothing is changed."""
         state, keys = self.state, self.keys
+        if type(command) is Put and not (
+            command.lease or command.prev_kv or command.ignore_value or command.ignore_lease
+        ):
+            for held in state.held:
+                if held.span[0] <= command.key < held.span[1]:
+                    return {"header": {"revision": keys.put(command.key, command.value)}}
         answer: Answer = {}
         match command:
             case Put() | Delete() | Txn():

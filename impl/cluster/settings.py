@@ -55,6 +55,8 @@ class Limits(Struct, frozen=True, forbid_unknown_fields=True):
     request_ms: Positive = 7000
     waiting_requests: Positive = 5000
     waiting_bytes: Positive = 64 << 20
+    answer_bytes: Positive = 256 << 20
+    buffer_bytes: Positive = 256 << 20
     requests_per_second: Natural = 0
     watches: Positive = 5000
     store_bytes: Positive = 256 << 20

@@ -74,13 +74,13 @@ class Log(Struct, frozen=True):
 
     def at(self, n: Index) -> Entry:
         """The entry at index n. **Errors** IndexError if there is none."""
-        if not self.base < n <= self.last_index:
-            raise IndexError(
-                f"no entry at index {n}: the log has {self.base + 1}..{self.last_index}"
-            )
-        piece, place = divmod(n - 1, SIZE)
-        piece -= self.base // SIZE
-        return self.full[piece][place] if piece < len(self.full) else self.last[place]
+        if n > self.base:
+            piece, place = (n - 1) // SIZE - self.base // SIZE, (n - 1) % SIZE
+            if piece < len(self.full):
+                return self.full[piece][place]
+            if piece == len(self.full) and place < len(self.last):
+                return self.last[place]
+        raise IndexError(f"no entry at index {n}: the log has {self.base + 1}..{self.last_index}")
 
     def term_at(self, n: Index) -> Term:
         """The term of the entry at index n. **Errors** IndexError if it is not known."""
@@ -170,7 +170,7 @@ def parting(old: Log, new: Log) -> Index:
 
     **Cost** If one came from the other by appending, one look at each entry of one piece.
     """
-    if old.base == new.base and new.full[: len(old.full)] == old.full:
+    if old.base == new.base and (new.full is old.full or new.full[: len(old.full)] == old.full):
         follows = new.last if len(new.full) == len(old.full) else new.full[len(old.full)]
         if follows[: len(old.last)] == old.last:
             return old.last_index

@@ -98,7 +98,7 @@ def opened(config: Config) -> Disk:
             identity = IDENTITY
         store, found = Store.open(files, identity, owner=Owner(config.name, config.cluster))
         if identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(Stored())[:1]:
-            disk = Kept(FORM, store, found, SNAPSHOT_BYTES)
+            disk, store.reserving = Kept(FORM, store, found, SNAPSHOT_BYTES), True
             if not disk.state.disk:
                 raise StorageFailure(
                     f"the store in {config.data} was never finished; begin in another directory"

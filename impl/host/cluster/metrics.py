@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Iterator
 from itertools import accumulate
 
@@ -37,8 +37,8 @@ class Durations:
 
 class Counts:
     def __init__(self) -> None:
-        self.requests: Counter[tuple[str, int]] = Counter()
-        self.messages: Counter[str] = Counter()
+        self.requests: defaultdict[tuple[str, int], int] = defaultdict(int)
+        self.messages: defaultdict[str, int] = defaultdict(int)
         self.answers, self.syncs = Durations(), Durations()
         self.sent_bytes = self.elections = 0
 

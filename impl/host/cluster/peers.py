@@ -23,7 +23,7 @@ from ..live.belonging import Belonging
 from ..live.link import Link, Refused, refusing
 from ..live.security import Security, names_of
 from ..live.watch import Watch
-from ..live.wire import Beat, Hello, Malformed, Refusal, Welcome, packed, read_frame, read_sized
+from ..live.wire import Beat, Hello, Malformed, Refusal, Welcome, packed, read_frame
 from .config import Config, address_of
 from .metrics import Counts
 
@@ -134,10 +134,10 @@ class Peers:
     def send(self, letters: dict[NodeId, list[Letter]]) -> None:
         for to, some in letters.items():
             writer = self.lines[to].writer if to in self.lines else None
-            if writer is not None and not writer.is_closing():
-                if writer.transport.get_write_buffer_size() < UNSENT_BYTES:
+            if writer is not None and not (transport := writer.transport).is_closing():
+                if transport.get_write_buffer_size() < UNSENT_BYTES:
                     data = framed(some)
-                    writer.write(data)
+                    transport.write(data)
                     self.counts.sent(some, len(data))
 
     async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
@@ -161,41 +161,79 @@ class Peers:
                 raise Malformed(f"{name} is not upgraded yet")
             writer.write(packed(Welcome(VERSION, self.belonging.name)))
             with Watch(writer) as watch:
+                hearing = Hearing(self, hello.sender, reader, writer, watch)
                 try:
-                    await self._hear(hello.sender, reader, writer, watch)
-                except (msgspec.DecodeError, ValueError, RecursionError) as error:
-                    raise Malformed(f"this is no frame: {error}") from None
+                    if await reader.read(1):
+                        raise Malformed("it does not wait for its welcome")
                 finally:
+                    hearing.over = True
                     if hello.sender in self.node.peers:
                         self.said.pop(hello.sender, None)
 
-    async def _hear(
-        self, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: Watch
+
+class Hearing(asyncio.Protocol):
+    """The frames of another server. It takes the transport over from the streams, which would wake
+    a task for each, and tells the ``reader`` only of the end and of what is Malformed."""
+
+    def __init__(
+        self, peers: Peers, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: Watch
     ) -> None:
-        node, here = self.node, None
-        while (data := await read_sized(reader, FRAME_BYTES)) is not None:
-            watch.heard()
-            frame = _decode(data)
-            if isinstance(frame, Refusal):
-                raise Malformed(f"it refuses this server: {frame.why}")
-            if isinstance(frame, Here):
-                here = Here(str(address_of(frame.peer)), frame.disk)
-                if frame.began and self.here.began not in ("", frame.began):
-                    raise Malformed(
-                        f"{name_of(sender)} began as {frame.began}, {name_of(node.me)} as "
-                        f"{self.here.began}; the first servers need the same [peers] and backup"
-                    )
-            if here is None:
-                raise Malformed("it does not say where it is")
-            member = node.directory.members.get(sender)
-            if member is None and node.directory.removed(sender):
-                raise Malformed(REMOVED)
-            disk = 0 if member is None else member.disk
-            if (disk or self.logged.get(sender, 0)) not in (0, here.disk):
-                raise Malformed(FORGETFUL)
-            self.said[sender] = here.peer
-            if isinstance(frame, list):
-                node.inbox.append((sender, frame))
-                self.wake()
-            elif isinstance(frame, Beat) and not writer.transport.get_write_buffer_size():
-                writer.write(packed(Beat(self.belonging.name)))
+        self.peers, self.sender, self.reader, self.watch = peers, sender, reader, watch
+        self.transport = writer.transport
+        self.streams = self.transport.get_protocol()
+        self.transport.set_protocol(self)
+        self.unread, self.over = bytearray(), False
+        self.here: Here | None = None
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self.streams.connection_lost(exc)
+
+    def data_received(self, data: bytes) -> None:
+        if self.over:
+            return
+        self.watch.heard()
+        unread = self.unread
+        unread += data
+        try:
+            while len(unread) >= 4:
+                size = int.from_bytes(unread[:4])
+                if size > FRAME_BYTES:
+                    raise Malformed(f"a frame of {size} bytes; {FRAME_BYTES} are the most")
+                if len(unread) < 4 + size:
+                    break
+                self._hear(_decode(unread[4 : 4 + size]))
+                del unread[: 4 + size]
+        except Malformed as error:
+            self._end(error)
+        except (msgspec.DecodeError, ValueError, RecursionError) as error:
+            self._end(Malformed(f"this is no frame: {error}"))
+
+    def _end(self, error: Malformed) -> None:
+        self.over = True
+        self.reader.set_exception(error)
+
+    def _hear(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
+        peers, node, sender = self.peers, self.peers.node, self.sender
+        if type(frame) is Refusal:
+            raise Malformed(f"it refuses this server: {frame.why}")
+        if type(frame) is Here:
+            self.here = Here(str(address_of(frame.peer)), frame.disk)
+            if frame.began and peers.here.began not in ("", frame.began):
+                raise Malformed(
+                    f"{name_of(sender)} began as {frame.began}, {name_of(node.me)} as "
+                    f"{peers.here.began}; the first servers need the same [peers] and backup"
+                )
+        if self.here is None:
+            raise Malformed("it does not say where it is")
+        member = node.directory.members.get(sender)
+        if member is None and node.directory.removed(sender):
+            raise Malformed(REMOVED)
+        disk = 0 if member is None else member.disk
+        if (disk or peers.logged.get(sender, 0)) not in (0, self.here.disk):
+            raise Malformed(FORGETFUL)
+        peers.said[sender] = self.here.peer
+        if isinstance(frame, list):
+            node.inbox.append((sender, frame))
+            peers.wake()
+        elif isinstance(frame, Beat) and not self.transport.get_write_buffer_size():
+            self.transport.write(packed(Beat(peers.belonging.name)))

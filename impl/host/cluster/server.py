@@ -20,7 +20,7 @@ import msgspec
 from ...cluster.errors import Code, Failure, Why
 from ...cluster.gateway.members import API_VERSION
 from ...cluster.gateway.routes import PATHS, Gateway, refuse
-from ...cluster.node import Node, Output
+from ...cluster.node import Node
 from ...cluster.trace import Tracer
 from ..live.address import name_of
 from ..live.listener import Listener
@@ -62,7 +62,7 @@ class Server:
         self.counts = Counts()
         self.metrics = Metrics(self.gateway, self.counts, security)
         self.peers = Peers(self.node, config, security, self.counts, self.wake, self._dismissed)
-        self.web = Web(self._handle, config.cluster, config.limits.request_bytes, self.counts)
+        self.web = Web(self._handle, config.cluster, config.limits, self.counts)
         self._helper = ThreadPoolExecutor(1)
         self._awake = self._draining = False
         self._alarm: tuple[int, asyncio.TimerHandle] | None = None
@@ -127,18 +127,6 @@ class Server:
                     self.trace.write(msgspec.json.encode(said) + b"\n")
                     self.trace.flush()
             self.peers.send(output.early)
-        except Exception as error:
-            self._end(error)
-            return
-        if output.records:
-            self.loop.call_soon(self._store, output)  # the loop writes to the sockets in between
-        else:
-            self._store(output)
-
-    def _store(self, output: Output) -> None:
-        if self.ended.done():
-            return
-        try:
             if output.records:
                 began = time.monotonic()
                 store(self.disk, output.records)
@@ -210,24 +198,24 @@ class Server:
         return True
 
     # ------------------------------------------------------------------------------ clients
-    def _handle(self, x: Exchange) -> None:
+    def _handle(self, x: Exchange, body: bytes) -> None:
+        head, who = x.head, x.connection
         if self._draining or self.ended.done():
             refuse(x, Why.STOPPED())
-        elif b"origin" in x.headers:  # or any page could use a browser's certificate and network
+        elif head.origin:  # or any page could use a browser's certificate and network
             refuse(x, Failure(Code.DENIED, "requests of web pages are refused"))
-        elif x.method == b"POST" or x.path == "/health":
-            token, who = x.headers.get(b"authorization", b"").decode("latin-1"), x.connection
-            self.gateway.ask(x.path, bytes(x.body), x, token, who.certified, who.address)
+        elif head.method == b"POST" or head.path == "/health":
+            self.gateway.ask(head.path, body, x, head.token, who.certified, who.address)
             self.wake()
-        elif x.path == "/":
+        elif head.path == "/":
             x.answer(200, page(self.node, self.config.cluster), HEADERS)
-        elif x.path == "/metrics":
+        elif head.path == "/metrics":
             x.answer(200, self.metrics.text(), b"Content-Type: text/plain; version=0.0.4\r\n")
-        elif x.path == "/version":
+        elif head.path == "/version":
             x.answer(
                 200, msgspec.json.encode(dict.fromkeys(("etcdserver", "etcdcluster"), API_VERSION))
             )
-        elif x.path in PATHS:
+        elif head.path in PATHS:
             x.answer(405, b"Method Not Allowed\n", b"Allow: POST\r\nContent-Type: text/plain\r\n")
         else:
             refuse(x, Failure(Code.NOT_FOUND, "Not Found"))

@@ -1,12 +1,13 @@
 """HTTP/1.1 for clients: one request after another on each connection, each within limits.
 
-llhttp parses. An answer is written whole, or as a stream with one JSON document in each chunk,
-which is how clients of etcd's gateway tell them apart.
+An answer is written whole, or in chunks. A stream has one JSON document in each chunk, which is how
+clients of etcd's gateway tell them apart.
 """
 
 from __future__ import annotations
 
 import asyncio
+import logging
 import socket
 import ssl
 import time
@@ -16,24 +17,28 @@ from collections.abc import Callable
 from contextlib import suppress
 from http import HTTPStatus
 
-import httptools
 import msgspec
 
-from ...cluster.errors import Code, Failure, Why
+from ...cluster.errors import Failure, Why
+from ...cluster.settings import Limits
 from ..live.belonging import Belonging
+from ..live.complaints import Complaints
 from ..live.security import Credentials, Security, names_of
 from .metrics import Counts
+from .requests import Head, Requests
 
 __all__ = ["ClientSecurity", "Exchange", "Web"]
 
-HEAD_BYTES = 16 << 10
+log = logging.getLogger(__name__)
+
 MOST_PIPELINED = 256
-FULL_BYTES = 1 << 20
+FULL_BYTES = 64 << 10
 REQUEST_S, IDLE_S = 30.0, 600.0
 """To send a request, or the first one; and between two."""
 SILENT_S, LINGER_S = 30, 5
 
 JSON = b"Content-Type: application/json\r\n"
+CLOSE, CHUNKED = b"Connection: close\r\n", b"Transfer-Encoding: chunked\r\n"
 STATUS = {int(x): f"HTTP/1.1 {int(x)} {x.phrase}\r\n".encode() for x in HTTPStatus}
 STATUS[429] += b"Retry-After: 1\r\n"
 
@@ -50,23 +55,11 @@ class ClientSecurity(Security):
 class Exchange:
     """One request, and the way back to who has sent it."""
 
-    __slots__ = (
-        "began",
-        "body",
-        "connection",
-        "headers",
-        "last",
-        "method",
-        "over",
-        "path",
-        "streams",
-    )
+    __slots__ = ("began", "connection", "head", "over", "streams")
 
-    def __init__(self, connection: Connection) -> None:
-        self.connection, self.began = connection, time.monotonic()
-        self.method, self.path, self.body = b"", "", bytearray()
-        self.headers: dict[bytes, bytes] = {}
-        self.last = self.over = self.streams = False
+    def __init__(self, connection: Connection, head: Head) -> None:
+        self.connection, self.head, self.began = connection, head, time.monotonic()
+        self.over = self.streams = False
 
     @property
     def closed(self) -> bool:
@@ -81,33 +74,44 @@ class Exchange:
             self.send(b'{"error":%b}\n' % body)
             self.finish()
             return
-        self.connection.web.counts.answered(self.path, status, time.monotonic() - self.began)
-        if self.last:
-            headers += b"Connection: close\r\n"
-        head = b"%b%bContent-Length: %d\r\n\r\n" % (STATUS[status], headers, len(body))
-        self._end(head if self.method == b"HEAD" else head + body)
+        head, now = self.head, time.monotonic()
+        self.connection.web.counts.answered(head.path, status, now - self.began)
+        if head.last:
+            headers += CLOSE
+        sent = b"" if head.method == b"HEAD" else body
+        data = b"%b%bContent-Length: %d\r\n\r\n%b" % (STATUS[status], headers, len(body), sent)
+        self._end(data, now)
 
     def send(self, part: bytes) -> None:
-        head = b""
+        head, start = self.head, b""
         if not self.streams:
-            self.streams, head = True, STATUS[200] + JSON + b"Transfer-Encoding: chunked\r\n\r\n"
-            self.connection.web.counts.answered(self.path, 200, time.monotonic() - self.began)
-        if not self.closed:
-            self.connection.transport.write(b"%b%x\r\n%b\r\n" % (head, len(part), part))
+            self.streams = True
+            start = STATUS[200] + JSON + CLOSE * head.last + CHUNKED * head.chunks + b"\r\n"
+            self.connection.web.counts.answered(head.path, 200, time.monotonic() - self.began)
+        if not self.over:
+            self.connection.write(
+                b"%b%x\r\n%b\r\n" % (start, len(part), part) if head.chunks else start + part
+            )
+
+    pour = send
 
     def finish(self) -> None:
-        self._end(b"0\r\n\r\n")
+        self._end(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
 
-    def _end(self, data: bytes) -> None:
-        if not self.closed:
-            self.over = True
-            self.connection.transport.write(data)
-            self.connection.answered(self)
+    def _end(self, data: bytes, now: float) -> None:
+        if not self.over:
+            self.over, connection = True, self.connection
+            connection.write(data)
+            connection.busy, connection.until = False, now + IDLE_S
+            if self.head.last:
+                connection.transport.close()
+            elif connection.waiting:
+                asyncio.get_running_loop().call_soon(connection.next)
 
 
 class Connection(asyncio.Protocol):
     """It takes the transport over from the streams, which would wake a task for each request, and
-    tells them only of the end. The methods ``on_...`` are called by the parser."""
+    tells them only of the end. ``held`` is the bytes that it had in memory when last weighed."""
 
     def __init__(self, web: Web, writer: StreamWriter) -> None:
         self.web, self.transport = web, writer.transport
@@ -118,11 +122,11 @@ class Connection(asyncio.Protocol):
         self.certified = next(
             (str(v) for part in subject for k, v in part if k == "commonName"), ""
         )
-        self.parser = httptools.HttpRequestParser(self)
-        self.coming = Exchange(self)
-        self.waiting: deque[Exchange] = deque()
+        self.requests = Requests(web.known, web.limits.request_bytes, self._expected)
+        self.waiting: deque[tuple[Head, bytes]] = deque()
         self.busy = self.gone = False
-        self.head = self.unparsed = 0
+        self.held = 0
+        self.unsent = self.transport.get_write_buffer_size
         self.until = time.monotonic() + REQUEST_S
 
     @property
@@ -131,7 +135,7 @@ class Connection(asyncio.Protocol):
 
     @property
     def full(self) -> bool:
-        return self.transport.get_write_buffer_size() > FULL_BYTES
+        return self.unsent() > FULL_BYTES
 
     def connection_lost(self, exc: Exception | None) -> None:
         self.gone = True
@@ -140,96 +144,79 @@ class Connection(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         if self.gone:
             return
+        requests = self.requests
+        begins = requests.between
         try:
-            self.feed(data)
+            whole = requests.feed(data)
         except Failure as failure:
-            if self.busy:  # the refusal would pass for the answer to a request that may be done
-                self.transport.abort()
-                return
-            body = msgspec.json.encode(failure.document)
-            Exchange(self).answer(failure.status, body, JSON + b"Connection: close\r\n")
-            # Not closed at once: who is still sending would miss the answer.
-            self.gone, self.until = True, time.monotonic() + LINGER_S
-
-    def feed(self, data: bytes) -> None:
-        """**Errors** Failure; no further request can be read."""
-        self.unparsed += len(data)  # the parser gathers a header until it ends
-        try:
-            self.parser.feed_data(data)
-        except httptools.HttpParserUpgrade:
-            raise Failure(Code.UNIMPLEMENTED, "only HTTP/1.1 is spoken here") from None
-        except httptools.HttpParserError as error:
-            if isinstance(error.__context__, Failure):
-                raise error.__context__ from None
-            raise Failure(Code.INVALID, f"this is no request of HTTP/1.1: {error}") from None
-        if self.unparsed > HEAD_BYTES:
-            self._headed(self.unparsed)
+            self._refuse(failure)
+            return
+        if len(whole) == 1 and requests.between and not (self.busy or self.held or self.waiting):
+            self.busy, (head, body) = True, whole[0]
+            self.web.handle(Exchange(self, head), body)
+            return
+        if not requests.between and (begins or whole):
+            self.until = time.monotonic() + REQUEST_S
+        self.waiting += whole
+        if len(self.waiting) > MOST_PIPELINED:
+            self._refuse(Why.BUSY())
         self.next()
+        self.web.weigh(self)
 
-    def _headed(self, size: int) -> None:
-        self.head += size
-        if self.head > HEAD_BYTES:
-            raise Failure(Code.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
+    def _expected(self) -> None:
+        if not self.busy:
+            self.write(STATUS[100] + b"\r\n")
 
-    def on_message_begin(self) -> None:
-        self.coming = Exchange(self)
-        self.until = self.coming.began + REQUEST_S
-
-    def on_url(self, part: bytes) -> None:
-        self._headed(len(part))
-        self.coming.path += part.decode("latin-1")
-
-    def on_header(self, name: bytes, value: bytes) -> None:
-        self._headed(len(name) + len(value))
-        self.coming.headers[name.lower()] = value
-
-    def on_headers_complete(self) -> None:
-        headers = self.coming.headers
-        if int(headers.get(b"content-length", 0)) > self.web.body_bytes:
-            raise Why.TOO_LARGE()
-        if b"expect" in headers and not self.busy:
-            self.transport.write(STATUS[100] + b"\r\n")
-
-    def on_body(self, part: bytes) -> None:
-        self.unparsed = 0
-        self.coming.body += part
-        if len(self.coming.body) > self.web.body_bytes:
-            raise Why.TOO_LARGE()
-
-    def on_message_complete(self) -> None:
-        x, parser = self.coming, self.parser
-        self.head = self.unparsed = 0
-        x.method, x.path = parser.get_method(), x.path.partition("?")[0]
-        x.last = not parser.should_keep_alive() or parser.get_http_version() == "1.0"
-        if self.waiting:
-            size = sum(len(y.body) for y in self.waiting)
-            if len(self.waiting) >= MOST_PIPELINED or size > self.web.body_bytes:
-                raise Why.BUSY()
-        self.waiting.append(x)
+    def _refuse(self, failure: Failure) -> None:
+        if self.busy:  # the refusal would pass for the answer to a request that may be done
+            self.drop()
+            return
+        body = msgspec.json.encode(failure.document)
+        Exchange(self, Head()).answer(failure.status, body, JSON + CLOSE)
+        # Not closed at once: who is still sending would miss the answer.
+        self.gone, self.until = True, time.monotonic() + LINGER_S
 
     def next(self) -> None:
         """Who does not read the answers gets no further ones."""
         if self.waiting and not (self.busy or self.closed or self.full):
-            self.busy = True
-            self.web.handle(self.waiting.popleft())
+            self.busy, (head, body) = True, self.waiting.popleft()
+            self.web.handle(Exchange(self, head), body)
 
-    def answered(self, exchange: Exchange) -> None:
-        self.busy, self.until = False, time.monotonic() + IDLE_S
-        if exchange.last:
-            self.transport.close()
-        elif self.waiting:
-            asyncio.get_running_loop().call_soon(self.next)
+    def write(self, data: bytes) -> None:
+        if data and not (self.gone or self.transport.is_closing()):
+            self.transport.write(data)
+            if self.unsent():
+                self.web.weigh(self)
+
+    def weight(self) -> int:
+        waiting = sum([len(body) + len(x.path) + len(x.token) for x, body in self.waiting])
+        return self.unsent() + len(self.requests.body) + waiting
+
+    def drop(self) -> None:
+        """End it at once, and give its memory back."""
+        self.forget()
+        self.transport.abort()
+
+    def forget(self) -> None:
+        self.web.connections.discard(self)
+        self.web.held -= self.held
+        self.gone, self.held = True, 0
+        self.waiting.clear()
+        self.requests.body.clear()
 
 
 class Web:
     """``handle`` is given each request, and answers it sooner or later."""
 
     def __init__(
-        self, handle: Callable[[Exchange], None], cluster: str, body_bytes: int, counts: Counts
+        self, handle: Callable[[Exchange, bytes], None], cluster: str, limits: Limits, counts: Counts
     ) -> None:
-        self.handle, self.body_bytes, self.counts = handle, body_bytes, counts
+        self.handle, self.limits, self.counts = handle, limits, counts
         self.belonging = Belonging(cluster)
         self.connections: set[Connection] = set()
+        self.known: dict[bytes, Head] = {}
+        self.held = 0
+        self.complaints = Complaints(log)
 
     async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
         """**Errors** Malformed if the client's certificate is for another cluster."""
@@ -244,16 +231,38 @@ class Web:
                 while data := await reader.read(1 << 16):  # what came with the handshake
                     connection.data_received(data)
         finally:
-            connection.gone = True
-            self.connections.remove(connection)
+            connection.forget()
+
+    def weigh(self, connection: Connection) -> None:
+        """When all together hold too much, those that hold the most are let go. The last one that
+        holds anything stays, so one change of any size can be told to a watch."""
+        self._weigh(connection)
+        most = self.limits.buffer_bytes
+        if self.held > most:
+            holding = [x for x in self.connections if x.held]
+            for x in holding:
+                self._weigh(x)
+            for x in sorted(holding, key=lambda x: -x.held):
+                if self.held <= max(most * 7 // 8, x.held):
+                    break
+                self.complaints.tell(
+                    x.address, f"a client at {x.address} is let go: limits.buffer_bytes is used up"
+                )
+                x.drop()
+
+    def _weigh(self, connection: Connection) -> None:
+        if connection in self.connections:
+            before, connection.held = connection.held, connection.weight()
+            self.held += connection.held - before
 
     def sweep(self) -> None:
         """Let go who is too slow or idle, and go on with who has read its answers."""
         now = time.monotonic()
-        for connection in list(self.connections):
-            connection.next()
-            if now > connection.until and not connection.busy:
-                connection.transport.abort()
+        for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:
+            x.next()
+            self._weigh(x)
+            if now > x.until and not x.busy:
+                x.drop()
 
 
 def _patient(sock: socket.socket) -> None:

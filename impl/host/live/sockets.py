@@ -44,8 +44,7 @@ BACKLOG = 100
 
 def room() -> int:
     """How many connections a server may have. The other half of the file descriptors is for its
-    store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), for its links,
-    and for handshakes, which take two."""
+    store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), and its links."""
     import resource  # noqa: PLC0415 - "Availability: Unix", as are servers
 
     soft, _ = resource.getrlimit(resource.RLIMIT_NOFILE)

@@ -152,7 +152,7 @@ class RealFiles:
 
     def sync(self, name: str) -> None:
         try:
-            if not to_medium(self._file(name)):
+            if not to_medium(self._file(name), times=False):
                 self._tell(
                     "this volume does not know F_FULLFSYNC: what is synced may still be lost with "
                     "power, from the cache of the drive"

@@ -10,6 +10,7 @@ of Raft is a record, too, not a change of what was written before.
 
 - ``NUMBER.log``, a segment: a frame that says which record comes first, then a frame for each group
   of records that was committed together. A segment is never written to again once the next exists.
+  The last one may end in zeros (``reserving``), which recovery takes for a group that is torn.
 - ``NUMBER.snapshot``: the state after the record of this number. It is written under another name,
   synced, and renamed; what it replaces is removed after that.
 - ``synced``: up to which record the log is known to be synced, in two slots by turns. It is written
@@ -90,6 +91,9 @@ __all__ = ["Recovered", "Store"]
 SEGMENT_BYTES = 16 * 1024 * 1024
 """A segment that has grown to this size is followed by another."""
 
+RESERVE_BYTES, RESERVE_SHARE = 1 << 20, 16
+"""The most zeros that are written ahead: so many, and one for so many bytes of the segment."""
+
 SLOT_BYTES = 64
 """The slots of ``synced``; a frame without records fits into one."""
 
@@ -110,6 +114,7 @@ class _Segment:
     last: int
     end: int
     checksum: int
+    reserved: int = 0
 
     @property
     def name(self) -> str:
@@ -123,6 +128,9 @@ class Store:
     **Order** ``append`` says what comes next, ``sync`` makes all of it durable at once (group
     commit). What was appended and not synced may be lost, or not.
 
+    ``reserving``: write zeros ahead of the log. Most syncs then change neither the size of the file
+    nor its blocks, and need no commit of the file system's own journal.
+
     **Errors** StorageFailure; the store is of no use after one.
     """
 
@@ -130,6 +138,7 @@ class Store:
     segment_bytes: int = SEGMENT_BYTES
     identity: bytes = b""
     owner: Owner | None = None
+    reserving: bool = False
     _new: bool = False
     _segment: _Segment = field(default_factory=lambda: _Segment(1, 0, 0, 0))
     _waiting: list[bytes] = field(default_factory=list)
@@ -227,7 +236,7 @@ class Store:
                 self._begin_segment(segment.last + 1, segment.checksum)
                 segment = self._segment
             data, checksum = packed(GROUP, segment.last + 1, self._waiting, segment.checksum)
-            self.files.append(segment.name, data)
+            self._write(segment, data)
             self.files.sync(segment.name)
             segment.last += len(self._waiting)
             segment.end += len(data)
@@ -280,8 +289,22 @@ class Store:
         self._failed = str(error)
         return error if isinstance(error, StorageFailure) else StorageFailure(str(error))
 
+    def _write(self, segment: _Segment, data: bytes) -> None:
+        if not self.reserving:
+            self.files.append(segment.name, data)
+            return
+        if segment.end + len(data) > segment.reserved:
+            data += bytes(min(segment.end // RESERVE_SHARE, RESERVE_BYTES))
+            segment.reserved = segment.end + len(data)
+        self.files.overwrite(segment.name, segment.end, data)
+
     def _begin_segment(self, first: int, before: int) -> None:
-        """It has its name before anything is acknowledged that stands in it."""
+        """It has its name before anything is acknowledged that stands in it; and before that, the
+        one in front of it ends with its last group."""
+        old = self._segment
+        if old.reserved > old.end:
+            self.files.truncate(old.name, old.end)
+            self.files.sync(old.name)
         data, checksum = packed(SEGMENT, first, [], before)
         name = segment_name(first)
         self.files.create(name)

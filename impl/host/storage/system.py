@@ -77,12 +77,15 @@ def lock(path: Path) -> tuple[int, bool]:
         os.close(file)
 
 
-def to_medium(file: int) -> bool:
+def to_medium(file: int, *, times: bool = True) -> bool:
     """Sync a file; whether the drive was told to empty its own cache, too.
 
     On Linux fsync(2) "includes writing through or flushing a disk cache if present". On macOS it
     does not, and fcntl(2) has F_FULLFSYNC for that. Where a volume does not know that, fsync is all
     there is. Any other error is a failure to store, after which a second call says nothing.
+
+    Without ``times`` it is fdatasync(2), which stores the size of the file, too, and leaves out
+    only what is not needed to read the data.
     """
     full: int | None = getattr(fcntl, "F_FULLFSYNC", None)
     if full is not None:
@@ -93,7 +96,7 @@ def to_medium(file: int) -> bool:
                 raise
         else:
             return True
-    os.fsync(file)
+    (os.fsync if times or full is not None else getattr(os, "fdatasync", os.fsync))(file)
     return full is None
 
 

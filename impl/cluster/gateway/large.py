@@ -1,0 +1,77 @@
+"""Large answers: made into JSON piece by piece, as fast as the client reads them.
+
+Versions of keys never change, so an answer that waits holds references to them, and no copies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import msgspec
+
+from ..api import Answer, KeyValue, shown
+from ..keys import VERSION_BYTES
+from .call import Call
+
+__all__ = ["PIECE_BYTES", "pieces", "pour", "weight"]
+
+PIECE_BYTES = 256 << 10
+"""An answer that weighs more is large."""
+
+_encode = msgspec.json.Encoder().encode
+
+
+def weight(x: Any) -> int:
+    """Of the keys and values in an answer, as the store counts them."""
+    kind = type(x)
+    if kind is KeyValue:
+        return len(x.key) + len(x.value) + VERSION_BYTES
+    if kind is dict:
+        return sum([weight(v) for v in x.values() if type(v) is not int])
+    if kind is list and x and type(x[0]) is KeyValue:
+        return sum([len(kv.key) + len(kv.value) for kv in x]) + VERSION_BYTES * len(x)
+    return sum(map(weight, x)) if kind is list else 0
+
+
+def pieces(x: Any) -> Iterator[bytes]:
+    """Together they are what :func:`..api.rendered` makes."""
+    if type(x) is dict:
+        yield b"{"
+        for n, name in enumerate([k for k, v in x.items() if v or v == {}]):
+            yield b"," * (n > 0) + _encode(name) + b":"
+            yield from pieces(x[name])
+        yield b"}"
+    elif type(x) is list and x and type(x[0]) is KeyValue:
+        first = size = 0
+        for n, kv in enumerate(x, 1):
+            size += len(kv.key) + len(kv.value) + VERSION_BYTES
+            if size >= PIECE_BYTES or n == len(x):
+                yield (b"," if first else b"[") + _encode(shown(x[first:n]))[1:-1]
+                first, size = n, 0
+        yield b"]"
+    elif type(x) is list:
+        yield b"["
+        for n, item in enumerate(x):
+            yield b"," * (n > 0)
+            yield from pieces(item)
+        yield b"]"
+    else:
+        yield _encode(shown(x))
+
+
+async def pour(call: Call, answer: Answer) -> None:
+    client, service, gathered = call.client, call.service, b""
+    await call.until(service.rested)
+    for piece in pieces(service.headed(answer)):
+        gathered += piece
+        if len(gathered) >= PIECE_BYTES // 8:
+            client.pour(gathered)
+            service.spent += max(len(gathered), PIECE_BYTES)
+            gathered = b""
+            await call.until(lambda: client.closed or (service.rested() and not client.full))
+            if client.closed:
+                return
+    if gathered:
+        client.pour(gathered)
+    client.finish()

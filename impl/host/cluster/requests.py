@@ -1,0 +1,128 @@
+"""From the bytes of a connection to requests of HTTP/1.1, each within limits.
+
+llhttp parses. A client sends the same few heads again and again, so what llhttp has made of a head
+is kept, and a request that comes whole with a known head is not parsed again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import httptools
+from msgspec import Struct
+
+from ...cluster.errors import Code, Failure, Why
+
+__all__ = ["Head", "Requests"]
+
+HEAD_BYTES = 16 << 10
+MOST_KNOWN, KNOWN_BYTES = 4096, 1024
+
+
+class Head(Struct, frozen=True, gc=False):
+    """All that matters of one. ``length`` is of the body. ``origin``: a web page has sent it.
+    ``last``: the connection ends with the answer. ``chunks``: the client can read them."""
+
+    method: bytes = b""
+    path: str = ""
+    token: str = ""
+    length: int = 0
+    origin: bool = False
+    last: bool = False
+    chunks: bool = True
+
+
+class Requests:
+    """Of one connection; all share the ``known`` heads. ``expected`` is called when a client asks
+    whether to send its body. The methods ``on_...`` are called by the parser."""
+
+    def __init__(
+        self, known: dict[bytes, Head], body_bytes: int, expected: Callable[[], None]
+    ) -> None:
+        self.known, self.body_bytes, self.expected = known, body_bytes, expected
+        self.parser = httptools.HttpRequestParser(self)
+        self.between = True
+        """The next byte begins a request."""
+        self.url, self.body = b"", bytearray()
+        self.headers: dict[bytes, bytes] = {}
+        self.whole: list[tuple[Head, bytes]] = []
+        self.head_bytes = self.unparsed = 0
+
+    def feed(self, data: bytes) -> list[tuple[Head, bytes]]:
+        """Those that are whole now. **Errors** Failure; no further request can be read."""
+        if not self.between:
+            return self._parsed(data)
+        text, _, body = data.partition(b"\r\n\r\n")
+        head = self.known.get(text)
+        if head is not None and head.length == len(body):
+            return [(head, body)]
+        whole = self._parsed(data)
+        if len(whole) == 1 and body and whole[0][1] == body:
+            self._remember(text, whole[0][0])
+        return whole
+
+    def _remember(self, text: bytes, head: Head) -> None:
+        if self.between and len(text) <= KNOWN_BYTES and b"expect" not in self.headers:
+            if len(self.known) >= MOST_KNOWN:
+                self.known.clear()
+            self.known[text] = head
+
+    def _parsed(self, data: bytes) -> list[tuple[Head, bytes]]:
+        self.unparsed += len(data)  # the parser gathers a header until it ends
+        try:
+            self.parser.feed_data(data)
+        except httptools.HttpParserUpgrade:
+            raise Failure(Code.UNIMPLEMENTED, "only HTTP/1.1 is spoken here") from None
+        except httptools.HttpParserError as error:
+            if isinstance(error.__context__, Failure):
+                raise error.__context__ from None
+            raise Failure(Code.INVALID, f"this is no request of HTTP/1.1: {error}") from None
+        if self.unparsed > HEAD_BYTES:
+            self._headed(self.unparsed)
+        whole, self.whole = self.whole, []
+        return whole
+
+    def _headed(self, size: int) -> None:
+        self.head_bytes += size
+        if self.head_bytes > HEAD_BYTES:
+            raise Failure(Code.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
+
+    def on_message_begin(self) -> None:
+        self.between, self.url, self.headers = False, b"", {}
+
+    def on_url(self, part: bytes) -> None:
+        self._headed(len(part))
+        self.url += part
+
+    def on_header(self, name: bytes, value: bytes) -> None:
+        self._headed(len(name) + len(value))
+        self.headers[name.lower()] = value
+
+    def on_headers_complete(self) -> None:
+        if int(self.headers.get(b"content-length", 0)) > self.body_bytes:
+            raise Why.TOO_LARGE()
+        if b"expect" in self.headers:
+            self.expected()
+
+    def on_body(self, part: bytes) -> None:
+        self.unparsed = 0
+        self.body += part
+        if len(self.body) > self.body_bytes:
+            raise Why.TOO_LARGE()
+
+    def on_message_complete(self) -> None:
+        parser, headers = self.parser, self.headers
+        chunks = parser.get_http_version() == "1.1"
+        head = Head(
+            parser.get_method(),
+            self.url.decode("latin-1").partition("?")[0],
+            headers.get(b"authorization", b"").decode("latin-1"),
+            len(self.body),
+            origin=b"origin" in headers,
+            last=not (chunks and parser.should_keep_alive()),
+            chunks=chunks,
+        )
+        self.whole.append((head, bytes(self.body)))
+        self.body.clear()
+        self.head_bytes = self.unparsed = 0
+        self.between = not head.last

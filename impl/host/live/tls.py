@@ -1,0 +1,155 @@
+"""TLS between a plain transport and a protocol. OpenSSL does all of it; this only carries bytes.
+
+The event loops have such a layer, with two drawbacks. When a handshake fails they drop the alert in
+which OpenSSL tells the other side why (python/cpython#98078). And they read until OpenSSL raises
+that there is no more, which is a third of what a small request costs.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import ssl
+from contextlib import suppress
+from typing import Any, cast
+
+__all__ = ["Tls"]
+
+RECORD_BYTES = 1 << 14
+"""The most that a record holds (RFC 8446, section 5.1), so a read leaves nothing of one behind."""
+PIECE_BYTES = 1 << 16
+"""Encrypted at once. OpenSSL's buffer stays as large as it ever was."""
+
+LINGER_S, CLOSE_S = 1.0, 30.0
+"""How long the other side may take to read why it was refused, and all that it was sent."""
+
+
+class Tls(asyncio.Protocol, asyncio.Transport):
+    """The protocol of a plain transport, and the transport of ``protocol`` after the handshake.
+
+    ``to``: whose certificate the other side must show; None if the other side has connected.
+    ``settled`` is set when it is ``secure``, or has ended with an ``error``.
+    """
+
+    def __init__(self, protocol: asyncio.Protocol, context: ssl.SSLContext, to: str | None) -> None:
+        super().__init__()
+        self.protocol = protocol
+        self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        self.session = context.wrap_bio(self.incoming, self.outgoing, to is None, to)
+        self.settled = asyncio.Event()
+        self.secure = self.closing = False
+        self.error: Exception | None = None
+        self.known: dict[str, object] = {"sslcontext": context, "ssl_object": self.session}
+        self.timer: asyncio.TimerHandle | None = None
+        self.plain: asyncio.Transport
+
+    # ------------------------------------------------------------------------ as a protocol
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self.plain = cast("asyncio.Transport", transport)
+        self.data_received(b"")
+
+    def data_received(self, data: bytes) -> None:
+        if self.closing:
+            return
+        incoming, parts, ended = self.incoming, [], False
+        incoming.write(data)
+        try:
+            if not self.secure:
+                self._shake_hands()
+            while incoming.pending:
+                if not (part := self.session.read(RECORD_BYTES)):
+                    ended = True
+                    break
+                parts.append(part)
+        except ssl.SSLWantReadError:
+            pass
+        except ssl.SSLError as error:
+            self.error = error
+        if self.outgoing.pending:
+            self.plain.write(self.outgoing.read())
+        if parts:
+            self.protocol.data_received(b"".join(parts))
+        if ended:
+            self.close()
+            self.plain.close()
+        elif self.error is not None:
+            self._linger(LINGER_S)
+
+    def _shake_hands(self) -> None:
+        self.session.do_handshake()
+        self.secure, self.known["peercert"] = True, self.session.getpeercert()
+        self.protocol.connection_made(self)
+        self.settled.set()
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self.closing, self.error = True, self.error or exc
+        if self.timer is not None:
+            self.timer.cancel()
+        if self.secure:
+            self.protocol.connection_lost(self.error)
+        self.protocol = asyncio.Protocol()  # no cycle keeps OpenSSL's buffers
+        self.settled.set()
+
+    def pause_writing(self) -> None:
+        self.protocol.pause_writing()
+
+    def resume_writing(self) -> None:
+        self.protocol.resume_writing()
+
+    # ----------------------------------------------------------------------- as a transport
+    def write(self, data: bytes | bytearray | memoryview[Any]) -> None:
+        """What is written to a connection that has ended is lost."""
+        if len(data) > PIECE_BYTES:
+            for at in range(0, len(data), PIECE_BYTES):
+                self.write(memoryview(data)[at : at + PIECE_BYTES])
+        elif not (self.closing or self.error or self.plain.is_closing()):
+            try:
+                self.session.write(data)
+            except ssl.SSLError as error:  # as in the middle of the other side's change of keys
+                self.error = error
+                self.abort()
+            else:
+                self.plain.write(self.outgoing.read())
+
+    def close(self) -> None:
+        if not self.is_closing():
+            with suppress(ssl.SSLError):  # it would wait for the other side's farewell
+                self.session.unwrap()
+            self.plain.write(self.outgoing.read())
+            self._linger(CLOSE_S)
+
+    def _linger(self, seconds: float) -> None:
+        """Read on until the other side closes: closing a socket with unread data resets the
+        connection, and what was sent before may never be seen (RFC 2525, section 2.17)."""
+        if not self.is_closing():
+            self.closing = True
+            self.timer = asyncio.get_running_loop().call_later(seconds, self.abort)
+            self.plain.resume_reading()
+            with suppress(OSError):
+                self.plain.write_eof()
+
+    def abort(self) -> None:
+        self.closing = True
+        self.plain.abort()
+
+    def is_closing(self) -> bool:
+        return self.closing or self.plain.is_closing()
+
+    def get_extra_info(self, name: str, default: Any = None) -> Any:
+        return self.known[name] if name in self.known else self.plain.get_extra_info(name, default)
+
+    def get_protocol(self) -> asyncio.BaseProtocol:
+        return self.protocol
+
+    def set_protocol(self, protocol: asyncio.BaseProtocol) -> None:
+        self.protocol = cast("asyncio.Protocol", protocol)
+
+    def get_write_buffer_size(self) -> int:
+        return self.plain.get_write_buffer_size()
+
+    def pause_reading(self) -> None:
+        if not self.is_closing():
+            self.plain.pause_reading()
+
+    def resume_reading(self) -> None:
+        if not self.is_closing():
+            self.plain.resume_reading()
