@@ -11,13 +11,12 @@ again. Servers and clients share the processors and one disk: that of TMPDIR.
 from __future__ import annotations
 
 import argparse
-import asyncio
 import math
 import os
 import random
 import shutil
-import ssl
 import tempfile
+import threading
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -26,48 +25,16 @@ from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
 
-import httptools
-import msgspec
 import uvloop
 from prometheus_client.parser import text_string_to_metric_families
 
-from ballotproof.impl.host.live.tls import Tls
+from ballotproof.impl.host.storage.system import to_medium
 
 from . import syncobj
-from .servers import Etcd, Ours
+from .load import BODIES, empty_server, rates
+from .servers import Etcd, Ours, Slowed
 
-BODIES = [msgspec.json.encode({"key": b"key/%04d" % n, "value": bytes(100)}) for n in range(1000)]
-PUTS = [
-    b"POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%b" % (len(x), x)
-    for x in BODIES
-]
-STORED_BYTES = 130
-
-
-class Writer(asyncio.Protocol):
-    """One client. It counts the writes that are answered with success before ``until``."""
-
-    def __init__(self, context: ssl.SSLContext, host: str) -> None:
-        self.parser = httptools.HttpResponseParser(self)
-        self.done, self.until, self.first = 0, 0.0, random.randrange(len(PUTS))
-        self.over = asyncio.Event()
-        self.transport = Tls(self, context, host)
-
-    def below(self) -> Tls:
-        return self.transport
-
-    def write(self) -> None:
-        self.transport.write(PUTS[(self.first + self.done) % len(PUTS)])
-
-    def data_received(self, data: bytes) -> None:
-        self.parser.feed_data(data)
-
-    def on_message_complete(self) -> None:
-        if time.monotonic() < self.until:
-            self.done += self.parser.get_status_code() == 200
-            self.write()
-        else:
-            self.over.set()
+STORED_BYTES, PROBE_BYTES = 130, 8 << 20
 
 
 def counted(cluster: Ours) -> Counter[str]:
@@ -86,37 +53,28 @@ def counted(cluster: Ours) -> Counter[str]:
     return found
 
 
-async def load(cluster: Ours, clients: int, seconds: float) -> tuple[float, float]:
+def load(cluster: Ours, counts: Sequence[int], seconds: float) -> list[tuple[float, float]]:
     """Writes a second, and the processor time of all servers for one, in microseconds."""
     at, context = cluster.addresses[cluster.leader()][0], cluster.client(0).context
-    loop, writers = asyncio.get_running_loop(), list[Writer]()
-    for _ in range(clients):
-        writer = Writer(context, at.host)
-        await loop.create_connection(writer.below, at.host, at.port)
-        await writer.transport.settled.wait()
-        writers.append(writer)
-    before, until = counted(cluster), time.monotonic() + seconds
-    for writer in writers:
-        writer.until = until
-        writer.write()
-    async with asyncio.timeout(seconds + 60):
-        for writer in writers:
-            await writer.over.wait()
-    spent, done = (counted(cluster) - before)["cpu_us"], sum(x.done for x in writers)
-    for writer in writers:
-        writer.transport.abort()
-    return done / seconds, spent / (done + clients)
+    return uvloop.run(rates(at, context, counts, seconds, lambda: counted(cluster)["cpu_us"]))
 
 
-def disk(folder: Path, clients: int, seconds: float) -> float:
-    """Writes a second if three servers did nothing but append one write of each client and sync."""
+def disk(folder: Path, clients: int, seconds: float, slow_ms: float) -> float:
+    """Writes a second if three servers did nothing but store one write of each client and sync, as
+    ours do it: into zeros that were written before."""
+    data, together = os.urandom(clients * STORED_BYTES), threading.Barrier(3)
 
     def syncs(n: int) -> int:
-        done, until = 0, time.monotonic() + seconds
         with (folder / f"probe{n}").open("wb", buffering=0) as file:
+            file.write(bytes(PROBE_BYTES))
+            to_medium(file.fileno())
+            together.wait(60)
+            done, until = 0, time.monotonic() + seconds
             while time.monotonic() < until:
-                file.write(bytes(clients * STORED_BYTES))
-                os.fsync(file.fileno())
+                os.pwrite(file.fileno(), data, done * len(data) % PROBE_BYTES)
+                to_medium(file.fileno(), times=False)
+                if slow_ms:
+                    time.sleep(slow_ms / 1000)
                 done += 1
         return done
 
@@ -128,9 +86,11 @@ def row(*cells: object) -> str:
     return "| " + " | ".join(map(str, cells)) + " |"
 
 
-def writes(folder: Path, counts: list[int], seconds: float, *, alone: bool) -> Iterator[str]:
-    with Ours(folder / "ours") as cluster:
-        ours = [uvloop.run(load(cluster, n, seconds)) for n in counts]
+def writes(
+    folder: Path, counts: list[int], seconds: float, slow_ms: float, *, alone: bool
+) -> Iterator[str]:
+    with Slowed(folder / "ours", slow_ms) if slow_ms else Ours(folder / "ours") as cluster:
+        ours = load(cluster, counts, seconds)
 
     def beside(name: str, rates: Sequence[float]) -> str:
         both = zip(ours, rates, strict=True)
@@ -139,7 +99,14 @@ def writes(folder: Path, counts: list[int], seconds: float, *, alone: bool) -> I
     yield row("writes a second (and ours over that); clients:", *counts)
     yield row(*["---"] * (len(counts) + 1))
     yield row("ballotproof", *(f"{x:,.0f}" for x, _ in ours))
-    yield beside("what the disk's syncs allow", [disk(folder, n, min(seconds, 1)) for n in counts])
+    probed = [disk(folder, n, min(seconds, 1), slow_ms) for n in counts]
+    if slow_ms:
+        yield beside(f"what syncs allow that are slowed by {slow_ms:g} ms", probed)
+        return
+    yield beside("what the disk's syncs allow", probed)
+    with empty_server(cluster.authority.parent) as at:
+        answered = uvloop.run(rates(at, cluster.client(0).context, counts, min(seconds, 1)))
+    yield beside("one TLS server that only answers", [x for x, _ in answered])
     spent = {"ballotproof": ours}
     if not alone:
         for name, tuned in (("PySyncObj", False), ("PySyncObj, sending every 2 ms", True)):
@@ -147,7 +114,7 @@ def writes(folder: Path, counts: list[int], seconds: float, *, alone: bool) -> I
         if shutil.which("etcd"):
             with Etcd(folder / "etcd") as etcd:
                 name = f"etcd {etcd.client(0).ask('maintenance/status')['version']}"
-                spent[name] = [uvloop.run(load(etcd, n, seconds)) for n in counts]
+                spent[name] = load(etcd, counts, seconds)
             yield beside(name, [x for x, _ in spent[name]])
     for name, found in spent.items():
         yield row(f"CPU µs a write, all servers of {name}", *(f"{x:,.0f}" for _, x in found))
@@ -228,12 +195,15 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser.add_argument("--clients", type=int, nargs="+", default=[1, 64, 512])
     parser.add_argument("--seconds", type=float, default=3.0, help="for each rate")
     parser.add_argument("--alone", action="store_true", help="without PySyncObj and etcd")
+    parser.add_argument("--slow-ms", type=float, default=0.0, help="added to each sync; alone")
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--election-ms", type=int, default=1000)
     given = parser.parse_args(arguments)
     with tempfile.TemporaryDirectory(prefix="ballotproof-") as name:
         lines = {
-            "writes": writes(Path(name), given.clients, given.seconds, alone=given.alone),
+            "writes": writes(
+                Path(name), given.clients, given.seconds, given.slow_ms, alone=given.alone
+            ),
             "failover": failover(Path(name), given.kills, given.election_ms),
             "cost": cost(Path(name), 300),
         }

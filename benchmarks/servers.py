@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
@@ -106,6 +107,19 @@ class Ours:
             return [n for n, x in said.items() if x.get("leader") == x["header"]["member_id"]]
 
         return eventually(leaders)[0]
+
+
+class Slowed(Ours):
+    """On a disk whose syncs take so much longer."""
+
+    def __init__(self, folder: Path, slow_ms: float) -> None:
+        super().__init__(folder)
+        self.slow_ms = slow_ms
+
+    def start(self, n: int, *options: str) -> None:
+        command = [sys.executable, "-m", "benchmarks.slowed", str(self.slow_ms), str(self.files[n])]
+        with self.log(n).open("ab") as out:
+            self.processes[n] = subprocess.Popen(command, cwd=Path(__file__).parents[1], stderr=out)
 
 
 class Etcd(Ours):

@@ -21,7 +21,7 @@ from .spans import KEY_BYTES
 
 __all__ = [
     "ENUMS", "Answer", "Compaction", "Compare", "Delete", "Int", "Key", "KeyValue", "Message",
-    "Operation", "Put", "Range", "Txn", "parsed", "rendered",
+    "Operation", "Put", "Range", "Txn", "parsed", "plain_put", "rendered", "shown",
 ]  # fmt: skip
 
 Int = Annotated[int, Meta(ge=-(1 << 63), le=(1 << 63) - 1)]
@@ -124,7 +124,16 @@ class PlainPut(Struct, forbid_unknown_fields=True, gc=False):
 
 
 T = TypeVar("T", bound=Message)
-_plain_put = msgspec.json.Decoder(PlainPut).decode
+_plain = msgspec.json.Decoder(PlainPut).decode
+
+
+def plain_put(body: bytes) -> Put | None:
+    """The request, if it has a key and a value and nothing else."""
+    try:
+        plain = _plain(body)
+    except (msgspec.DecodeError, UnicodeError):
+        return None
+    return Put(plain.key, plain.value)
 
 
 def parsed(body: bytes, kind: type[T]) -> T:
@@ -133,12 +142,8 @@ def parsed(body: bytes, kind: type[T]) -> T:
     >>> parsed(b'{"key": "YQ==", "sortOrder": "DESCEND", "limit": "2"}', Range).sort_order
     2
     """
-    if issubclass(kind, Put):
-        try:
-            plain = _plain_put(body)
-            return kind(plain.key, plain.value)
-        except (msgspec.DecodeError, UnicodeError):
-            pass
+    if kind is Put and isinstance(put := plain_put(body), kind):
+        return put
     try:
         said = msgspec.json.decode(body.removeprefix(b"\xef\xbb\xbf").strip() or b"{}")
         return msgspec.convert(_normal("", said), kind, strict=False)
@@ -169,15 +174,30 @@ def rendered(answer: Answer) -> bytes:
     >>> rendered({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
     b'{"count":"1","kvs":[{"key":"YQ==","mod_revision":"2"}]}'
     """
-    return msgspec.json.encode(_shown(answer))
+    return msgspec.json.encode(shown(answer))
 
 
-def _shown(x: Any) -> object:
+class ShownKey(Struct, omit_defaults=True, gc=False):
+    key: bytes
+    create_revision: str | None = None
+    mod_revision: str | None = None
+    version: str | None = None
+    value: bytes | None = None
+    lease: str | None = None
+
+
+def _text(number: int) -> str | None:
+    return str(number) if number else None
+
+
+def shown(x: Any) -> object:
+    """A part of an answer, ready to be encoded."""
     kind = type(x)
     if kind is dict:
-        return {k: str(v) if type(v) is int else _shown(v) for k, v in x.items() if v or v == {}}
+        return {k: str(v) if type(v) is int else shown(v) for k, v in x.items() if v or v == {}}
     if kind is list:
-        return [_shown(v) for v in x]
+        return [shown(v) for v in x]
     if kind is KeyValue:
-        return _shown(msgspec.structs.asdict(x))
+        numbers = _text(x.create_revision), _text(x.mod_revision), _text(x.version)
+        return ShownKey(x.key, *numbers, x.value or None, _text(x.lease))
     return str(x) if kind is int else x

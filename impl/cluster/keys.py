@@ -44,6 +44,8 @@ class Keys:
         self.revision, self.compacted = saved.revision, saved.compacted
         self.versions = {x[0].key: list(x) for x in saved.versions}
         self.size = sum(size_of(kv) for x in saved.versions for kv in x)
+        self.scanned = 0
+        """How many keys were looked at for spans; a measure of work, and no part of the state."""
         self._sorted: list[bytes] = []
         self._new = list(self.versions)
         left = {key: reversed(self.versions[key]) for key in saved.changes}
@@ -92,7 +94,9 @@ class Keys:
             names += self._new
             names.sort()
         self._new.clear()
-        return names[bisect_left(names, start) : bisect_left(names, end)]
+        found = names[bisect_left(names, start) : bisect_left(names, end)]
+        self.scanned += len(found)
+        return found
 
     # ----------------------------------------------------------------------------- changing
     def change(self, kv: KeyValue) -> None:

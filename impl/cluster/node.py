@@ -31,7 +31,7 @@ from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
 from .stored import Stored
-from .tasks import Task, parked
+from .tasks import Task, Waiter, parked
 from .trace import Tracer
 from .watches import Watch, notify
 
@@ -64,7 +64,7 @@ class Node:
         self.tracer, self.founders, self.disk = tracer, disk.founders, disk.disk
         self.inbox: list[tuple[NodeId, list[Letter]]] = []
         self.records: list[tuple[int, Record]] = []
-        self.tasks: dict[Task, None] = {}
+        self.tasks: dict[Waiter, None] = {}
         self.watches: list[Watch] = []
         self.chores: Callable[[], None] = lambda: None
         """Called once a heartbeat."""

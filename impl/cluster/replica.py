@@ -29,7 +29,7 @@ from .errors import Why
 from .machine import Machine
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .tasks import Task, parked
+from .tasks import Waiter, parked
 from .trace import Tracer
 
 __all__ = ["Home", "Replica"]
@@ -65,7 +65,7 @@ class Flight:
     """What the leader was asked, last in ``term``, and is asked ``again`` at that time."""
 
     note: Forward | AskIndex
-    tasks: list[Task]
+    tasks: list[Waiter]
     term: int = -1
     again: int = 0
 
@@ -87,14 +87,14 @@ class Replica:
         # writes; flight 0 opens the session
         self.session: int | None = None
         self.sequence = 0
-        self.queue: deque[tuple[bytes, Task]] = deque()
+        self.queue: deque[tuple[bytes, Waiter]] = deque()
         self.flights: dict[int, Flight] = {}
         # reads
         self.name = origin
-        self.readers: list[Task] = []
+        self.readers: list[Waiter] = []
         self.questions: dict[int, Flight] = {}
         self.askers: dict[int, tuple[NodeId, int]] = {}
-        self.behind: list[tuple[int, list[Task]]] = []
+        self.behind: list[tuple[int, list[Waiter]]] = []
         self.core, effects = recovered(home.me, Configuration(voters), disk, home.tuning.config)
         self.stable = self.core
         """The core as it was at the last sync."""
@@ -117,6 +117,10 @@ class Replica:
         """Have it committed and applied. **Errors** Failure and Again, of the state machine."""
         data = _encode((permitted, command))
         return parked(lambda task: self.queue.append((data, task)))
+
+    def enqueue(self, command: Command, permitted: int | None, waiter: Waiter) -> None:
+        """Likewise, for who is no coroutine."""
+        self.queue.append((_encode((permitted, command)), waiter))
 
     def current(self) -> Awaitable[None]:
         """Wait until the state machine has all that was committed before this call."""
@@ -143,7 +147,7 @@ class Replica:
                 self._tell(leader, flight.note)
 
     def _batch(self, session: int) -> None:
-        commands, tasks, size = list[Raw](), list[Task](), 0
+        commands, tasks, size = list[Raw](), list[Waiter](), 0
         while self.queue and size < BATCH_BYTES:
             data, task = self.queue.popleft()
             if not task.over:

@@ -5,17 +5,27 @@ from __future__ import annotations
 
 import types
 from collections.abc import Callable, Coroutine, Generator
-from typing import Any
+from typing import Any, Protocol
 
 from .errors import Failure
 
-__all__ = ["Task", "parked"]
+__all__ = ["Task", "Waiter", "parked"]
 
 
 @types.coroutine
 def parked(keep: Callable[[Task], object]) -> Generator[Any, Any, Any]:
     """Give the running task to ``keep``; what it is resumed with later."""
     return (yield keep)
+
+
+class Waiter(Protocol):
+    """It is resumed with what it waits for, or ended with a Failure, as at its ``deadline``."""
+
+    deadline: int
+    over: bool
+
+    def resume(self, value: Any = None) -> None: ...
+    def end(self, result: Any) -> None: ...
 
 
 class Task:
@@ -28,7 +38,7 @@ class Task:
         steps: Coroutine[Any, Any, Any],
         done: Callable[[Any], object],
         deadline: int,
-        running: dict[Task, None],
+        running: dict[Waiter, None],
     ) -> None:
         self.steps, self.done, self.deadline, self.running = steps, done, deadline, running
         self.over = False

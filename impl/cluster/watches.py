@@ -15,14 +15,15 @@ from typing import Annotated, Protocol
 from msgspec import Meta
 
 from .api import Answer, Int, Key, KeyValue, Message
-from .errors import Again, Failure
+from .errors import Again, Code, Failure
 from .machine import Machine
 from .replica import Replica
 from .spans import END, Span, common, without
 
 __all__ = ["Create", "Cursor", "Stream", "Watch", "notify"]
 
-MOST_EVENTS = 1000
+MOST_EVENTS, MOST_BYTES = 1000, 256 << 10
+"""Of one message, which also has the rest of its last revision."""
 PROGRESS_MS = 5000
 
 
@@ -95,10 +96,10 @@ class Watch:
                 for c in here
                 if c.span[0] <= kv.key < c.span[1] and kv.mod_revision >= c.next
             ]
-            self._events(machine, mine)
-            more = len(changes) >= MOST_EVENTS
+            cut = self._events(machine, mine)
+            more = bool(cut) or len(changes) >= MOST_EVENTS
             for cursor in here:
-                reached = changes[-1].mod_revision if more else keys.revision
+                reached = (cut or changes[-1].mod_revision) if more else keys.revision
                 if not more and state.frozen is not None and self.cursors:
                     self._follow(machine, cursor)
                 cursor.next = max(cursor.next, reached + 1)
@@ -120,19 +121,33 @@ class Watch:
                 cursor.next = x.arrived + 1  # revisions of this group before it had these keys
         return max(floor + 1, machine.keys.compacted)
 
-    def _events(self, machine: Machine, changes: list[KeyValue]) -> None:
+    def _events(self, machine: Machine, changes: list[KeyValue]) -> int:
+        """Tell them. If they are too large, only some: then the revision up to which, else 0."""
         events: list[Answer] = []
+        size = revision = cut = 0
         for kv in changes:
+            if size >= MOST_BYTES and kv.mod_revision > revision:
+                cut = revision
+                break
+            revision = kv.mod_revision
             if int(not kv.version) not in self.asked.filters:
-                old = machine.keys.get(kv.key, kv.mod_revision - 1) if self.asked.prev_kv else None
+                old = machine.keys.get(kv.key, revision - 1) if self.asked.prev_kv else None
                 events.append({"type": "" if kv.version else "DELETE", "kv": kv, "prev_kv": old})
-        if events:
-            try:
-                self.permit()
-            except Failure as failure:
-                self.cancel(cancel_reason=failure.text)
-            else:
-                self.tell(machine.keys.revision, events=events)
+                size += len(kv.key) + len(kv.value) + (0 if old is None else len(old.value))
+        if events and self._permitted():
+            self.tell(machine.keys.revision, events=events)
+        return cut
+
+    def _permitted(self) -> bool:
+        """Else it is cancelled. With the token the whole stream ends, which no client overlooks."""
+        try:
+            self.permit()
+        except Failure as failure:
+            self.cancel(cancel_reason=failure.text)
+            if failure.code is Code.UNAUTHENTICATED:
+                self.stream.finish()
+            return False
+        return True
 
     def _follow(self, machine: Machine, cursor: Cursor) -> None:
         """All that this group has was told. What it has frozen goes on in another."""
@@ -153,8 +168,10 @@ class Watch:
                 machine = replicas[cursor.group].machine
                 if cursor.next <= machine.keys.revision or cursor.epoch != machine.state.epoch:
                     self.feed(machine)
-        if self.asked.progress_notify and now >= self.progress_at + PROGRESS_MS:
+        if self.cursors and now >= self.progress_at + PROGRESS_MS:
             self.progress_at = now
+            if not (self._permitted() and self.asked.progress_notify):
+                return
             told = min((c.next for c in self.cursors), default=0) - 1
             if told >= max(self.asked.start_revision, 1) and not self.stream.full:
                 self.tell(told)

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Protocol
 
 from ..api import Answer, rendered
 from ..chores import Chores
 from ..commands import Command
-from ..errors import Failure, Why
+from ..errors import Code, Failure, Why
+from ..keys import VERSION_BYTES
 from ..node import Node
 from ..transactions import Request
 from ..watches import Stream
@@ -18,11 +20,15 @@ __all__ = ["Call", "Client", "Route", "Service"]
 
 BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%d","raft_term":"%d"}}'
 
+TURN_BYTES = 4 << 20
+"""When reads have looked at so much in one turn, further ones wait: heartbeats must go on."""
+
 
 class Client(Stream, Protocol):
-    """Who waits for an answer: a whole one, or a stream."""
+    """Who waits for an answer: a whole one, one that is poured in pieces, or a stream."""
 
     def answer(self, status: int, body: bytes) -> None: ...
+    def pour(self, part: bytes) -> None: ...
 
 
 @dataclass(slots=True)
@@ -39,6 +45,34 @@ class Service:
     aside: Callable[[Callable[[], bytes], Callable[[bytes], None]], None]
     informed: bool = False
     hashing: int = 0
+    owed: int = 0
+    """The bytes of large answers and backups that are under way."""
+    spent: int = 0
+    spent_at: int = 0
+
+    def rested(self) -> bool:
+        """Whether this turn has time for more reading. Keys that are looked at count by themselves;
+        who sends much adds it to ``spent``."""
+        scanned = VERSION_BYTES * sum([r.machine.keys.scanned for r in self.node.replicas.values()])
+        if self.spent_at != self.node.now:
+            self.spent_at, self.spent = self.node.now, -scanned
+        return self.spent + scanned < TURN_BYTES
+
+    @contextmanager
+    def owing(self, size: int, *, done: bool = False) -> Iterator[None]:
+        """While so many bytes are sent. There is twice the room for answers to what is ``done``.
+
+        **Errors** Failure if too much is under way.
+        """
+        if self.owed >= self.node.limits.answer_bytes * (1 + done):
+            if done:
+                raise Failure(Code.UNAVAILABLE, "it is done, and there is no room for the answer")
+            raise Why.BUSY()
+        self.owed += size
+        try:
+            yield
+        finally:
+            self.owed -= size
 
     def headed(self, answer: Answer) -> Answer:
         first = self.node.first
@@ -69,6 +103,7 @@ class Call:
     token: str
     certified: str
     client: Client
+    wrote: bool = False
     fresh: bool = False
     counted: bool = False
     came: int = 0

@@ -8,14 +8,26 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from ..api import Answer, Compaction, Delete, Int, KeyValue, Message, Put, Range, Txn, parsed
+from ..api import (
+    Answer,
+    Compaction,
+    Delete,
+    Int,
+    KeyValue,
+    Message,
+    Put,
+    Range,
+    Txn,
+    parsed,
+    plain_put,
+)
 from ..errors import Again, Code, Failure, Why
 from ..spans import END, Span, span_of
 from ..transactions import Request, extent, leaves, selected, validate
 from ..watches import Create, Cursor, Watch
 from .call import Call, Route
 
-__all__ = ["ROUTES", "documents", "room"]
+__all__ = ["ROUTES", "documents", "room", "straight"]
 
 
 def several_ranges(what: str) -> Failure:
@@ -40,14 +52,17 @@ def routed(call: Call, span: Span) -> list[tuple[Span, int]]:
 
 def room(call: Call) -> None:
     node = call.node
-    size = sum([r.machine.keys.size for r in node.replicas.values()]) + 256 * len(node.state.leases)
-    if size + len(call.body) > node.limits.store_bytes:
+    size = len(call.body) + 256 * len(node.first.machine.state.leases)
+    for replica in node.replicas.values():
+        size += replica.machine.keys.size
+    if size > node.limits.store_bytes:
         raise Why.NO_SPACE()
 
 
 async def written(call: Call, request: Put | Delete | Txn, group: int) -> Answer:
     """The first group checks for itself that leases and permissions are still what they were.
     For another, they are looked up just before."""
+    call.wrote = True
     if call.node.directory.move is not None:  # wait here, and fill no log with refusals
         call.node.replicas[group].machine.floor(extent(request))
     if group == 0:
@@ -87,10 +102,28 @@ async def put(call: Call) -> Answer:
     return await written(call, request, routed(call, extent(request))[0][1])
 
 
+def straight(call: Call) -> Put | None:
+    """The request, if :func:`put` would do nothing but hand it to the first group."""
+    request, state = plain_put(call.body), call.node.first.machine.state
+    if request is None or not (key := request.key) or not call.service.informed:
+        return None
+    try:
+        room(call)
+        if state.access.enabled:
+            state.access.permit(call.user(), request)
+    except Failure:
+        return None
+    if state.directory.move is not None or routed(call, (key, key + b"\0"))[0][1]:
+        return None
+    return request
+
+
 async def read(call: Call) -> Answer:
     request, replicas = parsed(call.body, Range), call.node.replicas
     validate(request)
     parts = await readable(call, request, serializable=request.serializable)
+    if request.range_end:
+        await call.until(call.service.rested)
     if len(parts) == 1:
         return replicas[parts[0][1]].machine.perform(request)
     if request.revision > 0:
@@ -111,6 +144,7 @@ async def delete(call: Call) -> Answer:
         return await written(call, request, parts[0][1])
     await call.refresh()
     await call.permitted(request)
+    call.wrote = True
     answers: list[Answer] = []
     while start < end:  # range by range; what is done is not done again
         (_, reach), group = call.node.directory.route((start, end))[0]
@@ -138,6 +172,7 @@ async def txn(call: Call) -> Answer:
     else:
         reads = {x.serializable for x in leaves(request) if isinstance(x, Range)}
         parts = await readable(call, request, serializable=reads == {True})
+        await call.until(call.service.rested)
     if len(parts) > 1:
         if call.fresh:
             await rejoin(call, request, [span[0] for span, _ in parts[1:]])
@@ -196,7 +231,7 @@ async def watch(call: Call) -> None:
     requests = [parsed(x, Watching) for x in documents(call.body)]
     if requests[0].create_request is None:
         raise Failure(Code.INVALID, "a watch begins with a create_request")
-    user = await call.known()
+    await call.known()
     for request in requests:
         if (asked := request.create_request) is not None:
             name = asked.watch_id or min(set(range(len(mine) + 1)) - mine.keys())
@@ -205,7 +240,7 @@ async def watch(call: Call) -> None:
                     raise Failure(
                         Code.INVALID, "mvcc: duplicate watch ID provided on the WatchStream"
                     )
-                mine[name] = await created(call, user, replace(asked, watch_id=name))
+                mine[name] = await created(call, replace(asked, watch_id=name))
             except Failure as failure:
                 why = failure.text
                 call.stream(
@@ -217,7 +252,7 @@ async def watch(call: Call) -> None:
         call.client.finish()
 
 
-async def created(call: Call, user: str, asked: Create) -> Watch:
+async def created(call: Call, asked: Create) -> Watch:
     node, keys = call.node, Range(asked.key or b"\0", asked.range_end)
     start, end = span_of(keys.key, keys.range_end)
     if start == end:
@@ -241,7 +276,7 @@ async def created(call: Call, user: str, asked: Create) -> Watch:
     ]
 
     def permit() -> None:
-        node.state.access.permit(user, keys)
+        node.state.access.permit(call.user(), keys)
 
     made = Watch(asked, cursors, call.client, call.stream, permit, node.now)
     made.tell(max(m.keys.revision for _, m in machines), created=True)

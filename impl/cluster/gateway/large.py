@@ -60,7 +60,13 @@ def pieces(x: Any) -> Iterator[bytes]:
         yield _encode(shown(x))
 
 
-async def pour(call: Call, answer: Answer) -> None:
+async def pour(answer: Answer, size: int, call: Call) -> None:
+    """**Errors** Failure, before anything is sent."""
+    with call.service.owing(size, done=call.wrote):
+        await _pour(answer, call)
+
+
+async def _pour(answer: Answer, call: Call) -> None:
     client, service, gathered = call.client, call.service, b""
     await call.until(service.rested)
     for piece in pieces(service.headed(answer)):

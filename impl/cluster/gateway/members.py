@@ -156,11 +156,17 @@ async def snapshot(call: Call) -> None:
     machines = [r.machine for r in node.replicas.values()]
     if move is not None or max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch:
         raise Again
-    data = backup_of(call.service.cluster, machines)
-    for at in range(0, len(data), BLOB_BYTES):
-        await call.until(lambda: call.client.closed or not call.client.full)
-        blob = data[at : at + BLOB_BYTES]
-        call.stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
+    with call.service.owing(sum(m.keys.size for m in machines)):
+        data = backup_of(call.service.cluster, machines)
+        for at in range(0, len(data), BLOB_BYTES):
+            await call.until(
+                lambda: call.client.closed or (call.service.rested() and not call.client.full)
+            )
+            if call.client.closed:
+                return
+            blob = data[at : at + BLOB_BYTES]
+            call.stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
+            call.service.spent += len(blob)
     call.client.finish()
 
 

@@ -13,7 +13,7 @@ from ..api import Answer
 from ..chores import Chores
 from ..errors import Again, Code, Failure, Why
 from ..node import Node
-from . import auth, kv, leases, members, ranges
+from . import auth, kv, large, leases, members, ranges
 from .call import Call, Client, Route, Service
 
 __all__ = ["PATHS", "Gateway", "refuse"]
@@ -88,8 +88,14 @@ class Gateway:
             call = Call(self.service, node, body, token, certified, client)
             if node.tracer is not None:
                 call.came = node.tracer.moment
-            within = LONG_MS if route in LONG else limits.request_ms
-            node.start(_insisting(route, call), partial(self._done, call), within)
+            if route is kv.put and (put := kv.straight(call)) is not None:
+                putting = Putting(self, call, node.now + limits.request_ms)
+                node.first.enqueue(put, node.first.machine.state.access.revision, putting)
+            else:
+                self.start(route, call, LONG_MS if route in LONG else limits.request_ms)
+
+    def start(self, route: Route, call: Call, within_ms: int) -> None:
+        self.node.start(_insisting(route, call), partial(self.done, call), within_ms)
 
     def _count(self, address: str) -> int:
         if self._second != self.node.now // 1000:
@@ -97,13 +103,39 @@ class Gateway:
         self._counts[address] = self._counts.get(address, 0) + 1
         return self._counts[address]
 
-    def _done(self, call: Call, result: Answer | Failure | None) -> None:
+    def done(self, call: Call, result: Answer | Failure | None) -> None:
+        if isinstance(result, dict) and len(result) > 1:
+            if (size := large.weight(result)) > large.PIECE_BYTES:
+                self.start(partial(large.pour, result, size), call, LONG_MS)
+                return
         self.waiting -= 1
         self.waiting_bytes -= len(call.body)
         if isinstance(result, Failure):
             refuse(call.client, result)
         elif result is not None:
             call.client.answer(200, self.service.body(result))
+
+
+class Putting:
+    """A plain put that waits for its commit: what its task would do, at a third of the cost."""
+
+    __slots__ = ("call", "deadline", "gateway", "over")
+
+    def __init__(self, gateway: Gateway, call: Call, deadline: int) -> None:
+        self.gateway, self.call, self.deadline, self.over = gateway, call, deadline, False
+        call.node.tasks[self] = None
+
+    def resume(self, value: Answer | Failure | Again | None = None) -> None:
+        if not self.over:
+            self.over, call = True, self.call
+            del call.node.tasks[self]
+            if not isinstance(value, Again):
+                self.gateway.done(call, value)
+            else:
+                self.gateway.start(kv.put, call, self.deadline - call.node.now)
+
+    def end(self, result: Failure) -> None:
+        self.resume(result)
 
 
 async def _insisting(route: Route, call: Call) -> Answer | None:

@@ -55,11 +55,11 @@ class ClientSecurity(Security):
 class Exchange:
     """One request, and the way back to who has sent it."""
 
-    __slots__ = ("began", "connection", "head", "over", "streams")
+    __slots__ = ("began", "connection", "head", "over", "pours", "streams")
 
     def __init__(self, connection: Connection, head: Head) -> None:
         self.connection, self.head, self.began = connection, head, time.monotonic()
-        self.over = self.streams = False
+        self.over = self.pours = self.streams = False
 
     @property
     def closed(self) -> bool:
@@ -71,6 +71,8 @@ class Exchange:
 
     def answer(self, status: int, body: bytes, headers: bytes = JSON) -> None:
         if self.streams:
+            if self.pours:  # half of a document must not pass for a whole answer
+                self.connection.drop()
             self.send(b'{"error":%b}\n' % body)
             self.finish()
             return
@@ -93,7 +95,9 @@ class Exchange:
                 b"%b%x\r\n%b\r\n" % (start, len(part), part) if head.chunks else start + part
             )
 
-    pour = send
+    def pour(self, part: bytes) -> None:
+        self.pours = True
+        self.send(part)
 
     def finish(self) -> None:
         self._end(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
@@ -209,7 +213,11 @@ class Web:
     """``handle`` is given each request, and answers it sooner or later."""
 
     def __init__(
-        self, handle: Callable[[Exchange, bytes], None], cluster: str, limits: Limits, counts: Counts
+        self,
+        handle: Callable[[Exchange, bytes], None],
+        cluster: str,
+        limits: Limits,
+        counts: Counts,
     ) -> None:
         self.handle, self.limits, self.counts = handle, limits, counts
         self.belonging = Belonging(cluster)

@@ -44,7 +44,8 @@ BACKLOG = 100
 
 def room() -> int:
     """How many connections a server may have. The other half of the file descriptors is for its
-    store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), and its links."""
+    store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), and for its
+    links."""
     import resource  # noqa: PLC0415 - "Availability: Unix", as are servers
 
     soft, _ = resource.getrlimit(resource.RLIMIT_NOFILE)

@@ -45,8 +45,10 @@ class Reply:
     parts: list[Any] = field(default_factory=list)
     closed: bool = False
     full: bool = False
+    poured: bytes = b""
 
     def answer(self, status: int, body: bytes) -> None:
+        self.poured = b""
         self.send(body)
         self.status = status
         self.finish()
@@ -55,7 +57,12 @@ class Reply:
         self.status = 200
         self.parts.append(msgspec.json.decode(part))
 
+    def pour(self, part: bytes) -> None:
+        self.poured += part
+
     def finish(self) -> None:
+        if self.poured:
+            self.send(self.poured)
         self.closed = True
         if self.then is not None:
             self.then(self)
