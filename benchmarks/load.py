@@ -75,6 +75,7 @@ async def rates(
     spent: Callable[[], float] = float,
 ) -> list[tuple[float, float]]:
     """For each number of clients: writes a second, and by how much ``spent`` grows with one."""
+    context.set_ecdh_curve("prime256v1")  # connecting is not measured, and shall be quick
     writers, found = list[Writer](), []
     for clients in counts:
         while len(writers) < clients:

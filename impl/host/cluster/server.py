@@ -1,7 +1,8 @@
 """One server of a cluster: it takes the node's turns, and connects it to peers and clients.
 
-Everything runs on one thread, the sync too. What arrives during a sync waits in the sockets, and
-is the next turn; so the slower the disk or the higher the load, the more one sync carries.
+What arrives during a sync is the next turn; so the slower the disk or the higher the load, the more
+one sync carries. Everything runs on one thread, with one exception: while many clients wait, a
+second one syncs, and the first answers and reads them meanwhile.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ import msgspec
 from ...cluster.errors import Code, Failure, Why
 from ...cluster.gateway.members import API_VERSION
 from ...cluster.gateway.routes import PATHS, Gateway, refuse
-from ...cluster.node import Node
+from ...cluster.node import Node, Output
 from ...cluster.trace import Tracer
 from ..live.address import name_of
 from ..live.listener import Listener
@@ -41,6 +42,8 @@ log = logging.getLogger(__name__)
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """It goes on while the machine is suspended (clock_gettime(2)), as a lease for reads needs."""
 LOOK_S = 0.1
+CROWD = 16
+"""With fewer requests waiting, handing a sync to a thread costs more than it gains."""
 
 
 def now_ms() -> int:
@@ -63,7 +66,7 @@ class Server:
         self.metrics = Metrics(self.gateway, self.counts, security)
         self.peers = Peers(self.node, config, security, self.counts, self.wake, self._dismissed)
         self.web = Web(self._handle, config.cluster, config.limits, self.counts)
-        self._helper = ThreadPoolExecutor(1)
+        self._helper, self._syncer = ThreadPoolExecutor(1), ThreadPoolExecutor(1)
         self._awake = self._draining = False
         self._alarm: tuple[int, asyncio.TimerHandle] | None = None
         self._stop_by: int | None = None
@@ -86,6 +89,7 @@ class Server:
             await self.ended
         finally:
             self.ended.cancel()
+            self._syncer.shutdown()
             self.node.close()
             await asyncio.gather(outer.close(), inner.close(), self.peers.close())
             self._helper.shutdown(cancel_futures=True)
@@ -118,7 +122,8 @@ class Server:
     def _turn(self) -> None:
         if self.ended.done():
             return
-        node = self.node
+        node, crowded = self.node, self.gateway.waiting >= CROWD
+        self.web.deferred = [] if crowded else None  # entries leave before answers do
         try:
             output = node.turn(now_ms())
             if self.trace is not None and node.tracer is not None:
@@ -127,10 +132,30 @@ class Server:
                     self.trace.write(msgspec.json.encode(said) + b"\n")
                     self.trace.flush()
             self.peers.send(output.early)
+            if output.records and crowded:
+                syncing = self.loop.run_in_executor(self._syncer, self._store, output)
+                syncing.add_done_callback(lambda _: self._stored(output, syncing))
+                return
             if output.records:
-                began = time.monotonic()
-                store(self.disk, output.records)
-                self.counts.syncs.add(time.monotonic() - began)
+                self._store(output)
+        except Exception as error:
+            self._end(error)
+            return
+        finally:
+            self.web.flush()
+        self._stored(output)
+
+    def _store(self, output: Output) -> None:
+        began = time.monotonic()
+        store(self.disk, output.records)
+        self.counts.syncs.add(time.monotonic() - began)
+
+    def _stored(self, output: Output, syncing: asyncio.Future[None] | None = None) -> None:
+        try:
+            if syncing is not None:
+                syncing.result()
+            if self.ended.done():
+                return
             self.peers.send(output.late)
             self.node.stored()
         except Exception as error:

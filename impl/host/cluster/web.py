@@ -70,6 +70,9 @@ class Exchange:
         return self.closed or self.connection.full
 
     def answer(self, status: int, body: bytes, headers: bytes = JSON) -> None:
+        if (deferred := self.connection.web.deferred) is not None:
+            deferred.append((self, status, body, headers))
+            return
         if self.streams:
             if self.pours:  # half of a document must not pass for a whole answer
                 self.connection.drop()
@@ -225,6 +228,13 @@ class Web:
         self.known: dict[bytes, Head] = {}
         self.held = 0
         self.complaints = Complaints(log)
+        self.deferred: list[tuple[Exchange, int, bytes, bytes]] | None = None
+        """If it is a list, whole answers wait in it until :meth:`flush`."""
+
+    def flush(self) -> None:
+        deferred, self.deferred = self.deferred, None
+        for exchange, status, body, headers in deferred or ():
+            exchange.answer(status, body, headers)
 
     async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
         """**Errors** Malformed if the client's certificate is for another cluster."""
