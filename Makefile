@@ -178,10 +178,10 @@ build: $(READY_DEV)  ## the source distribution, and from it the wheel, into dis
 lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a minute)
 	rm -rf $(VENV)/lock
 	$(BIN)/python -m venv $(VENV)/lock
-	$(VENV)/lock/bin/pip install --quiet hatchling editables
+	$(VENV)/lock/bin/pip install --quiet --upgrade hatchling editables setuptools
 	$(VENV)/lock/bin/pip install --quiet --no-build-isolation --editable '.[dev,docs,scale]'
 	{ grep '^#' constraints.txt; \
-		$(VENV)/lock/bin/pip freeze --exclude-editable | LC_ALL=C sort -f; } > $(VENV)/lock/new
+		$(VENV)/lock/bin/pip freeze --all --exclude pip --exclude-editable | LC_ALL=C sort -f; } > $(VENV)/lock/new
 	mv $(VENV)/lock/new constraints.txt
 	rm -rf $(VENV)/lock
 

@@ -3,6 +3,7 @@
     python -m benchmarks.cluster writes      durable writes a second, with 1, 64 and 512 clients
     python -m benchmarks.cluster failover    from kill -9 of the leader to the next answered write
     python -m benchmarks.cluster cost        messages, syncs and bytes of one request
+    python -m benchmarks.cluster full        longest wait and memory, with a full store and readers
 
 Each client has a TLS connection to the leader, and puts 100 bytes at one of 1,000 keys, again and
 again. Servers and clients share the processors and one disk: that of TMPDIR.
@@ -31,6 +32,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from ballotproof.impl.host.storage.system import to_medium
 
 from . import syncobj
+from .full import full
 from .load import BODIES, empty_server, rates
 from .servers import Etcd, Ours, Slowed
 
@@ -191,11 +193,12 @@ def main(arguments: Sequence[str] | None = None) -> None:
         description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter,
     )
-    parser.add_argument("what", choices=["writes", "failover", "cost"])
+    parser.add_argument("what", choices=["writes", "failover", "cost", "full"])
     parser.add_argument("--clients", type=int, nargs="+", default=[1, 64, 512])
     parser.add_argument("--seconds", type=float, default=3.0, help="for each rate")
     parser.add_argument("--alone", action="store_true", help="without PySyncObj and etcd")
     parser.add_argument("--slow-ms", type=float, default=0.0, help="added to each sync; alone")
+    parser.add_argument("--value-bytes", type=int, default=4096, help="of a full store")
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--election-ms", type=int, default=1000)
     given = parser.parse_args(arguments)
@@ -206,6 +209,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
             ),
             "failover": failover(Path(name), given.kills, given.election_ms),
             "cost": cost(Path(name), 300),
+            "full": full(Path(name), given.value_bytes),
         }
         for line in lines[given.what]:
             print(line, flush=True)

@@ -70,7 +70,7 @@ class Keys:
     def within(self, span: Span, revision: int = 0) -> list[KeyValue]:
         if revision <= 0:
             versions = self.versions
-            return [kv for key in self._names(span) if (kv := versions[key][-1]).version]
+            return [x for key in self._names(span) if (x := versions[key][-1]).version]
         return [kv for key in self._names(span) if (kv := self.get(key, revision)) is not None]
 
     def since(self, revision: int, most: int) -> list[KeyValue]:

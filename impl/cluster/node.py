@@ -14,9 +14,11 @@ a clock that does not go back, read after everything in this turn has arrived.
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Coroutine
-from dataclasses import dataclass
+from operator import attrgetter
 from random import Random
 from typing import Any
+
+from msgspec import Struct
 
 from ..core import NodeId, SetTimer
 from ..detector import Detector
@@ -39,9 +41,10 @@ __all__ = ["Node", "Output"]
 
 LARGE_BYTES = 64 << 20
 
+_busy, _overgrown = attrgetter("busy"), attrgetter("overgrown")
 
-@dataclass(frozen=True, slots=True)
-class Output:
+
+class Output(Struct, frozen=True):
     early: dict[NodeId, list[Letter]]
     records: list[tuple[int, Record]]
     late: dict[NodeId, list[Letter]]
@@ -105,12 +108,16 @@ class Node:
     @property
     def busy(self) -> bool:
         waiting = self.inbox or self.records or self._early or self._late
-        return bool(waiting) or any(r.busy for r in self.replicas.values())
+        return bool(waiting) or any(map(_busy, self.replicas.values()))
 
     @property
     def due(self) -> int:
-        timers = [at for r in self.replicas.values() for at in r.due]
-        return min([self._pulse_at, *timers, *[at for at, _ in self._sleeping]])
+        times = [self._pulse_at]
+        for replica in self.replicas.values():
+            times += replica.due
+        for at, _ in self._sleeping:
+            times.append(at)
+        return min(times)
 
     def turn(self, now: int) -> Output:
         """**Errors** ProtocolError; the server must stop."""
@@ -148,8 +155,8 @@ class Node:
         """A server stands still while it writes a snapshot, and all are due at the same entry. So
         for a large one they take turns, and each first hands over what it leads."""
         replicas, timeout = self.replicas.values(), self.tuning.election_ms
-        due = [r for r in replicas if r.overgrown]
-        if sum(r.machine.keys.size for r in due) > LARGE_BYTES:
+        due = list(filter(_overgrown, replicas))
+        if due and sum(r.machine.keys.size for r in due) > LARGE_BYTES:
             if self._compact_at is None:
                 self._compact_at = self.now + 5 * timeout * sum(n < self.me for n in self.peers)
             if self.now < self._compact_at:

@@ -37,6 +37,9 @@ __all__ = ["Home", "Replica"]
 BATCH_BYTES = 256 << 10
 MOST_FLIGHTS = 8
 """Proposals of one server that may be under way. What comes meanwhile makes the next one larger."""
+HOLD_MS, WORTH = 2, 128
+"""While a proposal is under way, fewer commands than are worth one of their own wait for its
+commit, but no longer than this."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """Entries of so many bytes are worth a snapshot; and what an entry weighs beside its bytes."""
 
@@ -89,6 +92,7 @@ class Replica:
         self.sequence = 0
         self.queue: deque[tuple[bytes, Waiter]] = deque()
         self.flights: dict[int, Flight] = {}
+        self.held_until: int | None = None
         # reads
         self.name = origin
         self.readers: list[Waiter] = []
@@ -109,8 +113,10 @@ class Replica:
     @property
     def busy(self) -> bool:
         """Whether a turn would do something now."""
-        room = self.session is not None and len(self.flights) < MOST_FLIGHTS
-        return bool(self.readers or (self.queue and room))
+        if not self.queue or self.session is None:
+            return bool(self.readers)
+        room = MOST_FLIGHTS if self.held_until is None else 1
+        return bool(self.readers) or len(self.flights) < room
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
@@ -130,8 +136,9 @@ class Replica:
         """Send the leader what has come in this turn, and what it may not have."""
         if self.session is None and not self.flights:
             self.flights[0] = Flight(Forward(_encode(Proposal(self.origin, sessions.Open()))), [])
-        while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
-            self._batch(self.session)
+        if not self._holds():
+            while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
+                self._batch(self.session)
         if self.readers:
             self.name += 1
             self.questions[self.name] = Flight(AskIndex(self.name), self.readers)
@@ -145,6 +152,15 @@ class Replica:
             if flight.term != term or flight.again <= home.now:
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._tell(leader, flight.note)
+
+    def _holds(self) -> bool:
+        if 0 < len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
+            if self.held_until is None:
+                self.held_until = self.home.now + HOLD_MS
+            if self.home.now < self.held_until:
+                return True
+        self.held_until = None
+        return False
 
     def _batch(self, session: int) -> None:
         commands, tasks, size = list[Raw](), list[Waiter](), 0
@@ -198,7 +214,12 @@ class Replica:
 
     @property
     def due(self) -> list[int]:
-        return [*self.timers.values(), *[at for at, _ in self.notices.values()]]
+        times = list(self.timers.values())
+        for at, _ in self.notices.values():
+            times.append(at)
+        if self.held_until is not None:
+            times.append(self.held_until)
+        return times
 
     def expire(self) -> None:
         now = self.home.now

@@ -79,10 +79,15 @@ def local(folder: str) -> dict[Path, Config]:
     return {file: x for file, x in configs.items() if x.data.is_dir()}
 
 
+def members(folder: str) -> dict[Path, Config]:
+    """Those of them that were not removed."""
+    return {file: x for file, x in local(folder).items() if not x.farewell.exists()}
+
+
 def local_client(folder: str) -> Client:
     from .impl.host.cluster.client import Client
 
-    urls, certs = [x.url for x in local(folder).values()], path_of(folder) / "certs"
+    urls, certs = [x.url for x in members(folder).values()], path_of(folder) / "certs"
     if not urls:
         raise click.ClickException(
             f"there is no cluster in {folder}; name one with --url and --ca, or with --dir"
@@ -142,8 +147,7 @@ def serve_here(nodes: int, folder: str, port: int | None, *, trace: bool) -> Non
             raise ModuleNotFoundError(name=name)
     if not local(folder):
         lay_out(path_of(folder), nodes, port or PORT, trace=trace)
-    configs = local(folder)
-    first = next(iter(configs.values()))
+    first = next(iter(local(folder).values()))
     if (
         len(first.founders) != nodes
         or port not in (None, first.clients.port)
@@ -153,13 +157,17 @@ def serve_here(nodes: int, folder: str, port: int | None, *, trace: bool) -> Non
         made += " --trace" if first.trace else ""
         raise click.ClickException(f"{folder} was made with {made}; say that, or another --dir")
     authority = shlex.quote(os.path.join(folder, "certs", "ca.pem"))
-    ready = (
-        "The cluster is ready; Ctrl-C stops it. In another terminal:\n"
-        f"  curl --cacert {authority} {first.url}/v3/kv/put "
-        """-d '{"key":"Zm9v","value":"YmFy"}'\n"""
-        f"  ballotproof cluster status{'' if folder == FOLDER else ' --dir ' + shlex.quote(folder)}"
-    )
-    supervise(configs, local_client(folder), click.echo, ready)
+    where = "" if folder == FOLDER else f" --dir {shlex.quote(folder)}"
+
+    def ready(url: str) -> str:
+        return (
+            "The cluster is ready; Ctrl-C stops it. In another terminal:\n"
+            f"  curl --cacert {authority} {url}/v3/kv/put "
+            """-d '{"key":"Zm9v","value":"YmFy"}'\n"""
+            f"  ballotproof cluster status{where}"
+        )
+
+    supervise(members(folder), local_client(folder), click.echo, ready)
 
 
 @click.group(short_help="Look at a running cluster, change it, back it up.")
@@ -234,6 +242,28 @@ def get(client: Client, name: str, serializable: bool) -> int:
         return 1
     click.echo(b64decode(found[0].get("value", "")))
     return 0
+
+
+@cluster.command()
+@KEY
+@click.option("--prefix", is_flag=True, help="All keys that begin with it.")
+@asking
+def delete(client: Client, name: str, prefix: bool) -> None:
+    """Delete a key, and print how many were deleted."""
+    from .impl.host.cluster import operating
+
+    click.echo(operating.delete(client, os.fsencode(name), prefix=prefix))
+
+
+@cluster.command()
+@click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions that stay.")
+@asking
+def compact(client: Client, keep: int) -> None:
+    """Forget old versions of keys in all groups, to make room."""
+    from .impl.host.cluster import operating
+
+    for line in operating.compact(client, keep):
+        click.echo(line)
 
 
 @cluster.command()

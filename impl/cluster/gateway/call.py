@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Protocol
 
 from ..api import Answer, rendered
@@ -47,6 +48,7 @@ class Service:
     hashing: int = 0
     owed: int = 0
     """The bytes of large answers and backups that are under way."""
+    readers: deque[object] = field(default_factory=deque[object])
     spent: int = 0
     spent_at: int = 0
 
@@ -157,6 +159,24 @@ class Call:
 
     def stream(self, answer: Answer) -> None:
         self.client.send(rendered({"result": self.service.headed(answer)}) + b"\n")
+
+    async def share(self) -> None:
+        """Wait for a turn that has time to read much, behind those who wait for that already."""
+        service, me = self.service, object()
+        service.readers.append(me)
+        try:
+            await self.until(lambda: service.readers[0] is me and service.rested())
+        finally:
+            service.readers.remove(me)
+
+    async def paced(self, sent: int) -> bool:
+        """After so many bytes, wait until more may be sent; whether the client is still there."""
+        client = self.client
+        self.service.spent += sent
+        if client.full or not self.service.rested():
+            await self.until(lambda: client.closed or not client.full)
+            await self.share()
+        return not client.closed
 
     async def until(self, condition: Callable[[], bool]) -> None:
         while not condition():

@@ -123,7 +123,7 @@ async def read(call: Call) -> Answer:
     validate(request)
     parts = await readable(call, request, serializable=request.serializable)
     if request.range_end:
-        await call.until(call.service.rested)
+        await call.share()
     if len(parts) == 1:
         return replicas[parts[0][1]].machine.perform(request)
     if request.revision > 0:
@@ -172,7 +172,7 @@ async def txn(call: Call) -> Answer:
     else:
         reads = {x.serializable for x in leaves(request) if isinstance(x, Range)}
         parts = await readable(call, request, serializable=reads == {True})
-        await call.until(call.service.rested)
+        await call.share()
     if len(parts) > 1:
         if call.fresh:
             await rejoin(call, request, [span[0] for span, _ in parts[1:]])

@@ -62,22 +62,16 @@ def pieces(x: Any) -> Iterator[bytes]:
 
 async def pour(answer: Answer, size: int, call: Call) -> None:
     """**Errors** Failure, before anything is sent."""
-    with call.service.owing(size, done=call.wrote):
-        await _pour(answer, call)
-
-
-async def _pour(answer: Answer, call: Call) -> None:
     client, service, gathered = call.client, call.service, b""
-    await call.until(service.rested)
-    for piece in pieces(service.headed(answer)):
-        gathered += piece
-        if len(gathered) >= PIECE_BYTES // 8:
-            client.pour(gathered)
-            service.spent += max(len(gathered), PIECE_BYTES)
-            gathered = b""
-            await call.until(lambda: client.closed or (service.rested() and not client.full))
-            if client.closed:
-                return
+    with service.owing(size, done=call.wrote):
+        await call.paced(0)
+        for piece in pieces(service.headed(answer)):
+            gathered += piece
+            if len(gathered) >= PIECE_BYTES // 8:
+                client.pour(gathered)
+                sent, gathered = max(len(gathered), PIECE_BYTES), b""
+                if not await call.paced(sent):
+                    return
     if gathered:
         client.pour(gathered)
     client.finish()

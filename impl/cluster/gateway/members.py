@@ -159,14 +159,10 @@ async def snapshot(call: Call) -> None:
     with call.service.owing(sum(m.keys.size for m in machines)):
         data = backup_of(call.service.cluster, machines)
         for at in range(0, len(data), BLOB_BYTES):
-            await call.until(
-                lambda: call.client.closed or (call.service.rested() and not call.client.full)
-            )
-            if call.client.closed:
-                return
             blob = data[at : at + BLOB_BYTES]
             call.stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
-            call.service.spent += len(blob)
+            if not await call.paced(len(blob)):
+                return
     call.client.finish()
 
 

@@ -79,6 +79,11 @@ class Config:
     def name(self) -> str:
         return name_of(self.me)
 
+    @property
+    def farewell(self) -> Path:
+        """The empty file that a server leaves when it hears that it was removed."""
+        return self.data / "removed"
+
 
 def address_of(text: str) -> Address:
     """**Errors** ValueError."""

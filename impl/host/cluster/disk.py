@@ -9,9 +9,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO
 
+from msgspec.structs import replace
+
 from ...cluster.backup import read_backup, restored
 from ...cluster.stored import Stored, Turn, written
-from ...raft.records import Record
+from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
 from ..storage.files import RealFiles
@@ -120,10 +122,28 @@ def store(disk: Disk, records: list[tuple[int, Record]]) -> None:
         )
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
-            disk.rewrite(Turn(records), Turn([]))
+            enough = _without_snapshots(disk.state, records)
+            disk.rewrite(Turn(records), Turn(enough or []))
+            if enough is None:
+                disk.wait()
             return
     disk.persist(Turn(records))
     disk.sync()
+
+
+def _without_snapshots(
+    state: Stored, records: list[tuple[int, Record]]
+) -> list[tuple[int, Record]] | None:
+    """A snapshot of entries that are in the log promises nothing new, so nobody need wait for it.
+    None if one has more, as a leader's may."""
+    rest: list[tuple[int, Record]] = []
+    for group, x in records:
+        log = state.groups.get(group, Durable()).log
+        if x.snapshot is not None and not log.holds(x.snapshot.index, x.snapshot.term):
+            return None
+        rest.append((group, replace(x, snapshot=None, base=0)))
+        state = written(state, Turn(rest[-1:]))
+    return rest
 
 
 def convert(config: Config, old: earlier.Disk) -> None:

@@ -97,10 +97,16 @@ def spawn(
 
 
 def supervise(
-    configs: Mapping[Path, Config], client: Client, say: Callable[[str], None], ready: str
+    configs: Mapping[Path, Config],
+    client: Client,
+    say: Callable[[str], None],
+    ready: Callable[[str], str],
 ) -> None:
     """Run these servers until a signal comes or all have ended. One that is killed stays dead, so
-    that there is something to see. **Errors** Refusal if the cluster does not come up."""
+    that there is something to see. ``ready`` makes the text for the URL of one that runs.
+
+    **Errors** Refusal if the cluster does not come up.
+    """
     signals: list[int] = []
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda n, _: signals.append(n))
@@ -118,14 +124,17 @@ def supervise(
                     raise Refusal(
                         logs[file].read_text(errors="replace").strip().rpartition("\n")[2]
                     )
-                say(f"{name} has ended. To start it again: ballotproof serve --config {file}")
+                if configs[file].farewell.exists():
+                    say(f"{name} was removed from the cluster, and has ended.")
+                else:
+                    say(f"{name} has ended. To start it again: ballotproof serve --config {file}")
             if starting:
                 if time.monotonic() > until:
                     raise Refusal(f"the cluster does not come up; see {logs[starting[0]]}")
                 if starting[0] not in running or _healthy(client, configs[starting[0]].url):
                     del starting[0]
-                    if not starting:
-                        say(ready)
+                    if running and not starting:
+                        say(ready(configs[next(iter(running))].url))
             time.sleep(0.1)
     finally:
         for process in running.values():

@@ -5,17 +5,18 @@ from __future__ import annotations
 import os
 import tempfile
 from base64 import b64decode
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from copy import copy
 from pathlib import Path
 from typing import Any
 
 from ...cluster.backup import read_backup
+from ...cluster.errors import Why
 from ..storage.system import lacking, sync_directory
 from .client import Client, Refusal
 from .config import Misconfigured
 
-__all__ = ["back_up", "ranges", "status"]
+__all__ = ["back_up", "compact", "delete", "ranges", "status"]
 
 
 def _table(rows: Sequence[Sequence[str]]) -> str:
@@ -48,6 +49,29 @@ def ranges(answer: dict[str, Any]) -> str:
         rows.append([start, x.get("group", "0"), f"s{x['leader']}" if "leader" in x else "none"])
         rows[-1].append("split by traffic" if x.get("automatic") else "")
     return _table(rows)
+
+
+def delete(client: Client, key: bytes, *, prefix: bool) -> int:
+    """How many there were. An empty key is refused, also as a prefix."""
+    stem = key.rstrip(b"\xff")
+    end = stem[:-1] + bytes([stem[-1] + 1]) if stem else b"\0"
+    said = client.ask("kv/deleterange", key=key, range_end=end if prefix else b"")
+    return int(said.get("deleted", 0))
+
+
+def compact(client: Client, keep: int) -> Iterator[str]:
+    """Each group has revisions of its own, and is reached by a key that it holds."""
+    found = client.ask("ranges/list")["ranges"]
+    keys = {int(x.get("group", 0)): b64decode(x.get("key", "")) or b"\0" for x in found}
+    for group, key in sorted(keys.items()):
+        now = int(client.ask("kv/range", key=key, count_only=True)["header"]["revision"])
+        revision = max(now - keep, 1)
+        try:
+            client.ask("kv/compaction", key=key, revision=revision)
+        except Refusal as error:
+            if str(error) != Why.COMPACTED().text:
+                raise
+        yield f"group {group}: nothing is kept from before revision {revision}"
 
 
 def back_up(client: Client, file: Path) -> int:

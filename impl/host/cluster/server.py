@@ -14,6 +14,7 @@ import socket
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from typing import BinaryIO
 
 import msgspec
@@ -111,6 +112,9 @@ class Server:
 
     def _dismissed(self, why: str) -> None:
         log.warning("%s ends: %s", self.config.name, why)
+        if why == REMOVED:
+            with suppress(OSError):
+                self.config.farewell.touch()
         self._end(None if why == REMOVED else StorageFailure(why))
 
     # -------------------------------------------------------------------------------- turns

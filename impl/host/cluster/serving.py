@@ -8,6 +8,7 @@ import json
 import logging
 import signal
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
 
@@ -93,6 +94,8 @@ class Serving:
                 stack.callback(disk.close)
                 if config.trace is not None:
                     trace = stack.enter_context(trace_file(config.trace))
+                else:  # a trace says of each turn that it was stored as a whole
+                    disk.aside = stack.enter_context(ThreadPoolExecutor(1))
                 self.server = Server(config, disk, self.security, trace)
                 await self.server.run(peers, clients)
                 return

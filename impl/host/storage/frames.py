@@ -10,14 +10,14 @@ from __future__ import annotations
 
 import struct
 import zlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from .failures import StorageFailure
 
 __all__ = [
-    "Frame", "HEADER_BYTES", "begins", "frame_at", "frames_behind", "packed", "records_of",
-    "torn",
+    "Frame", "HEADER_BYTES", "begins", "frame_at", "frames_behind", "in_pieces", "packed",
+    "records_of", "torn",
 ]  # fmt: skip
 
 HEADER = struct.Struct(">4sQIIII")
@@ -46,17 +46,36 @@ def packed(
 
     **Errors** StorageFailure if they are too long for the four bytes that say so.
     """
-    size = sum(LENGTH.size + len(r) for r in records)
+    parts: list[bytes] = []
+    for record in records:
+        parts += _length(record), record
+    head, checksum = _head(kind, number, before, parts)
+    return b"".join([head, *parts]), checksum
+
+
+def in_pieces(kind: bytes, number: int, record: bytes, piece_bytes: int) -> Iterator[bytes]:
+    """The frame of one record, without a copy of the whole. **Errors** Likewise."""
+    length = _length(record)
+    yield _head(kind, number, 0, [length, record])[0] + length + record[:piece_bytes]
+    for at in range(piece_bytes, len(record), piece_bytes):
+        yield record[at : at + piece_bytes]
+
+
+def _length(record: bytes) -> bytes:
+    return LENGTH.pack(min(len(record), MOST_BYTES))  # a longer one is refused with its frame
+
+
+def _head(kind: bytes, number: int, before: int, parts: list[bytes]) -> tuple[bytes, int]:
+    """``parts`` are lengths and records by turns."""
+    size, count = sum(map(len, parts)), len(parts) // 2
     if size > MOST_BYTES:
         raise StorageFailure(
             f"{size:,} bytes are to be stored at once; {MOST_BYTES:,} are the most"
         )
-    payload = b"".join(part for r in records for part in (LENGTH.pack(len(r)), r))
-    head = HEADER.pack(kind, number, len(records), before, len(payload), 0)
-    checksum = zlib.crc32(payload, zlib.crc32(head))
-    return HEADER.pack(kind, number, len(records), before, len(payload), checksum) + payload, (
-        checksum
-    )
+    checksum = zlib.crc32(HEADER.pack(kind, number, count, before, size, 0))
+    for part in parts:
+        checksum = zlib.crc32(part, checksum)
+    return HEADER.pack(kind, number, count, before, size, checksum), checksum
 
 
 def frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:

@@ -8,7 +8,7 @@ records of any number of steps durable at once (group commit).
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
+from typing import TYPE_CHECKING, Generic, TypeVar
 
 from msgspec import msgpack
 
@@ -16,6 +16,9 @@ from .failures import Damaged
 from .files import Files
 from .owner import Owner
 from .store import SEGMENT_BYTES, Recovered, Store
+
+if TYPE_CHECKING:
+    from concurrent.futures import Executor, Future
 
 __all__ = ["SNAPSHOT_BYTES", "Format", "Kept"]
 
@@ -64,7 +67,8 @@ class Format(Generic[Durable, Record]):
 
 class Kept(Generic[Durable, Record]):
     """The durable state of one core. ``state`` is after all records that were persisted, also those
-    that are not synced yet.
+    that are not synced yet. If a host sets ``aside``, snapshots are written there, while records
+    go on.
 
     **Errors** StorageFailure, as of the store; then the host stops.
     """
@@ -88,6 +92,8 @@ class Kept(Generic[Durable, Record]):
         except ValueError as error:
             raise Damaged("records", 0, f"these are of another program: {error}") from error
         self.state = state
+        self.aside: Executor | None = None
+        self._writing: Future[None] | None = None
         self._state_bytes = len(found.snapshot or b"")
         self._bytes = sum(map(len, found.records))
 
@@ -134,20 +140,37 @@ class Kept(Generic[Durable, Record]):
         if self._bytes >= max(self.snapshot_bytes, self._state_bytes):
             self._snapshot()
 
-    def rewrite(self, record: Record, nothing: Record) -> None:
-        """Persist and sync a record that is most of the state, by writing the state alone, and not
-        both. ``nothing`` is a record that changes nothing; it gives the snapshot its number."""
-        self.persist(nothing)
-        self.state = self.form.written(self.state, record)
+    def rewrite(self, record: Record, meanwhile: Record) -> None:
+        """Persist a record that is most of the state, by writing the state alone, and not both.
+
+        ``meanwhile`` is synced in its place, and counts until the state is written (:meth:`wait`).
+        """
+        state = self.form.written(self.state, record)
+        self.persist(meanwhile)
+        self.state = state
         self._snapshot()
 
+    def wait(self) -> None:
+        """Until no snapshot is being written."""
+        writing, self._writing = self._writing, None
+        if writing is not None:
+            writing.result()
+
     def _snapshot(self) -> None:
+        self.wait()
         state = self.form.packed(self.state)
-        self.store.snapshot(state)
+        if self.aside is None:
+            self.store.snapshot(state)
+        else:
+            number = self.store.begin_snapshot()
+            self._writing = self.aside.submit(self.store.write_snapshot, number, state)
         self._state_bytes, self._bytes = len(state), 0
 
     def close(self) -> None:
-        self.store.close()
+        try:
+            self.wait()
+        finally:
+            self.store.close()
 
     def discard(self) -> None:
         """Instead of ``close``, if the server could not be started: undo ``create``."""

@@ -60,7 +60,16 @@ from dataclasses import dataclass, field
 
 from .failures import Damaged, DiskFull, StorageFailure
 from .files import Files
-from .frames import HEADER_BYTES, Frame, frame_at, frames_behind, packed, records_of, torn
+from .frames import (
+    HEADER_BYTES,
+    Frame,
+    frame_at,
+    frames_behind,
+    in_pieces,
+    packed,
+    records_of,
+    torn,
+)
 from .identity import (
     BLANK_SYNCED,
     agreed,
@@ -93,6 +102,9 @@ SEGMENT_BYTES = 16 * 1024 * 1024
 
 RESERVE_BYTES, RESERVE_SHARE = 1 << 20, 16
 """The most zeros that are written ahead: so many, and one for so many bytes of the segment."""
+
+PIECE_BYTES = 4 << 20
+"""Of a snapshot between two syncs, so that a sync of the log never waits behind all of it."""
 
 SLOT_BYTES = 64
 """The slots of ``synced``; a frame without records fits into one."""
@@ -249,17 +261,29 @@ class Store:
     def snapshot(self, state: bytes) -> None:
         """Store the state after the last record that was appended, and forget the records up to
         there."""
+        self.write_snapshot(self.begin_snapshot(), state)
+
+    def begin_snapshot(self) -> int:
+        """Sync, and let later records have a segment of their own; the number of the last one."""
         self.sync()
-        number = self.last
+        try:
+            if self._segment.last >= self._segment.first:
+                self._begin_segment(self.last + 1, self._segment.checksum)
+        except (StorageFailure, OSError) as error:
+            raise self._fail(error) from error
+        return self.last
+
+    def write_snapshot(self, number: int, state: bytes) -> None:
+        """The rest of :meth:`snapshot`. It touches no file that ``append`` and ``sync`` use, so
+        another thread may do it while they go on; but one snapshot at a time."""
         name, draft = snapshot_name(number), draft_name(number)
         try:
             if name in self.files.names():
                 return  # a state after the same records is the same state
-            if self._segment.last >= self._segment.first:
-                self._begin_segment(number + 1, self._segment.checksum)
             self.files.create(draft)
-            self.files.append(draft, packed(SNAPSHOT, number, [state])[0])
-            self.files.sync(draft)
+            for piece in in_pieces(SNAPSHOT, number, state, PIECE_BYTES):
+                self.files.append(draft, piece)
+                self.files.sync(draft)
             self.files.rename(draft, name)
             self.files.sync_names()
             self._tidy(number, self.files.names())

@@ -7,8 +7,11 @@ import pytest
 from msgspec import msgpack
 
 from ballotproof.impl.cluster import chores, node, transactions
-from ballotproof.impl.cluster.api import KeyValue
+from ballotproof.impl.cluster.api import Delete, KeyValue, Put
+from ballotproof.impl.cluster.errors import Again
+from ballotproof.impl.cluster.gateway import call
 from ballotproof.impl.cluster.keys import Keys, SavedKeys
+from ballotproof.impl.cluster.machine import Held, Machine
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
 from ballotproof.impl.host.simulator.cluster import World
@@ -341,7 +344,7 @@ def test_rights_end_also_at_a_server_that_has_not_heard_of_it():
     isolate(world, late)
     world.call(leader, "auth/user/revoke", root, name="app", role="root")
     replies = [
-        world.ask(late, path, {"key": k}, app)
+        world.ask(late, path, {"key": k, "value": b"v"}, app)
         for path in ("kv/put", "kv/range")
         for k in (b"a", b"z")
     ]
@@ -355,3 +358,88 @@ def test_rights_end_also_at_a_server_that_has_not_heard_of_it():
     assert "user name is empty" in world.call(late, "kv/range", **ALL, serializable=True)["error"]
     world.run(20_000)
     assert world.call(late, "kv/range", root, **ALL)["code"] == 16
+
+
+# ---------------------------------------------------------------------------------- limits
+@pytest.mark.parametrize("end", ["time", "password"])
+def test_a_watch_ends_with_its_token(end):
+    world = started(1, limits=Limits(token_seconds=10))
+    world.call(0, "auth/user/add", name="root", password="a")
+    world.call(0, "auth/user/grant", user="root", role="root")
+    world.call(0, "auth/enable")
+    token = world.call(0, "auth/authenticate", name="root", password="a")["token"]
+    watch = watching(world, 0, token, **ALL)
+    world.call(0, "kv/put", token, key=b"before")
+    if end == "time":
+        world.run(15_200)
+    else:
+        world.call(0, "auth/user/changepw", token, name="root", password="b")
+        token = world.call(0, "auth/authenticate", name="root", password="b")["token"]
+        world.call(0, "kv/put", token, key=b"after")
+    assert (events(watch), watch.closed) == ([b"before"], True)
+    assert "invalid auth token" in watch.parts[-1]["result"]["cancel_reason"]
+
+
+def test_a_watch_is_told_large_changes_in_several_messages_and_no_revision_in_two():
+    world, keys = started(1), [b"%d" % n for n in range(6)]
+    for pair in zip(keys[::2], keys[1::2], strict=True):
+        puts = [{"request_put": {"key": key, "value": bytes(300_000)}} for key in pair]
+        world.call(0, "kv/txn", success=puts)
+    watch = watching(world, 0, **ALL, start_revision=1)
+    assert [len(x["result"].get("events", [])) for x in watch.parts] == [0, 2, 2, 2]
+    assert events(watch) == keys
+
+
+def test_large_answers_wait_for_their_readers_and_further_ones_are_refused():
+    world, keys = started(1, limits=Limits(answer_bytes=1_000_000)), (b"a", b"b", b"c")
+    for key in keys:
+        world.call(0, "kv/put", key=key, value=bytes(300_000))
+    slow = [world.ask(0, "kv/range", ALL) for _ in range(3)]
+    for reply in slow:
+        reply.full = True
+    world.run(100)
+    assert [(x.status, x.poured) for x in slow] == [(0, b""), (0, b""), (429, b"")]
+    assert world.call(0, "maintenance/snapshot")["code"] == 8
+    assert world.call(0, "kv/range", **ALL, keys_only=True)["count"] == "3"
+    assert len(world.call(0, "kv/deleterange", **ALL, prev_kv=True)["prev_kvs"]) == 3
+    slow[0].full, slow[1].closed = False, True
+    world.run(100)
+    assert [b64decode(kv["value"]) for kv in slow[0].parts[0]["kvs"]] == [bytes(300_000)] * 3
+    assert (world.up[0].gateway.service.owed, world.up[0].gateway.waiting) == (0, 0)
+
+
+def test_reads_of_many_keys_take_turns(monkeypatch):
+    monkeypatch.setattr(call, "TURN_BYTES", 1000)
+    world, times = started(1), set()
+    world.call(0, "kv/txn", success=[{"request_put": {"key": b"%d" % n}} for n in range(5)])
+    for _ in range(4):
+        world.ask(0, "kv/range", ALL | {"count_only": True}).then = lambda _: times.add(world.now)
+    world.run(100)
+    assert len(times) == 4
+
+
+def test_a_write_waits_for_the_one_before_it_only_briefly():
+    world = started()
+    leader = world.leader()
+    content(world, leader)
+    world.run(500)
+    world.delay, first = (30, 30), world.up[leader].node.first
+    for _ in range(4):
+        world.ask(leader, "kv/put", {"key": b"a", "value": b"b"})
+        world.run(6)
+    assert first.core.log.last_index - first.core.commit == 4
+
+
+def test_a_plain_put_changes_a_machine_as_any_put_does():
+    chance, quick, slow = Random(2), Machine(1), Machine(1)
+    quick.state.held = slow.state.held = [Held((b"1", b"3")), Held((b"4", b"6"))]
+    for _ in range(1000):
+        key = b"%d" % chance.randrange(7)
+        request = chance.choice([Put(key, chance.randbytes(2)), Put(key, lease=1), Delete(key)])
+        if key in b"036":
+            with pytest.raises(Again):
+                quick.command(request)
+        else:
+            assert quick.command(request) == slow.perform(request)
+        assert (quick.keys.size, quick.keys.leased) == (slow.keys.size, slow.keys.leased)
+    assert quick.snapshot() == slow.snapshot()

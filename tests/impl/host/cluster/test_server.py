@@ -6,9 +6,12 @@ import re
 import shutil
 import socket
 import ssl
+import threading
 from contextlib import ExitStack, closing
 from dataclasses import replace
+from functools import partial
 from random import Random
+from types import SimpleNamespace
 
 import etcd3gw
 import pytest
@@ -16,11 +19,12 @@ from click.testing import CliRunner
 from etcd3gw.examples import etcd as example
 from prometheus_client.parser import text_string_to_metric_families
 
+from ballotproof import cluster_commands
 from ballotproof.cluster_commands import read
 from ballotproof.impl.cluster.api import Put
 from ballotproof.impl.cluster.backup import backup_of
 from ballotproof.impl.cluster.machine import Machine
-from ballotproof.impl.host.cluster import disk
+from ballotproof.impl.host.cluster import disk, server
 from ballotproof.impl.host.cluster.client import Client, Refusal
 from ballotproof.impl.host.cluster.serving import Structured
 from ballotproof.impl.host.live import wire
@@ -29,6 +33,7 @@ from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.storage.modelled import ModelledFiles
 from ballotproof.impl.raft.configuration import Configuration
+from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.messages import TimeoutNow
 from ballotproof.impl.raft.records import Record, Snapshot
 from ballotproof.model_check.cli import main
@@ -221,6 +226,7 @@ def test_a_lost_disk_is_turned_away_and_its_server_replaced(tmp_path):
         eventually(lambda: "isLearner" not in members(1)[-1])
         eventually(lambda: c.client(1).ask("cluster/member/remove", ID=1))
         c.ended(0)
+        assert c.files[0] not in cluster_commands.members(tmp_path)
         assert c.client(3).ask("kv/range", key=b"a")["count"] == "1"
 
 
@@ -376,6 +382,63 @@ def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(mon
     assert all(x in (before, kept.state) for x in found)
     assert found[-1] == kept.state != before
     assert any(name.endswith(".snapshot") for name in files.names())
+
+
+@pytest.mark.parametrize(("index", "waits"), [(1, False), (5, True)])
+def test_only_a_snapshot_of_what_the_log_has_is_stored_later(monkeypatch, index, waits):
+    def after_power_failure():
+        return Kept.open(disk.FORM, ModelledFiles(files.after_power_failure(Random(0))), b"").state
+
+    monkeypatch.setattr(disk, "LARGE_BYTES", 10)
+    files, entry = ModelledFiles(), Entry(1, b"x")
+    kept = Kept.create(disk.FORM, files, b"")
+    kept.aside = SimpleNamespace(submit=lambda *work: SimpleNamespace(result=partial(*work)))
+    disk.store(kept, [(0, Record(1, 0, 0, (entry,)))])
+    snapshot = Snapshot(index, 1, Configuration((0,)), bytes(2000))
+    disk.store(kept, [(0, Record(2, 1, snapshot=snapshot, base=index)), (1, Record(7, 2))])
+    disk.store(kept, [(0, Record(2, 1, index, (entry,)))])
+    first, second = after_power_failure().groups.values()
+    assert (first.log.last_index, first.snapshot is not None, second.term) == (index + 1, waits, 7)
+    kept.wait()
+    assert after_power_failure() == kept.state
+
+
+def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_path, monkeypatch):
+    def fails(*_):
+        raise StorageFailure(threading.current_thread().name)
+
+    monkeypatch.setattr(server, "CROWD", 0)
+    with Threaded(tmp_path, 1) as one:
+        one.client(0).ask("/health")
+        one.client(0).ask("kv/put", key=b"a", value=b"1")
+        eventually(lambda: "clientURLs" in one.client(0).ask("cluster/member/list")["members"][0])
+        monkeypatch.setattr(server, "store", fails)
+        with pytest.raises(Refusal, match="server stopped"):
+            one.client(0).ask("kv/put", key=b"a", value=b"2")
+        with pytest.raises(StorageFailure, match="ThreadPoolExecutor"):
+            one.ended(0)
+
+
+def test_a_full_store_gets_room_and_clients_that_hold_too_much_are_let_go(tmp_path, caplog):
+    tables = PATIENT + "store_bytes = 1000000\nbuffer_bytes = 1000000\n"
+    with Threaded(tmp_path, 1, tables) as one, ExitStack() as stack:
+        for key in ("a/1", "a0"):
+            typed(one, "put", key, "x" * 400_000)
+        assert "space exceeded" in typed(one, "put", "b", "x" * 400_000, code=1)
+        assert "key is not provided" in typed(one, "delete", "--prefix", "", code=1)
+        assert typed(one, "delete", "--prefix", "a/") == "1\n"
+        for _ in range(2):
+            assert typed(one, "compact") == "group 0: nothing is kept from before revision 4\n"
+        typed(one, "put", "a", "x" * 400_000)
+        old, *slow = (stack.enter_context(closing(one.client(0).connection())) for _ in range(3))
+        old.sock.sendall(POST.replace(b"1.1", b"1.0") + READ)  # it knows no chunks
+        said = b"".join(iter(partial(old.sock.recv, 1 << 16), b""))
+        assert json.loads(said.partition(b"\r\n\r\n")[2])["count"] == "1"
+        web = one.processes[0][0].server.web
+        for connection, size in zip(slow, (700_000, 400_000), strict=True):
+            connection.sock.sendall(POST + b"Content-Length: 800000\r\n\r\n" + bytes(size))
+            eventually(lambda size=size: web.held == size)
+        assert "limits.buffer_bytes is used up" in caplog.text
 
 
 @pytest.mark.slow

@@ -42,6 +42,7 @@ class Run:
     def run(self) -> None:
         store = Store.create(self.files, b"s1", self.segment_bytes)
         self.made = True
+        begun = 0
         for word in self.script:
             match word:
                 case "append":
@@ -53,6 +54,12 @@ class Run:
                 case "snapshot":
                     store.snapshot(state(self.appended))
                     self.acknowledged = self.appended
+                case "zeros":
+                    store.reserving = True
+                case "begin":
+                    begun = self.acknowledged = store.begin_snapshot()
+                case "write":
+                    store.write_snapshot(begun, state(begun))
                 case "reopen":  # the process was killed: what is in its memory is gone
                     store, found = Store.open(self.files, b"s1", self.segment_bytes)
                     self.appended = right(found, self.acknowledged, self.appended)
@@ -78,6 +85,7 @@ def opened(disk: Image) -> tuple[ModelledFiles, Store, Recovered]:
 
 
 LETTERS = {"a": "append", "s": "sync", "t": "snapshot", "r": "reopen"}
+LETTERS |= {"z": "zeros", "b": "begin", "w": "write"}
 
 
 def script(letters: str) -> Script:
@@ -164,6 +172,17 @@ def some_crash_points(script: Script, drawn: random.Random, seen: set[Image]) ->
             survives(disk, acknowledged, appended, made=made)
 
 
+def test_zeros_ahead_and_a_snapshot_that_is_written_while_records_go_on(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(f"{Store.__module__}.RESERVE_SHARE", 1)
+    monkeypatch.setattr(f"{Store.__module__}.PIECE_BYTES", 20)
+    seen: set[Image] = set()
+    some_crash_points(script("zasasasasbasaswasrzas"), random.Random(3), seen)
+    assert len(seen) > 300
+    assert closed(script("zasas"))[0][0][1].endswith(bytes(20))
+
+
 def test_crashes_are_many() -> None:
     """The bar is 10,000; the slow test below has 100,000."""
     found = [len({x[0] for x in crashes(script)}) for script in SCRIPTS]
@@ -198,7 +217,7 @@ def test_a_hundred_thousand_crashes() -> None:
     drawn = random.Random(20)
     seen: set[Image] = set()
     while len(seen) < 100_000:
-        some_crash_points(script("".join(drawn.choice("aastr") for _ in range(30))), drawn, seen)
+        some_crash_points(script("".join(drawn.choice("aastrz") for _ in range(30))), drawn, seen)
 
 
 # ---------------------------------------------------------------------------------- damage
