@@ -86,7 +86,8 @@ class Server:
             log.info("listening", extra={"fields": {"url": config.url, "peer": str(config.listen)}})
             while not self.ended.done():
                 self._look()
-                await asyncio.wait([self.ended], timeout=LOOK_S)
+                pause = LOOK_S if self._stop_by is None else LOOK_S / 10
+                await asyncio.wait([self.ended], timeout=pause)
             await self.ended
         finally:
             self.ended.cancel()

@@ -100,6 +100,7 @@ def examined(
     server = loaded(ssl.PROTOCOL_TLS_SERVER, certificate, key, authority, passphrase)
     client = loaded(ssl.PROTOCOL_TLS_CLIENT, certificate, key, authority, passphrase)
     client.check_hostname = False  # which names there are is said better below
+    client.set_ecdh_curve("prime256v1")  # a quick one: these handshakes never leave the process
 
     def shown(*, by_client: bool) -> dict[str, Any]:
         """The certificate as the other role takes it, which alone looks at what it is shown."""

@@ -7,6 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import cache
 from typing import Any
 
 import pytest
@@ -35,14 +36,20 @@ def test_each_protocol_has_runs_with_stores() -> None:
     assert {k.name.split()[0].strip(",") for k in STORED} == {"raft", "multi-paxos", "paxos"}
 
 
+@cache
+def journal(seed: int) -> list[str]:
+    """What a run says of its disks."""
+    result = run_of(seed, STORED[seed % len(STORED)]).run(journal=True)
+    assert result.violation is None
+    return [x for x in result.journal or () if "disk" in x or "are left" in x or "flips" in x]
+
+
 def test_what_power_failures_and_rot_do() -> None:
     """Of what was being written all is there, or nothing; a flipped bit is noticed, unless it is in
     what only says how far all is synced."""
     seen: Counter[str] = Counter()
     for seed in range(60):
-        result = run_of(seed, STORED[seed % len(STORED)]).run(journal=True)
-        assert result.violation is None
-        for line in result.journal or ():
+        for line in journal(seed):
             found = re.search(r"(\d+) of (\d+) records are left|a bit flips, and is (\w+)", line)
             if found is not None:
                 seen[
@@ -147,9 +154,7 @@ def test_a_host_whose_disk_fails_stops_until_it_is_mended() -> None:
 def test_errors_of_every_kind_happen_in_runs() -> None:
     seen: Counter[str] = Counter()
     for seed in range(100):
-        result = run_of(seed, STORED[seed % len(STORED)]).run(journal=True)
-        assert result.violation is None
-        for line in result.journal or ():
+        for line in journal(seed):
             found = re.search(r"the disk (fails|cannot be read): (.*)", line)
             if found is not None:
                 seen[found[1] if found[1] != "fails" else found[2]] += 1
@@ -235,7 +240,7 @@ def test_a_store_that_takes_an_error_for_an_empty_file(monkeypatch: pytest.Monke
             return b""
 
     monkeypatch.setattr(ModelledFiles, "read", read)
-    assert any(violations(kind) for kind in ERRORS)
+    assert any(run_of(seed, kind).run().violation for kind in ERRORS for seed in range(30))
 
 
 def unchecked(data: bytes, offset: int, kind: bytes) -> Frame | None:
