@@ -76,7 +76,7 @@ def test_the_commands_of_the_pages_with_one_server_killed(tmp_path):
     assert "s3 has ended. To start it again: ballotproof serve --config" in rest
     traces = sorted(map(str, tmp_path.glob("*/*.trace")))
     judged = CliRunner().invoke(main, ["cluster", "conform", *traces])
-    assert (judged.exit_code, judged.output.count("explained: ")) == (0, 3), judged.output
+    assert (judged.exit_code, judged.output.count("explained: ")) == (0, 5), judged.output
     assert (
         "of s1 is needed too"
         in CliRunner().invoke(main, ["cluster", "conform", *traces[1:]]).output
