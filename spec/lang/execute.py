@@ -228,14 +228,21 @@ class Execution:
         """What a method has made of a state. **Errors** BP505 if it has stored None where the type
         has none; those of :meth:`freeze`."""
         after = self.freeze(state, before[-1] if before and self.counts_restarts else 0)
-        for i, (name, wrong) in enumerate(self._misplaced.items()):
-            if (not before or after[i] != before[i]) and wrong(getattr(state, name)):
+        for name, value in self._changed(state, before, after):
+            if self._misplaced[name](value):
                 raise Diagnostic.NONE_USED.error(
                     span_of(method),
                     expression=f"what goes into self.{name}",
                     advice="test it first, `require(x is not None)`, or add `| None` to the type",
                 )
         return after
+
+    def _changed(
+        self, state: Protocol, before: Snapshot, after: Snapshot
+    ) -> Iterator[tuple[str, Any]]:
+        for i, name in enumerate(self.fields):
+            if not before or after[i] != before[i]:
+                yield name, getattr(state, name)
 
     def _faults(self, snapshot: Snapshot) -> Iterator[Step]:
         """What the network does by itself, and restarts."""

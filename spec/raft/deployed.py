@@ -126,6 +126,7 @@ class Rationed(DeployedWithHistory):
     stands = Const[frozenset[tuple[Term, Server]]]()  # who may stand in which term
     heirs = Const[frozenset[Server]]()  # to whom a leader may hand over
     compacts = Const[frozenset[Server]]()  # who may take a snapshot
+    readers = Const[frozenset[Server]]()  # who has reads
     in_flight = Const[int]()  # how many messages may be under way, in all networks together
 
     @action
@@ -148,6 +149,11 @@ class Rationed(DeployedWithHistory):
         require(s in self.compacts)
         super().take_snapshot(s, n)
 
+    @action
+    def ask(self, s: Server) -> None:
+        require(s in self.readers)
+        super().ask(s)
+
     @constraint
     def few_messages(self) -> bool:
         return (
@@ -166,10 +172,12 @@ NOTHING = {
 ONE_READ = {"max_reads": 1, "max_rounds": 1}
 
 
-def three(name: str, expect: Holds, *, terms: int, restarts: int = 0, **bounds: object) -> Model:
-    """Three servers, with none of what is not named. Server 1 stands in term 1, 2 in term 2."""
+def three(
+    name: str, expect: Holds, bounds: dict[str, object], *, terms: int = 1, restarts: int = 0
+) -> Model:
+    """Three servers, with none of what is not named. Server n stands in term n; server 1 reads."""
     cast = {"founders": {1, 2, 3}, "stands": {(t, t) for t in range(1, terms + 1)}}
-    rations = {"heirs": set[int](), "compacts": set[int](), "in_flight": 1}
+    rations = {"heirs": set[int](), "compacts": set[int](), "readers": {1}, "in_flight": 1}
     return Model(
         name=f"3 servers, {name}",
         protocol=Rationed,
@@ -200,5 +208,49 @@ MODELS = [
         properties=["commit_in_log", "snapshot_of_log", "leader_elected"],
         expect=Holds(states=129, depth=15),
     ),
-    three("2 terms, log 1", Holds(states=519_442, depth=49), terms=2, max_log=1),
+    Model(
+        name="1 server, 2 terms, log 2, 1 read, 1 restart",
+        protocol=DeployedWithHistory,
+        sizes={Server: 1, Term: 3, Value: 1},
+        constants={**NOTHING, **ONE_READ, "max_log": 2, "founders": {1}},
+        quorums={Quorum: any_set},
+        network=BagNetwork(capacity=1),
+        restarts=1,
+        assume=False,
+        properties=SAFETY,
+        slow=True,
+        expect=Holds(states=149_545, depth=35),
+    ),
+    Model(
+        name="2 servers, 1 term, log 1",
+        protocol=DeployedWithHistory,
+        sizes={Server: 2, Term: 2, Value: 1},
+        constants={**NOTHING, "max_log": 1, "founders": {1, 2}},
+        quorums={Quorum: any_set},
+        network=BagNetwork(capacity=1),
+        assume=False,
+        properties=SAFETY,
+        symmetry=True,
+        slow=True,
+        expect=Holds(states=28_214, depth=35),
+    ),
+    three("2 terms, log 1", Holds(states=519_442, depth=49), {"max_log": 1}, terms=2),
+    three("1 term, log 1, 1 read", Holds(states=4_697_382, depth=44), {"max_log": 1, **ONE_READ}),
+    three(
+        "1 term, log 1, a snapshot, 1 restart",
+        Holds(states=109_811, depth=36),
+        {"max_log": 1, "compacts": {1}},
+        restarts=1,
+    ),
+    three(
+        "1 term, log 2, the leader is removed",
+        Holds(states=413_008, depth=41),
+        {"max_log": 2, "members": {(2, 2), (2, 3)}},
+    ),
+    three(
+        "2 terms, a leader with a lease hands over",
+        Holds(states=565_589, depth=47),
+        {"max_rounds": 1, "lease": 1, "min_timeout": 1, "stands": {(1, 1)}, "heirs": {2}},
+        terms=2,
+    ),
 ]

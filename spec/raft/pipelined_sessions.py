@@ -173,4 +173,13 @@ MODELS = [
         constants={"numbers": 2, "max_log": 3},
         expect=Holds(states=759, depth=7),
     ),
+    Model(
+        name="1 server, 2 clients, 3 numbers, log 4",
+        protocol=PipelinedSessions,
+        sizes={Server: 1, Client: 2},
+        constants={"numbers": 3, "max_log": 4},
+        symmetry=True,
+        slow=True,
+        expect=Holds(states=917_151, depth=10),
+    ),
 ]

@@ -40,7 +40,7 @@ from ..lang import (
     require,
 )
 from .election import Quorum, Role, Server, Term
-from .guided import Guided
+from .guided import Guided, guide
 from .replication import AppendEntries, Raft, RequestVote, Value
 from .transfer import Ordered, TimeoutNow, Transfer
 
@@ -400,10 +400,29 @@ class SharedReadsWithHistory(SharedReads):
 class GuidedReads(Guided, SharedReadsWithHistory):
     """The same, with a guide."""
 
+    reader = Const[Server]()  # the only server that has reads, and begins rounds
+
+    @action
+    def ask(self, s: Server) -> None:
+        require(s == self.reader)
+        super().ask(s)
+
+    @action
+    def begin_round(self, s: Server) -> None:
+        require(s == self.reader)
+        super().begin_round(s)
+
 
 class GuidedLeases(Guided, SharedLeases):
-    """Leases, with a guide."""
+    """Leases, with a guide. Nobody hands over here; that is checked in :mod:`.deployed`."""
 
+    @action
+    def transfer_leadership(self, s: Server, r: Server) -> None:
+        require(False)
+
+
+RIVALS = guide(stands={(1, 1), (2, 2)}, talks={(1, 3), (2, 3)})
+"""Server 2 follows server 1 as leader, and each reaches only server 3."""
 
 # Terms are counted without the first, in which nobody leads.
 MODELS = [
@@ -414,5 +433,36 @@ MODELS = [
         constants={"max_log": 1, "max_reads": 1, "max_rounds": 1},
         network=BagNetwork(capacity=1),
         expect=Holds(states=2_858, depth=25),
+    ),
+    Model(
+        name="3 servers, 2 terms, log 2, the old leader reads",
+        protocol=GuidedReads,
+        sizes={Server: 3, Term: 3, Value: 1},
+        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 1, **RIVALS},
+        network=BagNetwork(capacity=1),
+        properties=["fresh_read", "answered_a_read"],
+        slow=True,
+        expect=Holds(states=68_320, depth=42),
+    ),
+    Model(
+        name="3 servers, 2 terms, log 2, the new leader reads",
+        protocol=GuidedReads,
+        sizes={Server: 3, Term: 3, Value: 1},
+        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 2, **RIVALS},
+        network=BagNetwork(capacity=1),
+        properties=["fresh_read", "answered_a_read"],
+        slow=True,
+        expect=Holds(states=299_298, depth=47),
+    ),
+    Model(
+        name="elections, 3 servers, 2 terms, time-out 3, lease 1",
+        protocol=GuidedLeases,
+        sizes={Server: 3, Term: 3, Value: 1},
+        constants={"max_log": 0, "max_reads": 0, "max_rounds": 1, **RIVALS}
+        | {"lease": 1, "min_timeout": 3, "skew": 1, "horizon": 3},
+        network=BagNetwork(capacity=1),
+        properties=["lease_exclusive", "leased"],
+        slow=True,
+        expect=Holds(states=94_364, depth=35),
     ),
 ]

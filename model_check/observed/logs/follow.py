@@ -119,6 +119,12 @@ def _elements(frozen: Held | tuple[Held, object]) -> Held:
     return frozen[0] if isinstance(frozen, tuple) else frozen
 
 
+def _appended(old: Any, new: Any) -> Any:
+    if type(old) is type(new) is tuple and new[: len(old)] == old:
+        return new[len(old) :]
+    return new
+
+
 def _guards(
     body: Iterable[ast.stmt], names: frozenset[str]
 ) -> Iterator[tuple[frozenset[str], Source]]:
@@ -198,6 +204,26 @@ class Follower(Execution):
         if self.counts_restarts:
             frozen[len(self.fields) :] = [restarts]
         return Possible(frozen)
+
+    def _changed(
+        self, state: Protocol, before: Snapshot, after: Snapshot
+    ) -> Iterator[tuple[str, Any]]:
+        """Of what grows with the log, only the part that is new."""
+        for name, value in vars(state).items():
+            place = self._place[name]
+            if not before:
+                yield name, value
+            elif (new := after[place]) == (old := before[place]):
+                continue
+            elif isinstance(value, Map):
+                pairs = enumerate(zip(old, new, strict=True))
+                yield name, {n: _appended(x, y) for n, (x, y) in pairs if x is not y}
+            elif isinstance(value, Network):
+                part: Network[Any] = Network()
+                part._bag, part._queues = _elements(new).own, value._queues
+                yield name, part
+            else:
+                yield name, new.own if isinstance(new, Held) else _appended(old, new)
 
     def _held(self, name: str, found: Any) -> Held:
         shared = self._shared[name]

@@ -20,6 +20,7 @@ from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.refine.cluster.soak import Run
 from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
 from ballotproof.impl.refine.cluster.workload import Wrong
+from ballotproof.model_check.observed.logs.held import Held
 
 
 def test_random_runs():
@@ -132,7 +133,10 @@ def reading_run(leases):
 
 
 @pytest.mark.parametrize("leases", [False, True])
-def test_reads_and_a_repeated_command_conform(leases):
+def test_reads_and_a_repeated_command_conform(monkeypatch, leases):
+    monkeypatch.setattr(
+        Held, "__iter__", lambda _: pytest.fail("a line costs by all that was sent")
+    )
     taken = reading_run(leases)
     assert (taken["answer"], taken["skip"], taken["take_by_lease"] > 0) == (3, 2, leases)
 
