@@ -1,14 +1,18 @@
 """Random runs of three real servers under faults, each judged as a simulated one is.
 
-    python -m tests.impl.host.cluster.faults RUNS [FIRST_SEED]        as root, on Linux
+    python -m tests.impl.host.cluster.faults RUNS [FIRST_SEED [AT_ONCE]]  as root, on Linux
 
 Each server is a process in a network namespace of its own, with a small tmpfs for a disk. Servers
 are killed, stopped and paused, links drop all packets, disks fill up, and clocks jump, while
 clients write and ranges move, by order or by traffic. Every third run has lease reads, and no
 jumps. The seed decides the faults, not the timing; the files of a wrong run are kept.
+
+A run mostly waits, so there are several at once, each on a network of its own.
 """
 
 import ctypes
+import gc
+import json
 import multiprocessing
 import os
 import shutil
@@ -16,6 +20,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -33,6 +38,7 @@ from ballotproof.impl.refine.cluster.workload import REGISTERS, Wrong
 from benchmarks.servers import Ours
 from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import Network, ip
+from tests.impl.host.quick import quick_handshakes
 
 MODULE = "tests.impl.host.cluster.faults"
 TABLES = """[raft]
@@ -57,7 +63,7 @@ CLONE_NEWNET, FULL = 0x40000000, 28
 FORKS = multiprocessing.get_context("forkserver")  # so that a start costs no imports
 
 
-def serve(namespace, file, log, new):
+def serve(namespace, file, log, new, crowd):
     """A server whose clocks jump with each byte that is appended to a file."""
     os.dup2(os.open(log, os.O_WRONLY | os.O_CREAT | os.O_APPEND), 2)
     if ctypes.CDLL(None).setns(os.open(f"/run/netns/{namespace}", os.O_RDONLY), CLONE_NEWNET):
@@ -65,6 +71,8 @@ def serve(namespace, file, log, new):
     steady, day, jumps = server.now_ms, time.time, os.open(file.with_suffix(".jumps"), os.O_CREAT)
     server.now_ms = lambda: steady() + 60_000 * os.fstat(jumps).st_size
     time.time = lambda: day() - 3600 * os.fstat(jumps).st_size
+    server.CROWD = crowd
+    quick_handshakes(setattr)
     try:
         serving.run(read(file), new=new)
     except DiskFull:
@@ -80,10 +88,11 @@ class Run(Ours):
         tables = TABLES.format(leases=str(leases).lower(), split=20 * (seed % 2))
         super().__init__(folder, 3, tables, trace=True, addresses=addresses)
         self.network, self.chance, self.counts = network, Random(seed), Counter()
+        self.crowd = server.CROWD if seed % 4 < 2 else 1  # else few clients never see the thread
         self.clients = Clients(self, seed)
 
     def start(self, n, *options):
-        arguments = self.network.names[n], self.files[n], self.log(n), bool(options)
+        arguments = self.network.names[n], self.files[n], self.log(n), bool(options), self.crowd
         self.processes[n] = FORKS.Process(target=serve, args=arguments, daemon=True)
         self.processes[n].start()
 
@@ -161,28 +170,44 @@ class Run(Ours):
 
 def runs(names, seeds):
     """In the namespace of the switch, where mounts are this process's own (ip-netns(8))."""
-    network, counts, wrong = Network(3), Counter(), 0
+    network = Network(3)
     network.names = names
-    FORKS.set_forkserver_preload([MODULE])
-    for done, seed in enumerate(seeds, 1):
+    FORKS.set_forkserver_preload([MODULE, "uvloop", "ballotproof.model_check.files"])
+    quick_handshakes(setattr)
+    gc.set_threshold(50_000, 20, 20)
+    for seed in seeds:
         folder = Path(tempfile.mkdtemp(prefix="ballotproof-faults-"))
         try:
-            counts += Run(folder, network, seed).judged()
+            counts = Run(folder, network, seed).judged()
             shutil.rmtree(folder)
         except (Wrong, Nonconforming, TimeoutError) as error:
-            wrong += 1
-            print(f"run {seed}, in {folder}: {error}")
-        print(f"{done} runs, {wrong} wrong: {dict(sorted(counts.items()))}", flush=True)
-    sys.exit(12 if wrong else 0)
+            counts = {"wrong": 1}
+            print(f"run {seed}, in {folder}: {error}", file=sys.stderr)
+        print(json.dumps(counts), flush=True)
 
 
-def main(count, first=0):
+def main(count, first=0, at_once=None):
     """The exit code. **Errors** Impossible where no namespaces can be made."""
-    with Network(3) as network:
-        ip("-n", network.switch, "address", "add", f"{network.address(99)}/24", "dev", "bridge")
-        code = f"from {MODULE} import runs; runs({network.names}, range({first}, {first + count}))"
-        command = ["ip", "netns", "exec", network.switch, sys.executable, "-c", code]
-        return subprocess.run(command, cwd=Path(__file__).parents[4], check=False).returncode
+    at_once = min(count, at_once or 2 * os.cpu_count())
+    counts, lock = Counter(), threading.Lock()
+
+    def lane(seeds):
+        with Network(3) as network:
+            ip("-n", network.switch, "address", "add", f"{network.address(99)}/24", "dev", "bridge")
+            code = f"from {MODULE} import runs; runs({network.names}, {seeds})"
+            command = ["ip", "netns", "exec", network.switch, sys.executable, "-c", code]
+            root = Path(__file__).parents[4]
+            with subprocess.Popen(command, cwd=root, stdout=subprocess.PIPE) as process:
+                for line in process.stdout:
+                    with lock:
+                        counts.update(json.loads(line), runs=1)
+                        rest = dict(sorted(counts.items()))
+                        done, wrong = rest.pop("runs"), rest.pop("wrong", 0)
+                        print(f"{done} runs, {wrong} wrong: {rest}", flush=True)
+
+    with ThreadPoolExecutor(at_once) as pool:
+        list(pool.map(lane, [range(first + n, first + count, at_once) for n in range(at_once)]))
+    return 12 if counts["wrong"] else int(counts["runs"] < count)
 
 
 if __name__ == "__main__":

@@ -6,10 +6,13 @@ them (ip-netns(8), veth(4)).
 
 from __future__ import annotations
 
+import itertools
 import os
 import shutil
 import subprocess
 from collections.abc import Sequence
+
+NUMBERS = itertools.count()
 
 
 class Impossible(Exception):
@@ -30,8 +33,9 @@ class Network:
 
     def __init__(self, machines: int) -> None:
         # Names of namespaces are the whole machine's; those of other runs have another number.
-        self.names = [f"ballotproof-{os.getpid()}-{n}" for n in range(machines)]
-        self.switch = f"ballotproof-{os.getpid()}-switch"
+        stem = f"ballotproof-{os.getpid()}-{next(NUMBERS)}"
+        self.names = [f"{stem}-{n}" for n in range(machines)]
+        self.switch = f"{stem}-switch"
         self.made: list[str] = []
 
     def address(self, machine: int) -> str:
