@@ -17,13 +17,11 @@ READY := $(VENV)/ready-$(PINS)
 READY_DEV := $(VENV)/ready-dev-$(PINS)
 READY_SCALE := $(VENV)/ready-scale-$(PINS)
 
-# PYTHON=... chooses the interpreter of a new environment. Else it is the first that is fit, but one
-# that was built with optimisations goes before one that was not: it takes a fifth less time.
-FIT := import ensurepip, sys, sysconfig, venv; sys.exit(sys.version_info < (3, 11) \
-	or sys.argv[1] not in str(sysconfig.get_config_var("CONFIG_ARGS")))
-PYTHON ?= $(shell for built in enable-optimizations ''; do \
-	for p in python3 python3.13 python3.12 python3.11 /usr/bin/python3; do \
-	if $$p -c '$(FIT)' "$$built" 2>/dev/null; then echo $$p; exit; fi; done; done)
+# PYTHON=... chooses the interpreter of a new environment; else the first that is fit. The system's
+# comes first: distributions optimise theirs, and one built by hand can take a third longer.
+PYTHON := $(or $(PYTHON),$(shell for p in /usr/bin/python3 python3 python3.13 python3.12 python3.11; do \
+	if $$p -c 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; \
+	then echo $$p; break; fi; done))
 
 # An environment that does not import this very tree is no environment of ours.
 FOUND := $(shell $(BIN)/python -c 'import ballotproof; print(ballotproof.__file__)' 2>/dev/null)

@@ -24,12 +24,12 @@ Reading what was written gives an equal behaviour.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from enum import Enum
 from pathlib import Path
 from types import NoneType, UnionType
-from typing import Any, Union, get_args, get_origin, get_type_hints
+from typing import Any, Union, get_args, get_origin
 
 import msgspec
 
@@ -41,6 +41,7 @@ from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import FifoNetwork, Network, SetNetwork
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
+from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..files import refuse_large_trace, text_of
 from ..frontend.overrides import network_text, read_network
@@ -104,7 +105,7 @@ class Document(msgspec.Struct, kw_only=True):
     """An ITF file as it stands, values not yet understood."""
 
     vars: list[str]
-    states: list[dict[str, Any]]
+    states: Collection[dict[str, Any]]
     meta: Meta = msgspec.field(name="#meta", default_factory=Meta)
     params: list[str] = []
     loop: int | None = None
@@ -114,21 +115,52 @@ class Document(msgspec.Struct, kw_only=True):
         content: dict[str, Any] = {"#meta": self.meta}
         if self.params:
             content["params"] = self.params
-        content |= {"vars": self.vars, "states": self.states}
+        content |= {"vars": self.vars, "states": list(self.states)}
         if self.loop is not None:
             content["loop"] = self.loop
         return msgspec.json.encode(content)
+
+
+class _Unread(Document, kw_only=True):
+    """A file whose states are still text."""
+
+    states: Collection[dict[str, Any]] = msgspec.field(default=(), name="#unread")
+    texts: list[msgspec.Raw] = msgspec.field(name="states")
+
+
+class _States(Collection[dict[str, Any]]):
+    """States that are parsed whenever they are looked at: all at once they would take many times
+    the memory of their text."""
+
+    def __init__(self, texts: list[msgspec.Raw]) -> None:
+        self._texts = texts
+
+    def __len__(self) -> int:
+        return len(self._texts)
+
+    def __contains__(self, state: object) -> bool:
+        return state in iter(self)
+
+    def __iter__(self) -> Iterator[dict[str, Any]]:
+        parse = msgspec.json.Decoder(dict[str, Any]).decode
+        for index, text in enumerate(self._texts):
+            try:
+                yield parse(text)
+            except (msgspec.DecodeError, RecursionError) as error:
+                raise UsageError(f"states[{index}]: this is no state: {error}") from None
 
 
 def read_document(path: Path) -> Document:
     """The file at ``path``. **Errors** UsageError when it cannot be read or is no ITF."""
     refuse_large_trace([path])
     try:
-        return msgspec.json.decode(text_of(path), type=Document)
+        found = msgspec.json.decode(text_of(path), type=_Unread)
     except msgspec.DecodeError as error:
         raise UsageError(f"{path}: this is no ITF trace: {error}") from None
     except RecursionError:
         raise UsageError(f"{path}: this is no ITF trace: nested too deeply") from None
+    found.states = _States(found.texts)
+    return found
 
 
 def write_document(document: Document, path: Path) -> None:
@@ -147,6 +179,8 @@ class Codec:
         self.protocol = protocol
         self.universe = universe
         self.fields = {name: persistence(t)[0] for name, t in fields_of(protocol).items()}
+        self._actions = methods_of(protocol, "action")
+        self._last: dict[str, tuple[bytes, Any]] = {}
 
     # --------------------------------------------------------------------------- behaviours
     def meta(self, model: Model, *, source: str, engine: str = "", seed: int | None = None) -> Meta:
@@ -208,7 +242,7 @@ class Codec:
         states = self.states(document.states)
         with self.universe:
             steps = []
-            for index, raw in enumerate(document.states[1:], start=1):
+            for index, raw in itertools.islice(enumerate(document.states), 1, None):
                 said = raw.get("#meta")
                 place = f"states[{index}].#meta"
                 if not isinstance(said, dict) or not isinstance(said.get("action"), str):
@@ -227,7 +261,7 @@ class Codec:
                     raise UsageError("#meta: this does not say which action leads back")
         return Behaviour(states[0], tuple(steps), loop)
 
-    def states(self, found: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
+    def states(self, found: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
         """The states of a file. **Errors** UsageError where one does not fit the protocol."""
         with self.universe:
             return [self._read_state(raw, index) for index, raw in enumerate(found)]
@@ -246,9 +280,9 @@ class Codec:
 
     def parameter_types(self, action: str) -> dict[str, Any]:
         """The types of an action's parameters, those that the model adds included."""
-        method = methods_of(self.protocol, "action").get(action)
+        method = self._actions.get(action)
         if method is not None:
-            hints = get_type_hints(method)
+            hints = hints_of(method)
             return {name: t for name, t in hints.items() if name != "return"}
         if action == "restart":
             return {"node": node_sort(self.protocol)}
@@ -266,7 +300,10 @@ class Codec:
         for name, t in self.fields.items():
             if name not in raw:
                 raise UsageError(f"states[{index}]: there is no value for {name}")
-            state[name] = self.decode(raw[name], t, f"states[{index}].{name}")
+            text = msgspec.json.encode(raw[name])
+            if name not in self._last or self._last[name][0] != text:  # else the states share it
+                self._last[name] = text, self.decode(raw[name], t, f"states[{index}].{name}")
+            state[name] = self._last[name][1]
         return state
 
     # ------------------------------------------------------------------------------ decoding
@@ -315,7 +352,7 @@ class Codec:
                         return element
                 raise wrong()
             case None if isinstance(t, type) and getattr(t, "__record__", False):
-                types = get_type_hints(t)
+                types = hints_of(t)
                 match raw:
                     case {"tag": t.__name__, "value": dict(inside), **rest} if not rest:
                         if inside.keys() != types.keys():
@@ -491,7 +528,7 @@ def encode(value: Any, t: Any) -> Any:
         case Network():
             return _encode_network(value, arguments[0] if arguments else None)
         case _:
-            types = get_type_hints(type(value))
+            types = hints_of(type(value))
             inside = {name: encode(part, types[name]) for name, part in parts_of(value)}
             return {"tag": type(value).__name__, "value": inside}
 

@@ -43,8 +43,8 @@ __all__ = ["behaviour_of_others", "is_of_others"]
 
 def is_of_others(document: Document) -> bool:
     """Whether no step of a trace says which action it is."""
-    said = [raw.get("#meta") for raw in document.states]
-    return bool(said) and not any(isinstance(x, dict) and "action" in x for x in said)
+    said = (raw.get("#meta") for raw in document.states)
+    return bool(document.states) and not any(isinstance(x, dict) and "action" in x for x in said)
 
 
 def behaviour_of_others(document: Document, model: Model) -> tuple[Model, Behaviour]:

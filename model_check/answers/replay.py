@@ -110,7 +110,8 @@ class _Replayer:
             after = self.snapshot(step.state, restarts)
             last = number == len(behaviour.steps)
             states.append(self.step(before, step, after, last=last))
-            snapshots.append(after)
+            if behaviour.loop is not None:
+                snapshots.append(after)
             before = after
         loop = behaviour.loop
         if loop is None:

@@ -125,7 +125,7 @@ class Judged:
         return False
 
     def __str__(self) -> str:
-        return f"{headline(self)} for {self.evidence.bounds}"  # type: ignore[arg-type]
+        return f"{headline(self)} for {self.evidence.bounds}"  # type: ignore[arg-type]  # only verdicts inherit this
 
 
 @dataclass(frozen=True, init=False)

@@ -124,8 +124,15 @@ def text_of(span: Span) -> str:
 
 def node_at(span: Span) -> ast.expr | None:
     """The expression that stands at a span; of several, the outermost."""
-    nodes = (x for x in ast.walk(tree_of(span.file)) if isinstance(x, ast.expr))
-    return next((x for x in nodes if span_in(span.file, x) == span), None)
+    around: list[ast.AST] = [tree_of(span.file)]
+    for node in around:  # grows while it is read
+        if isinstance(node, ast.expr) and span_in(span.file, node) == span:
+            return node
+        for child in ast.iter_child_nodes(node):
+            first = (getattr(child, "decorator_list", None) or [child])[0]
+            if getattr(first, "lineno", 0) <= span.line <= getattr(child, "end_lineno", span.line):
+                around.append(child)
+    return None
 
 
 # ----------------------------------------------------------------------- methods and classes

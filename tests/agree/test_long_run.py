@@ -20,6 +20,7 @@ from ballotproof.model_check import coverage
 from ballotproof.model_check.answers.verdict import Holds, Unknown, Verdict, Violated
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore import growth
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError
@@ -82,6 +83,7 @@ def lengths(verdict: Verdict) -> list[tuple[str, int, int | None]]:
 
 def test_the_engines_agree_on_the_long_run(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(coverage, "smallest", lambda *_, until_s: None)  # advice, and dear
+    monkeypatch.setattr(growth, "growing", lambda _: ())  # the same
     counts: Counter[str] = Counter()
     for seed in range(SPECIFICATIONS):
         chance = random.Random(seed)

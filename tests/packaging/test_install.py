@@ -66,7 +66,9 @@ def test_the_first_example_finds_its_bug(form: str, forms: dict[str, str], tmp_p
     options = ["--no-deps", "--no-index", "--no-build-isolation", "--ignore-installed", "--quiet"]
     pip = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
     python = Path(paths["scripts"]) / Path(sys.executable).name
-    succeeded(*pip, "--python", python, "install", *options, forms[form], cwd=tmp_path)
+    succeeded(
+        *pip, "--python", python, "install", "--no-compile", *options, forms[form], cwd=tmp_path
+    )
 
     where = succeeded(python, "-c", "import ballotproof; print(ballotproof.__file__)", cwd=tmp_path)
     assert Path(where.strip()).is_relative_to(home)

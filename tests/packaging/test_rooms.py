@@ -53,13 +53,6 @@ def room_of(module: str) -> str:
     return max((r for r in ROAD if f"{module}.".startswith(f"{r}.")), key=len, default="")
 
 
-class AtRunTime(ast.NodeTransformer):
-    """Leaves out what only a type checker imports."""
-
-    def visit_If(self, node: ast.If) -> ast.AST:
-        return ast.Pass() if ast.unparse(node.test) == "TYPE_CHECKING" else self.generic_visit(node)
-
-
 @cache
 def arrows(*, types: bool = True) -> dict[str, set[str]]:
     """Each module of `model_check`, and which others it imports; with `types`, also those that are
@@ -72,12 +65,10 @@ def arrows(*, types: bool = True) -> dict[str, set[str]]:
     found = {}
     for name, path in files.items():
         text = path.read_text(encoding="utf-8")
-        if not types:
-            text = ast.unparse(AtRunTime().visit(ast.parse(text)))
         package = name.endswith("__init__")
         module = name.removesuffix(".__init__")
         taken = set()
-        for _, target in imports(text, f"model_check.{module}", package=package):
+        for _, target in imports(text, f"model_check.{module}", package=package, types=types):
             inside = target.removeprefix("model_check.")
             if inside == target:
                 continue
