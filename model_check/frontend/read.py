@@ -8,6 +8,7 @@ and what the instance adds (:mod:`.faults`).
 from __future__ import annotations
 
 import inspect
+import sys
 from collections.abc import Callable
 from functools import partial
 from typing import TypeVar
@@ -29,6 +30,9 @@ __all__ = ["read"]
 
 T = TypeVar("T")
 
+FRAMES = 3_000
+"""Enough for the 200 brackets within each other that Python reads."""
+
 
 def read(protocol: type[Protocol], model: Model) -> n.Spec:
     """The specification that ``model`` instantiates, as IR.
@@ -41,6 +45,9 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     try:
         return _spec(Declared(protocol, model))
     except RecursionError:
+        if sys.getrecursionlimit() < FRAMES:
+            sys.setrecursionlimit(FRAMES)  # and left so: what works on the IR goes as deep
+            return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
 
 

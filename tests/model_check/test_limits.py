@@ -29,7 +29,7 @@ DEEP = {
     "elif": "        el".join(f"if self.n == {i}: self.n = {i + 1}\n" for i in range(200)),
     "else": "self.n = " + "".join(f"{i + 1} if self.n == {i} else " for i in range(200)) + "0",
     "sum": "self.n = 1" + " + self.n" * 200,
-    "calls": "self.n = " + "min(2, " * 100 + "self.n + 1" + ")" * 100,
+    "calls": "self.n = " + "min(2, " * 199 + "self.n + 1" + ")" * 199,
 }
 
 
