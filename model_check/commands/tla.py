@@ -118,8 +118,11 @@ def order_of(module: Path, options: Options) -> Order:
 
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """``ballotproof import Foo.tla``."""
-    from ..tla.translate.module import write  # noqa: PLC0415  # brings the front end
+    from ..tla.translate.module import imported  # noqa: PLC0415  # brings the front end
 
     configuration = None if config is None else Path(config)
-    say(deeply(lambda: write(load(Path(file), configuration, constants))).rstrip("\n"))
+    made = deeply(lambda: imported(load(Path(file), configuration, constants)))
+    say(made.text.rstrip("\n"))
+    for warning in made.warnings:
+        click.echo(f"warning: {warning}", err=True)
     return int(ExitCode.HOLDS)

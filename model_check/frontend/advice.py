@@ -191,7 +191,7 @@ CALLS = {
     "bool": "leave it out, and write a comparison",
     "str": "leave it out: there is no text; names are members of an `enum.Enum`",
     "float": "leave it out, and count in smaller units: numbers are int",
-    "replace": "make a new record, with all of its fields: `Vote(old.ballot, value)`",
+    "replace": "take that of `dataclasses`: `from dataclasses import replace`",
     "copy": "leave it out: a value never changes in place",
     "deepcopy": "leave it out: a value never changes in place",
     "input": "let a parameter of the action stand for what comes from outside",

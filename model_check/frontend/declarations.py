@@ -15,6 +15,7 @@ from ...spec.lang.model import constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, action, field_names, persistence
+from ...spec.lang.recursion import recursive
 from ...spec.lang.source import (
     class_ast,
     member_span,
@@ -164,7 +165,10 @@ def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> N
                 found = getattr(getattr(module, name, None), attr, None)
             case _:
                 found = None
-        ours = found is claims.refines if named is not decorator else found in DECORATORS
+        called = found is claims.refines or (
+            found is recursive and ast.unparse(named).split(".")[-1] == "recursive"
+        )
+        ours = called if named is not decorator else found in DECORATORS
         if i > 0 or not ours:
             error = Diagnostic.DECORATOR.error(span_in(file, decorator), name=node.name)
             raise error.advised(for_decorator(decorator, node.name))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
@@ -92,19 +93,53 @@ def _key(d: Declared, method: Function, after: bool = False) -> str:
 
 
 def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Function:
-    """A helper as a Function of the IR; read once for each state it may be asked about."""
-    key = _key(d, method, after)
+    """A helper as a Function of the IR; read once for each state it may be asked about, and once
+    more for each depth of the recursions that it is part of."""
+    key, depth = _key(d, method, after), getattr(method, "__depth__", None)
     if method in d.refused:
         raise d.refused[method]
+    around = Counter(_key(d, x) for x in d.recursing if x.__name__ in _reached(d, method))
+    key += "".join(f".{name}.{count}" for name, count in sorted(around.items()))
     if key in d.open:
         raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
     if key not in d.functions:
+        before = d.recursing
         d.open.append(key)
+        d.recursing = [*before, method] if depth else before
         try:
-            d.functions[key] = _read(d, key, method, after)
+            ended = before.count(method) == depth
+            d.functions[key] = (
+                _too_deep(d, key, method, at) if ended else _read(d, key, method, after)
+            )
         finally:
             d.open.pop()
+            d.recursing = before
     return d.functions[key]
+
+
+def _reached(d: Declared, method: Function) -> set[str]:
+    """The names of all members that a method may use, also by way of others."""
+    names: set[str] = set()
+    codes = [method.__code__]
+    for code in codes:  # grows while it is read
+        codes += [x for x in code.co_consts if inspect.iscode(x)]
+        found = [vars(cls).get(x) for x in set(code.co_names) - names for cls in d.protocol.__mro__]
+        codes += [x.__code__ for x in found if inspect.isfunction(x)]
+        names.update(code.co_names)
+    return names
+
+
+def _too_deep(d: Declared, key: str, method: Function, at: Span) -> n.Function:
+    """What stands for a call below the stated depth: a mistake, which Python then explains."""
+    m = Method(d, method)
+    result = _result(m)
+    if result is None:
+        raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
+    given = tuple((p.name, p.sort) for p in parameters(m, Scope({}, Names()), draws=False))
+    nothing = n.At(
+        n.Seq((), ir.SeqSort(result), span=at), n.Literal(0, ir.INT, span=at), result, span=at
+    )
+    return n.Function(key, given, (n.Return(nothing, span=at),), result, (), (), span=at)
 
 
 def _read(d: Declared, key: str, method: Function, after: bool) -> n.Function:

@@ -60,6 +60,7 @@ class Declared:
     functions: dict[str, n.Function] = field(default_factory=dict)
     drawn: dict[str, set[str]] = field(default_factory=dict)  # what an overridden action draws
     open: list[str] = field(default_factory=list)  # methods that are being read
+    recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     mistakes: Mistakes = field(default_factory=Mistakes)
     unclear: set[str] = field(default_factory=set)  # members that cannot be read
     refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)  # no use in reading

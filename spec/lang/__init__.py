@@ -9,6 +9,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from .choices import functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
     )
     from .protocol import Durable, Protocol, Volatile, action, implies, require
     from .quorum import any_set, at_least, columns, explicit, grid, majority, rows, weighted
+    from .recursion import recursive
     from .values import Bag, Const, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder, fill, record
 
 __all__ = [
@@ -63,6 +65,7 @@ __all__ = [
     "eventually_always",
     "explicit",
     "fill",
+    "functions",
     "grid",
     "implies",
     "invariant",
@@ -70,18 +73,33 @@ __all__ = [
     "majority",
     "reachable",
     "record",
+    "recursive",
     "refines",
     "require",
     "rows",
+    "sequences",
     "step_invariant",
     "strongly_fair",
+    "subsets",
     "terminal",
+    "the",
     "weakly_fair",
     "weighted",
 ]
 
 if not TYPE_CHECKING:  # to a type checker, any name would then be there
-    _HOMES = ("values", "protocol", "property", "quorum", "network", "fairness", "model", "proof")
+    _HOMES = (
+        "values",
+        "protocol",
+        "property",
+        "quorum",
+        "network",
+        "fairness",
+        "choices",
+        "recursion",
+        "model",
+        "proof",
+    )
 
     def __getattr__(name):
         """A public name, on first use: `--help` and TLA+ modules do not need the language."""

@@ -103,8 +103,8 @@ class Diagnostic(Enum):
     RECURSIVE_HELPER = (
         "BP116",
         "{name}() calls itself",
-        "say it without recursion, as in `any(... for b in Ballot if b < c)`: helpers are expanded "
-        "in place",
+        "say it without recursion, as in `any(... for b in Ballot if b < c)`, or, if the helper "
+        "has a value, say how deep it goes: `@recursive(depth=4)`",
     )
     HELPER_WITHOUT_RETURN_TYPE = (
         "BP117",
@@ -700,6 +700,21 @@ class Diagnostic(Enum):
         "BP515",
         "{divisor} is 0 here, and nothing can be divided by 0",
         "guard it: `require({divisor} != 0)`, or the same before `and`",
+    )
+    NOT_ONE = (
+        "BP516",
+        "the() is given {count} different values, and needs exactly one",
+        "guard it so that there is one; among several, choose with min() or by a parameter",
+    )
+    RECURSION_DEPTH = (
+        "BP517",
+        "@recursive needs a depth from 1 to {most}",
+        "say how many calls may be open at a time, as in `@recursive(depth=4)`",
+    )
+    RECURSION_TOO_DEEP = (
+        "BP518",
+        "{name}() calls itself more than {depth} deep",
+        "raise the depth in `@recursive(depth={depth})`, or see to it that the recursion ends",
     )
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (

@@ -4,7 +4,7 @@ To Python ``log[-1]`` is the last entry. In a specification an index below zero 
 one past the end is: in protocols it comes from ``log[i - 1]`` at the first entry. So the methods of
 a protocol are compiled once more from their text, with each lookup and slice asking first. And what
 stands behind ``implies(p, ...)`` is evaluated only if ``p`` holds, as behind ``and``: a call would
-evaluate it first.
+evaluate it first. A helper marked ``@recursive`` counts its open calls.
 """
 
 from __future__ import annotations
@@ -20,9 +20,12 @@ from types import CodeType, FunctionType
 from typing import Any
 from weakref import WeakSet
 
+from .recursion import deeper
+
 __all__ = ["NegativeBound", "count_from_start", "counting", "known_to"]
 
 ITEM, PART = "__item_from_start__", "__part_from_start__"
+DEEPER = "__one_call_deeper__"
 
 _prepared: WeakSet[FunctionType] = WeakSet()
 
@@ -48,6 +51,16 @@ def part(of: Any, low: int | None, high: int | None) -> Any:
 
 class _Counting(ast.NodeTransformer):
     """Lookups and slices as calls, at the place of what they replace; implications as ``or``."""
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
+        self.generic_visit(node)
+        for mark in node.decorator_list:
+            if isinstance(mark, ast.Call) and ast.unparse(mark.func).split(".")[-1] == "recursive":
+                given = [ast.Constant(node.name), ast.Constant(node.lineno), *mark.args]
+                call = ast.Call(ast.Name(DEEPER, ast.Load()), given, mark.keywords)
+                whole = ast.copy_location(ast.With([ast.withitem(call)], node.body), mark)
+                node.body = [ast.fix_missing_locations(whole)]
+        return node
 
     def visit_Call(self, node: ast.Call) -> ast.expr:
         self.generic_visit(node)
@@ -80,7 +93,7 @@ def counting(body: list[ast.stmt]) -> list[ast.stmt]:
 def known_to(method: Callable[..., Any]) -> dict[str, Any]:
     """The names that a method can use, with those that a counting text calls."""
     names: dict[str, Any] = method.__globals__
-    names.update({ITEM: item, PART: part})
+    names.update({ITEM: item, PART: part, DEEPER: deeper})
     return names
 
 

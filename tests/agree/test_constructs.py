@@ -60,6 +60,7 @@ FIELDS = {
 
 TEXT = """
 from __future__ import annotations
+from dataclasses import replace
 from ballotproof.spec.lang import *
 
 class Node(Sort): pass
@@ -85,6 +86,10 @@ class Example(Protocol):
 
     def put(self, x: int) -> None:
         self.n = x
+
+    @recursive(depth=4)
+    def total(self, log: tuple[int, ...]) -> int:
+        return log[0] + self.total(log[1:]) if log else 0
 
     def checksum(self, log: tuple[int, ...]) -> int:
         made = 0

@@ -20,6 +20,7 @@ from ..method import Method, Missing, is_record_class, is_universe
 from ..reading import BUILTINS, boolean, expr, expression, stored
 from ..scope import Scope
 from .builtins import as_set
+from .choices import READERS
 from .displays import generators
 from .names import method_named
 from .networks import deliverable, network_field
@@ -61,6 +62,9 @@ def _named(m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort |
         return _whole_field(m, value.__name__, node, scope, expect)
     if is_record_class(value):
         return _record(m, value, node, scope)
+    for function, reader in READERS:
+        if value is function:
+            return reader(m, node, scope)
     if value is Missing:
         raise m.no_value_yet(ast.copy_location(ast.Name(name), node.func))
     raise m.fail(Diagnostic.FOREIGN_CALL, node, name=name)

@@ -4,21 +4,32 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial, reduce
+from functools import partial
+from typing import TYPE_CHECKING
 
 from .. import syntax as s
-from ..evaluate.levels import NEXT, NOW
-from ..model import unfold
+from ..evaluate.levels import NEXT, NOW, mentions
 from ..names import Defined, Scope
-from . import bags
-from .code import FALSE, TRUE, UNION, Code, Table, Thing, joined, mentioned, negated
-from .expressions import Texts, placed
+from .code import (
+    FALSE,
+    TRUE,
+    Code,
+    Thing,
+    compared,
+    joined,
+    negated,
+    number,
+)
+from .fields import Store
 from .sets import Loops
-from .statements import Branch, Line, Statement, Write
-from .types import BOOL, Again, Never, Type, beyond, only
+from .statements import Assertion, Branch, Draw, Line, Statement, Write, reaches
+from .types import BOOL, INT, NEVER, Never, Type, beyond, placed
 from .words import attribute
 
-__all__ = ["Method", "Methods"]
+if TYPE_CHECKING:
+    from .expressions import Texts
+
+__all__ = ["Method", "Methods", "enabled"]
 
 MOST_METHODS = 300
 
@@ -33,7 +44,8 @@ class Method:
     parameters: Mapping[str, Type] = field(default_factory=dict)
     body: tuple[Statement, ...] = ()
     nexts: Mapping[str, Callable[[], Thing]] = field(default_factory=dict)
-    used: frozenset[str] = frozenset()
+    middle: Mapping[str, Callable[[], Thing]] = field(default_factory=dict)
+    used: Mapping[str, Type] = field(default_factory=dict)
     facts: Mapping[str, Type] = field(default_factory=dict)
     unnamed: bool = True
     nested: bool = False
@@ -47,14 +59,17 @@ class Methods:
 
     def __init__(self, texts: Texts, *, first: bool = False) -> None:
         self.t, self.first = texts, first
+        self.asserts = False
+        self.drawn: dict[str, Type] = {}  # in all cases of Init, which become one method
 
     def changes(self, e: s.Expr, scope: Scope) -> bool:
-        return bool(self.t.levels.of(e, scope) & (NOW if self.first else NEXT))
+        level = self.t.levels.of(e, scope)
+        return bool(level & NOW if self.first else level & NEXT or mentions(e, "Assert"))
 
     def enter(self, m: Method) -> None:
         t = self.t
-        t.used, t.facts, t.nexts = m.used, m.facts, m.nexts
-        t.state = "next" if self.first else "self"
+        t.used, t.facts, t.nexts, t.middle = {**self.drawn, **m.used}, m.facts, m.nexts, m.middle
+        t.state = "next" if self.first else "middle" if m.middle else "self"
 
     def of(self, e: s.Expr, scope: Scope, m: Method) -> list[Method]:
         """The ways in which a method goes on with one more conjunct."""
@@ -88,7 +103,7 @@ class Methods:
                 said[-1] = joined("and", [said[-1], part])
             elif part is not TRUE:
                 said.append(part)
-        return [m.then(*[Line(part.text) for part in said])]
+        return [m.then(*[Line(part) for part in said])]
 
     def changed(self, e: s.Expr, scope: Scope, m: Method) -> list[Method] | None:
         """None for what is a test after all."""
@@ -96,12 +111,26 @@ class Methods:
         match e:
             case s.Apply("/\\", parts):
                 alone = sum(self.changes(part, scope) for part in parts) == 1
-                ways = self.each(parts, scope, [replace(m, unnamed=m.unnamed and alone)])
-                if all(len(x.nexts) == len(t.machine.names) for x in ways):
+                ways = [m]
+                for part in parts:
+                    ways = self.each(
+                        [part], scope, [replace(x, unnamed=x.unnamed and alone) for x in ways]
+                    )
+                if all(len(x.nexts) >= 0.9 * len(t.names) for x in ways):
                     return ways
                 return [replace(x, name=m.name, comment=m.comment) for x in ways]  # a mere part
-            case _ if len(m.nexts) == len(t.machine.names):
+            case s.Apply("Assert", (test, _)) if not self.first:
+                self.asserts = True
+                return [m.then(Assertion(t.test(test, scope)))]
+            case _ if len(m.nexts) == len(t.names) and not mentions(e, "Assert"):
                 return None
+            case s.Box(action, subscript, angle):
+                stays = s.Apply("UNCHANGED", (subscript,))
+                if angle:
+                    return self.each([action, s.Apply("~", (stays,))], scope, [m])
+                return self.of(s.Apply("\\/", (action, stays)), scope, m)
+            case s.Part():
+                return self.of(*t.levels.part(e, scope), m)
             case s.Apply("\\/", parts):
                 return [x for part in parts for x in self.of(part, scope, renamed(m))]
             case s.Quantified("\\E", bounds, body):
@@ -119,7 +148,9 @@ class Methods:
             case s.Let(definitions, body):
                 named: list[tuple[str, str]] = []
                 inside = t.levels.let(definitions, scope) if m.nested else t.let(e, scope, named)
-                m = replace(m, used=t.used).then(*[Line(text, name) for name, text in named])
+                m = replace(m, used=t.used).then(
+                    *[Line(Code(text, NEVER), name) for name, text in named]
+                )
                 return self.of(body, inside, m)
             case s.Apply():
                 return self.applied(e, scope, m)
@@ -140,16 +171,25 @@ class Methods:
                 loops = Loops(t)
                 value = loops.each(name, right, scope)
                 return [self.assigned(name, value, x) for x in self.chosen(loops, m)]
+            case "\\subseteq", (left, right) if self.variable(left, scope, m):
+                return self.of(s.Apply("\\in", (left, s.Apply("SUBSET", (right,)))), scope, m)
+            case "\\cdot", (one, other) if not m.nexts and not m.middle:
+                ways = self.of(one, scope, replace(m, unnamed=False))
+                ways = [replace(x, body=guards(x.body), nexts={}, middle=x.nexts) for x in ways]
+                return [replace(x, middle={}) for x in self.each([other], scope, ways)]
             case "=>", (test, then):
                 return self.branched(test, then, s.Apply("TRUE"), scope, m)
             case _:
                 pass
         meaning, _ = t.levels.find(e, scope)
-        if (body := unfold(meaning, e, scope)) is None:
+        if (body := t.unfolded(e, scope)) is None:
             return None
         if isinstance(meaning, Defined) and m.unnamed:
             said = meaning.definition
-            m = replace(m, name=said.name, comment=said.comment, unnamed=said.name == m.name)
+            process = isinstance(said.body, s.Apply) and said.body.args == (s.Apply("self"),)
+            m = replace(
+                m, name=said.name, comment=said.comment, unnamed=process or said.name == m.name
+            )
         return self.of(*body, m)
 
     def variable(self, e: s.Expr, scope: Scope, m: Method) -> str:
@@ -160,9 +200,10 @@ class Methods:
     def chosen(self, loops: Loops, m: Method) -> list[Method]:
         for x, over in loops.names:
             m = replace(m, parameters={**m.parameters, x.text: x.type}, used=self.t.used)
-            if over.how[:1] != ("all",):
-                test = f"{x.text} in {over.at(UNION)}"
-                m = replace(m, facts={**m.facts, test: BOOL}).then(Line(test))
+            draw = Draw(x.text, over)
+            m = replace(m, facts={**m.facts, draw.text: BOOL}).then(draw)
+            if self.first:
+                self.drawn[x.text] = x.type
         return self.guarded(joined("and", loops.tests), m)
 
     def branched(
@@ -184,111 +225,58 @@ class Methods:
         found = self.each([then], scope, self.guarded(test, m))
         return found + self.each([orelse], scope, self.guarded(negated(test), m))
 
-    # ----------------------------------------------------------------------------- writing
     def assigned(self, name: str, value: Thing, m: Method) -> Method:
-        t = self.t
-        if self.first:
-            t.fields.keys[name] = self.shape(value)
-        made = self.written(name, (), 0, value)
-        if made is None:
-            made = [Write(name, (), "=", self.whole(name, value))]
+        made = Store(self.t, self.t.fields, self.first).statements(name, value)
         return replace(m, nexts={**m.nexts, name: lambda: value}).then(*made)
 
-    def shape(self, value: Thing) -> list[tuple[Code, ...]]:
-        t = self.t
-        if not isinstance(value, Table) or t.as_range(value) is not None:
-            return []
-        if not all(over.value and t.types.members(t.element(over)) for over in value.domains):
-            raise beyond("a function whose domain changes, or has values with parts")
+    def initial(self, e: s.Expr, scope: Scope) -> Method:
+        """``init``; where there are several ways to begin, a parameter says which is taken."""
+        t, ways = self.t, self.of(e, scope, Method("init", unnamed=False))
+        if not ways or any(len(m.nexts) != len(t.names) for m in ways):
+            with placed(e):
+                raise beyond("an initial predicate that gives no state")
+        if len(ways) == 1:
+            return ways[0]
+        t.types.changes += not t.fields.padded
+        t.fields.padded = True
+        case = t.local("case", INT)
+        shared = [x for x in ways[0].body if all(x in m.body for m in ways)]
+        local = [
+            x.name
+            for m in ways
+            for x in m.body
+            if isinstance(x, Line) and x.name and x not in shared
+        ]
+        shared = [x for x in shared if not local or (isinstance(x, Line) and x.name)]
+        draws = {x.name: x for m in ways for x in m.body if isinstance(x, Draw)}
+        *arms, rest = [
+            tuple(x for x in m.body if x not in shared and not isinstance(x, Draw)) for m in ways
+        ]
+        for i, arm in reversed(list(enumerate(arms))):
+            rest = (Branch(compared(case, "==", number(i)), arm, rest),)
+        first = Draw(case.text, t.range(number(0), number(len(arms))))
+        body = (first, *draws.values(), *[x for x in shared if not isinstance(x, Draw)], *rest)
+        return Method("init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body)
+
+
+def enabled(t: Texts, e: s.Expr, scope: Scope) -> Code:
+    if t.state != "self":
+        raise beyond("ENABLED in the next state")
+    nexts = t.nexts
+    try:
         with t.knowing():
-            key = t.key([t.local("k", t.element(over)) for over in value.domains])
-            return [value.domains, *self.shape(value.entry(key))]
+            ways = Methods(t).of(e, scope, Method("", used=t.used, facts=t.facts, nested=True))
+    finally:
+        t.nexts, t.state = nexts, "self"
+    return joined("or", {x.text: x for x in (reaches(m.body) for m in ways)}.values())
 
-    def written(
-        self, name: str, keys: tuple[str, ...], depth: int, value: Thing
-    ) -> list[Statement] | None:
-        """Statements that change only what differs; None if a map has to be made anew."""
-        t, shape = self.t, self.t.fields.keys[name]
-        here = partial(self.written, name, keys, depth)
-        if isinstance(value, Code) and only(value.type).kind == "bag" and not shape:
-            t.types.widen(t.fields.types, name, value.type)
-            return list(bags.changes(t, name, value))
-        match value.how:
-            case ("field", text) if text == f"self.{name}" + (
-                f"[{', '.join(keys)}]" if keys else ""
-            ):
-                return []
-            case ("if", test, a, b) if not self.first:
-                then, orelse = here(a), here(b)
-                if then is None or orelse is None:
-                    return None
-                if depth < len(shape) or t.is_set(name) or not (then and orelse):
-                    return [Branch(test, tuple(then), tuple(orelse))]
-            case ("put", base, key, new) if depth < len(shape):
-                while base.how[:1] == ("put",) and base.how[2].text == key.text:
-                    base = base.how[1]
-                before, deeper = here(base), (*keys, *t.keyed(key, shape[depth]))
-                if before and isinstance(new, Code):  # what it was may have been overwritten
-                    new = replace(new, how=())
-                elif before:
-                    return None
-                after = self.written(name, deeper, depth + 1, new)
-                return None if before is None or after is None else before + after
-            case ("|" | "-" as sign, base, Code(how=("set", *items))) if (
-                t.is_set(name) and not self.first
-            ):
-                t.types.widen(t.fields.types, name, t.firm(value).type)
-                how = "add" if sign == "|" else "discard"
-                return [*(here(base) or ()), *[Write(name, (), how, x.text) for x in items]]
-            case _:
-                pass
-        return None if depth < len(shape) else [Write(name, keys, "=", self.stored(name, value))]
 
-    def stored(self, name: str, value: Thing) -> str:
-        t, code = self.t, self.t.firm(value)
-        if t.is_set(name) and not (self.first and code.how == ("set",)):
-            t.types.lessons.whole.add(name)
-            raise Again
-        t.types.widen(t.fields.types, name, code.type)
-        return "Set()" if t.is_set(name) else code.text
-
-    def whole(self, name: str, value: Thing) -> str:
-        """A map has an entry for each key of its type; those beyond the domain never change."""
-        t, names, keys, inside = self.t, list[Code](), list[Code](), list[Code]()
-        with t.knowing():
-            for domains in t.fields.keys[name]:
-                if not isinstance(value, Table) or [x.value for x in value.domains] != [
-                    x.value for x in domains
-                ]:
-                    raise beyond("a function whose domain changes, or has values with parts")
-                parts = [
-                    t.local(t.types.text(t.element(x))[0].lower(), t.element(x)) for x in domains
-                ]
-                inside += map(t.inside, parts, domains)
-                names += parts
-                keys.append(t.key(parts))
-                value = value.entry(keys[-1])
-            if not self.first:
-                new = value
-                value = t.either(
-                    joined("and", inside),
-                    lambda: new,
-                    lambda: reduce(t.entry, keys, t.variable(name)),
-                )
-            text = self.stored(name, value)
-        if (
-            self.first
-            and joined("and", inside) is not TRUE
-            and any(mentioned(x, text) for x in t.used)
-        ):
-            raise beyond("an initial choice of a function on a part of its type")
-        sorts = [t.types.text(x.type) for x in names]
-        if len(names) <= 3 and not any(mentioned(x.text, text) for x in names):
-            return (
-                f"fill(({', '.join(sorts)}), {text})" if sorts[1:] else f"fill({sorts[0]}, {text})"
-            )
-        loops = " ".join(f"for {x.text} in {sort}" for x, sort in zip(names, sorts, strict=True))
-        return f"Map({{{t.key(names).text}: {text} {loops}}})"
+def guards(parts: Sequence[Statement]) -> tuple[Statement, ...]:
+    return tuple(
+        Branch(x.test, guards(x.then), guards(x.orelse)) if isinstance(x, Branch) else x
+        for x in parts
+        if not isinstance(x, Write)
+    )
 
 
 def renamed(m: Method) -> Method:

@@ -2,64 +2,64 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import partial
 
+from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import TlaError
-from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED, children, mentions
+from ..evaluate.levels import children, mentions
 from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value
+from ..evaluate.values import ModelValue, Value, in_order
 from ..model import Formula, unfold
 from ..names import Defined, Local, Meaning, Native, Scope, Substituted, Variable
-from . import operators, sets
-from .code import FALSE, TRUE, Code, Table, Thing, mentioned, negated
-from .extremes import extreme_of
-from .types import BOOL, INT, NEVER, Never, Type, Types, beyond, is_open, only, typed
-from .values import Helper, Values
+from . import choice, definitions, operators, sets
+from .code import Code, Table, Thing, mentioned, negated
+from .fields import Fields
+from .library import definition_of
+from .types import (
+    BOOL,
+    INT,
+    Never,
+    Type,
+    Types,
+    beyond,
+    family,
+    is_open,
+    only,
+    placed,
+    typed,
+)
+from .values import Values
 from .words import attribute
 
-__all__ = ["Fields", "Texts", "placed"]
+__all__ = ["Texts"]
 
 DEEPEST = 60
 LONGEST = 20_000
 
 
-@dataclass(slots=True)
-class Fields:
-    """The type of each variable. Of a ``Map`` it is that of the entries, and ``keys`` has the
-    domains of each function, one inside the other."""
-
-    types: dict[str, Type] = field(default_factory=dict)
-    keys: dict[str, list[tuple[Code, ...]]] = field(default_factory=dict)
-
-
-@contextmanager
-def placed(e: s.Expr) -> Iterator[None]:
-    """Errors without a place get this one."""
-    try:
-        yield
-    except TlaError as error:
-        if error.span is None and e.at is not s.NOWHERE:
-            error.span = e.at
-        raise
-
-
 class Texts(Values):
     """``state`` is whose variables are meant: ``self``, ``after``, or ``next`` for the values that
-    an action has given so far, which are ``nexts``."""
+    an action has given so far, which are ``nexts``; or ``middle`` for those after the first of two
+    actions in a row."""
 
     def __init__(self, machine: Machine, types: Types, fields: Fields) -> None:
-        super().__init__(types, map(attribute, machine.names))
+        super().__init__(types, fields.names)
+        self.names = fields.names
         self.machine, self.fields = machine, fields
         self.levels = machine.x.levels
         self.things: dict[Meaning, Thing] = {}
         self.state = "self"
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
-        self.open: list[Defined] = []
+        self.middle: Mapping[str, Callable[[], Thing]] = {}
+        self.recursions: Mapping[Defined, definitions.Recursion] = {}
+        self.instances: set[Meaning | None] = set()  # bound names that have one value for now
+        self.in_place: set[object] = set()  # definitions that are no helpers
+        self.operators: dict[Defined, Defined] = {}  # of definitions of functions
+        self.asserts: dict[Span, None] = {}  # those that are left out
         self.notes: set[str] = set()
 
     @contextmanager
@@ -89,16 +89,47 @@ class Texts(Values):
             e, scope = inner
         return e, scope
 
+    def unfolded(self, e: s.Apply, scope: Scope) -> Formula | None:
+        """What stands behind a name with its arguments, unless it calls itself."""
+        meaning = self.levels.find(e, scope)[0]
+        if isinstance(meaning, Native):
+            meaning = definition_of(e.name, meaning)
+        if isinstance(meaning, Defined) and definitions.is_recursive(meaning):
+            return None
+        if not (isinstance(meaning, Substituted) and e.args):
+            return unfold(meaning, e, scope)
+        inner, args = meaning.expression, [Substituted(a, scope) for a in e.args]
+        if isinstance(inner, s.Lambda):
+            return inner.body, meaning.scope.inside(dict(zip(inner.names, args, strict=True)))
+        assert isinstance(inner, s.Apply)
+        given = {f"{i}": a for i, a in enumerate(args)}
+        return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.inside(given)
+
+    def operated(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
+        given = {f"{i}": x for i, x in enumerate(args)}
+        inside = self.bind(Scope({"op": Substituted(op, scope)}), given)
+        return self.of(s.Apply("op", tuple(map(s.Apply, given))), inside)
+
+    def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
+        """The value that a constant expression has in this model."""
+        if self.levels.of(e, scope):
+            return None
+        try:
+            made = self.literal(self.machine.value(e, scope))
+        except TlaError:
+            return None
+        self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
+        return made
+
     # ------------------------------------------------------------------------- expressions
     def of(self, e: s.Expr, scope: Scope) -> Thing:
         with placed(e):
             try:
                 made = self.written(e, scope)
             except TlaError:
-                if (value := self.known(e, scope)) is None:
-                    raise
-                self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
-                return self.literal(value)
+                if found := self.fixed(e, scope):
+                    return found
+                raise
             if isinstance(made, Table):
                 return made
             if len(made.text) > LONGEST:
@@ -137,8 +168,11 @@ class Texts(Values):
                 return self.record({name: self.of(x, scope) for name, x in fields})
             case s.Dot(record, name):
                 return self.dotted(record, name, scope)
-            case s.Index(f, args):
-                return self.entry(self.of(f, scope), self.key([self.code(x, scope) for x in args]))
+            case s.Index():
+                return self.indexed(e, scope)
+            case s.Choose():
+                simple = isinstance(self.known(e, scope), int)
+                return (not simple and self.fixed(e, scope)) or choice.chosen(self, e, scope)
             case s.FunctionLiteral():
                 return self.function(e, scope)
             case s.Except(f, updates):
@@ -166,17 +200,63 @@ class Texts(Values):
     def dotted(self, record: s.Expr, name: str, scope: Scope) -> Thing:
         inner, around = self.opened(record, scope)
         if isinstance(inner, s.Choose) and self.levels.of(inner, around):
-            self.notes.add(
-                f"Assumed: all records that CHOOSE may take in line {inner.at.line} "
-                f"agree on `{name}`."
-            )
-            return sets.chosen(self, inner, around, lambda x: self.field(x, name))
+            return choice.chosen(self, inner, around, name)
         of = self.of(record, scope)
         return (
             of.entry(self.plain(self.literal(name)))
             if isinstance(of, Table)
             else self.field(of, name)
         )
+
+    def indexed(self, e: s.Index, scope: Scope) -> Thing:
+        """An entry of a function; one that is defined by a rule is called like an operator."""
+        f = self.levels.find(e.function, scope)[0] if isinstance(e.function, s.Apply) else None
+        if (
+            isinstance(f, Defined)
+            and f.definition.function
+            and isinstance(rule := f.definition.body, s.FunctionLiteral)
+        ):
+            names = tuple(s.Parameter(n) for bound in rule.bounds for n in bound.names)
+            made = replace(f.definition, parameters=names, body=rule.body, function=False)
+            key, args = s.TupleLiteral(e.args) if e.args[1:] else e.args[0], e.args
+            if len(args) != len(names):
+                args = (
+                    tuple(s.Index(key, (s.Number(i + 1),)) for i in range(len(names)))
+                    if names[1:]
+                    else (key,)
+                )
+            operator = self.operators.setdefault(f, Defined(made, f.scope))
+            given = {f"{i}": Substituted(a, scope) for i, a in enumerate(args)}
+            call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)
+            return definitions.applied(
+                self, operator, call, scope.inside({**given, made.name: operator})
+            )
+        return self.entry(
+            self.of(e.function, scope), self.key([self.code(x, scope) for x in e.args])
+        )
+
+    def domains(self, e: s.Expr, scope: Scope) -> tuple[Code, ...]:
+        """The domain of a function, as the factors of a product."""
+        inner, around = self.opened(e, scope)
+        if isinstance(inner, s.Apply) and inner.name == "\\X":
+            return tuple(self.test(part, around) for part in inner.args)
+        value = self.known(e, scope)
+        kinds = set(map(type, value)) if isinstance(value, frozenset) else set()
+        if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
+            self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
+            return (self.enumeration(value),)
+        return (self.test(e, scope),)
+
+    def enumeration(self, values: frozenset[Value]) -> Code:
+        """Names and numbers, as the processes of a PlusCal algorithm are."""
+        lessons = self.types.lessons
+        sorts = [sort for sort in map(self.types.sort_of, values) if sort]
+        if sorts or values & lessons.nones:
+            lessons.nones -= values
+            lessons.no_nones |= values
+            raise self.types.no_sort(*sorts)
+        self.types.join(*[typed("label", x) for x in values])
+        return self.set_of([self.label(x) for x in in_order(values)])
 
     def function(self, e: s.FunctionLiteral, scope: Scope) -> Table:
         first, state = e.bounds[0], self.state
@@ -187,11 +267,7 @@ class Texts(Values):
             for _ in b.names[: 1 if b.tuple else None]
             if b.domain
         ]
-        if len(overs) == 1:
-            inner, around = self.opened(*overs[0])
-            if isinstance(inner, s.Apply) and inner.name == "\\X":
-                overs = [(part, around) for part in inner.args]
-        elif first.tuple or len(overs) != len(names):
+        if overs[1:] and (first.tuple or len(overs) != len(names)):
             raise beyond("a function of several patterns")
 
         def entry(key: Code) -> Thing:
@@ -199,7 +275,8 @@ class Texts(Values):
                 things = dict(zip(names, self.parts(key, len(names)), strict=True))
                 return self.of(e.body, self.bind(scope, things))
 
-        return Table(tuple(self.test(*over) for over in overs), entry)
+        domains = tuple(self.test(*x) for x in overs) if overs[1:] else self.domains(*overs[0])
+        return Table(domains, entry)
 
     def altered(self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope) -> Thing:
         if not path:
@@ -220,54 +297,43 @@ class Texts(Values):
                 return self.narrowed(thing) if isinstance(thing, Code) else thing
             case Variable(name):
                 return self.variable(attribute(name))
-            case Substituted(inner, around):
-                given: dict[str, Meaning] = {
-                    f"{i}": Substituted(a, scope) for i, a in enumerate(e.args)
-                }
-                if isinstance(inner, s.Lambda):
-                    return self.of(
-                        inner.body,
-                        around.inside(dict(zip(inner.names, given.values(), strict=True))),
-                    )
-                if given and isinstance(inner, s.Apply):
-                    inner, around = (
-                        replace(inner, args=tuple(map(s.Apply, given))),
-                        around.inside(given),
-                    )
-                return self.of(inner, around)
+            case Substituted() if found := self.unfolded(e, scope):
+                return self.of(*found)
             case _:
                 pass
         value = None if e.args else self.known(e, scope)
+        if isinstance(value, frozenset):
+            self.types.titles.setdefault(value, e.name)
         if isinstance(value, frozenset) and (sort := self.types.sort(e.name, value)):
             return self.all_of(typed("sort", sort))
         if isinstance(meaning, Defined) and not isinstance(value, ModelValue | str):
-            return self.defined(meaning, e, scope)
+            return definitions.applied(self, meaning, e, scope)
+        if meaning in self.instances:
+            return self.literal(value)
         if isinstance(value, int):
             return self.constant(e.name, BOOL if isinstance(value, bool) else INT, value)
+        if sort := self.types.sort_of(value):
+            return self.constant(e.name, typed("sort", sort), value)
         made = self.literal(value)
         if isinstance(made, Code) and made.how[:1] == ("set",):
-            if only(self.element(made)).kind in ("int", "sort"):
+            if only(self.element(made)).kind in ("int", "sort", "label"):
                 return self.constant(e.name, made.type, value)
         return made
 
-    def is_set(self, name: str) -> bool:
-        """Whether a variable is a ``Set``: of records, which come and go one by one."""
-        form = only(self.fields.types.get(name, NEVER))
-        if form.kind != "set" or self.fields.keys.get(name) or name in self.types.lessons.whole:
-            return False
-        return {f.kind for f in form.of} == {"record"}
-
     def variable(self, name: str, keys: tuple[str, ...] = (), depth: int = 0) -> Thing:
         state = self.state
-        if state == "next":
-            if not self.nexts or name not in self.nexts:
+        if state in ("next", "middle"):
+            given = self.nexts if state == "next" else self.middle
+            if not given or name not in given:
                 raise beyond("a variable that is read before it has a value")
             with self.seen("self"):
-                return self.nexts[name]()
+                return given[name]()
         text = f"{state}.{name}" + (f"[{', '.join(keys)}]" if keys else "")
         if depth == len(self.fields.keys[name]):
             type_ = self.types.join(self.fields.types[name])
-            return self.narrowed(Code(text, type_, how=("field", text), loose=self.is_set(name)))
+            return self.narrowed(
+                Code(text, type_, how=("field", text), loose=self.fields.is_set(name, self.types))
+            )
         domains = self.fields.keys[name][depth]
 
         def entry(key: Code) -> Thing:
@@ -278,70 +344,30 @@ class Texts(Values):
 
     def keyed(self, key: Code, domains: Sequence[Code]) -> Iterator[str]:
         for part, over in zip(self.parts(key, len(domains)), domains, strict=True):
-            self.types.join(part.type, self.element(over))
-            yield self.taken_for(part, frozenset(f for f in part.type if f.kind != "none")).text
+            of = self.element(over)
+            inner = self.unboxed(self.plain(part), family(only(of)))
+            if self.types.join(inner.type, of) != self.types.join(of):
+                raise Never
+            yield self.widened(inner, of).text
 
     # ------------------------------------------------------------------------- definitions
-    def defined(self, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
-        """A call of the method that a definition becomes; where it cannot be one, its body."""
-        if (extreme := extreme_of(self.machine, defined)) is not None:
-            return sets.extreme(self, self.test(e.args[0], scope), *extreme)
-        definition, level = defined.definition, self.levels.of_definition(defined)
-        body = unfold(defined, e, scope)
-        if body is None or len(self.open) > DEEPEST or mentions(body[0], definition.name):
-            raise beyond("recursion")
-        apart = defined.scope.module is not None and not level & (NEXT | PRIMED | LOCAL)
-        apart &= not any(p.arity for p in definition.parameters)
-        self.open.append(defined)
-        try:
-            if apart and not (self.state == "next" and level & NOW):
-                with suppress(Never):
-                    if made := self.called(defined, e.name, [self.of(a, scope) for a in e.args]):
-                        return made
-            return self.of(*body)
-        finally:
-            self.open.pop()
 
-    def called(self, defined: Defined, name: str, things: list[Thing]) -> Code | None:
-        if any(isinstance(x, Table) or is_open(x.type) for x in things):
-            return None
-        args = [self.firm(x) if x.loose else x for x in map(self.plain, things)]
-        key = (defined, *[x.type for x in args])
-        if key not in self.helpers:
-            with self.knowing(), self.seen("self"):
-                self.used, self.facts = frozenset(), {}
-                made = self.helper(defined, name, [x.type for x in args])
-            if made is None:
-                return None
-            self.helpers[key] = made
-        helper = self.helpers[key]
-        self.risks += helper.risky
-        owner = "after" if self.state == "after" else "self"
-        return Code(f"{owner}.{helper.name}({', '.join(x.text for x in args)})", helper.result)
-
-    def helper(self, defined: Defined, name: str, types: list[Type]) -> Helper | None:
-        definition, risks = defined.definition, self.risks
-        assert not isinstance(definition.body, s.Instance)
-        given = {
-            p.name: self.local(p.name, t) for p, t in zip(definition.parameters, types, strict=True)
-        }
-        lines, made = self.block(definition.body, self.bind(defined.scope, given))
-        if isinstance(made, Table) or made is TRUE or made is FALSE or is_open(made.type):
-            return None
-        if made.loose or made.yes or re.fullmatch(r"(min|max)\(\w+, \w+\)", made.text):
-            return None
-        parameters = {x.text: x.type for x in given.values()}
-        name = self.member(re.sub(r"\W", "", name) or "operator")
-        return Helper(name, parameters, made.type, lines, definition.comment, self.risks > risks)
-
-    def block(self, e: s.Expr, scope: Scope) -> tuple[list[str], Thing]:
-        """The statements that return the value of an expression, and that value."""
+    def block(
+        self, e: s.Expr, scope: Scope, result: Type | None = None, *, tables: bool = False
+    ) -> tuple[list[str], Thing]:
+        """The statements that return the value of an expression, and that value. A function is
+        returned as text if a type of ``result`` is given; with ``tables``, if its domain varies."""
         named: list[tuple[str, str]] = []
         while isinstance(e, s.Let):
             scope = self.let(e, scope, named)
             e = e.body
         made = self.of(e, scope)
-        lines = [f"return {made.text}"] if isinstance(made, Code) else []
+        if result is not None:
+            made = self.firm(made)
+            made = self.widened(made, self.types.join(made.type, result))
+        elif tables and isinstance(made, Table) and any(x.value is None for x in made.domains):
+            made = self.plain(made)
+        lines = returning(made) if isinstance(made, Code) else []
         for name, text in reversed(named):
             if mentioned(name, "\n".join(lines)):
                 lines.insert(0, f"{name} = {text}")
@@ -376,3 +402,10 @@ def is_primed(e: s.Expr, name: str) -> bool:
     if isinstance(e, s.Apply) and e.name in ("'", "UNCHANGED"):
         return bool(mentions(e, name))
     return any(is_primed(inner, name) for inner, _ in children(e))
+
+
+def returning(made: Code) -> list[str]:
+    if made.how[:1] != ("if",) or len(made.text) < 80:
+        return [f"return {made.text}"]
+    _, test, a, b = made.how
+    return [f"if {test.text}:", *(f"    {line}" for line in returning(a)), *returning(b)]

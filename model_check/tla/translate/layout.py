@@ -58,6 +58,16 @@ def inside(text: str, indent: str) -> list[str]:
             continue
         if separator == ", ":
             return [line for part in parts for line in closed(laid_out(part, indent))]
+        if separator == " else ":
+            lines = []
+            for part in (parts[0], *(f"else {x}" for x in parts[1:])):
+                value, *tests = [part] if len(indent + part) <= WIDTH else split(part, " if ")
+                lines += [
+                    x
+                    for each in (value, *(f"if {c}" for c in tests))
+                    for x in laid_out(each, indent)
+                ]
+            return lines
         lines = laid_out(parts[0], indent)
         for part in parts[1:]:
             lines += laid_out(separator.strip() + " " + part, indent)

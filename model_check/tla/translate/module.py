@@ -4,75 +4,112 @@ from __future__ import annotations
 
 import json
 import re
-import textwrap
-from collections import Counter
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from pathlib import Path
 
 from ....spec import lang
+from ....spec.lang.errors import Span
+from ....spec.lang.recursion import DEEPEST
 from ...explore.search import Limits
 from .. import syntax as s
 from ..check import check
 from ..errors import TlaError
 from ..evaluate.machine import Machine
-from ..evaluate.values import Value, in_order
-from ..model import Claim, Formula, Model
-from ..names import Defined
-from ..temporal import Reader
-from .actions import Method, Methods
-from .code import TRUE, mentioned
-from .expressions import Fields, Texts, placed
+from ..evaluate.values import ModelValue, Value, in_order
+from ..model import Formula, Model
+from ..names import Defined, Scope
+from .claims import Claims
+from .code import mentioned
+from .expressions import Texts
+from .fairness import Fairness
+from .fields import Fields
 from .layout import laid_out
-from .statements import Order
-from .trial import Rejected, tried
-from .types import Again, Lessons, Never, Record, Sort, Type, Types, beyond, typed
-from .words import attribute, class_name, cleaned, docstring, remark
+from .protocol import Protocol
+from .refinement import Abstract, abstract_of, refine
+from .trial import NOT_COMPARED, Rejected, Trial, tried
+from .types import (
+    Again,
+    Lessons,
+    Never,
+    Record,
+    Sort,
+    Types,
+    beyond,
+    placed,
+    reason_of,
+    typed,
+)
+from .words import attribute, class_name, commented, docstring
 
-__all__ = ["write"]
+__all__ = ["Imported", "Omission", "imported", "write"]
 
 MOST_ROUNDS = 25
+MOST_ATTEMPTS = 100
 
 
 def write(model: Model) -> str:
     """The text of a specification with the same states, which has been tried beside the module.
 
     **Errors** TlaError for what our language has no words for, with its place."""
+    return imported(model).text
+
+
+@dataclass(frozen=True, slots=True)
+class Omission:
+    """A claim, or a part of it, that the specification does not make."""
+
+    claim: str
+    reason: str
+    at: Span
+
+    def __str__(self) -> str:
+        return f"{self.claim} ({Path(self.at.file).name}:{self.at.line}), for {self.reason}"
+
+
+@dataclass(frozen=True, slots=True)
+class Imported:
+    text: str
+    left: list[Omission]
+
+    @property
+    def warnings(self) -> list[str]:
+        return [f"Left out: {x}." for x in self.left] + [NOT_COMPARED] * (NOT_COMPARED in self.text)
+
+
+def imported(model: Model) -> Imported:
+    """As :func:`write`, with what is left out."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
-    for what, claim in (
-        ("VIEW", model.view),
-        *[("ACTION_CONSTRAINT", c) for c in model.action_constraints],
-    ):
-        if claim is not None:
-            with placed(claim.formula):
-                raise beyond(what)
     check(replace(model, symmetry=[]), limits=Limits(states=1))  # what is wrong is said as such
     machine, lessons = Machine(model), Lessons()
     with placed(model.next[0]), machine.explained():
-        while True:
+        for _ in range(MOST_ATTEMPTS):
             writer = _Writer(machine, lessons)
             try:
                 writer.settle()
-                return writer.text(*tried(model, writer.text(), writer.claims))
+                return Imported(writer.text(*tried(writer.trial())), writer.left())
             except Again:
                 continue
             except Rejected as rejected:
                 writer.blame(rejected)
+        raise beyond("a module whose types are not found")
 
 
 class _Writer:
+    protocol: Protocol
+    claims: Claims
+    fairness: Fairness
+
     def __init__(self, machine: Machine, lessons: Lessons) -> None:
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
-        self.name = class_name(root.module.name)
-        defined = [n for n, m in root.scope.names.items() if isinstance(m, Defined)]
-        self.types, self.fields = Types(lessons, [*defined, *machine.names]), Fields()
+        self.name = class_name(root.module.name, "Module")
+        defined = [d.name for module in root.library.read.values() for d in module.definitions]
+        self.types = Types(lessons, [*defined, *machine.names])
+        self.fields = Fields([attribute(name) for name in machine.names])
         self.t = Texts(machine, self.types, self.fields)
-        self.methods: dict[str, list[str]] = {}
-        self.claims: dict[str, str] = {}  # the claim that each method stands for
-        self.comments: dict[str, str] = {}
-        for module in root.library.read.values():
-            for name, said in module.remarks:
-                self.comments[name] = f"{self.comments.get(name, '')} {said}".strip()
+        self.abstracts: dict[tuple[str, s.Expr], Abstract | None] = {}
+        self.others: dict[Protocol, str] = {}  # the classes that are refined, and by which claim
         given = [
             n
             for n, c in root.constants.items()
@@ -85,152 +122,140 @@ class _Writer:
 
     def settle(self) -> None:
         """Write all methods until that changes no type."""
+        assert self.model.next is not None
+        cuts = [(c.formula, c.scope) for c in self.model.action_constraints]
+        initial = self.machine.conjunction(self.model.initial)
         for _ in range(MOST_ROUNDS):
             before = self.types.changes
-            self.types.names = {self: self.name}
-            self.variables()  # classes are named after the fields that hold them
+            self.types.names, self.others = {self: self.name}, {}
             self.t = Texts(self.machine, self.types, self.fields)
-            self.methods, self.claims = {}, {}
-            self.actions()
+            self.protocol = Protocol(self.name, self.root.module.comment, self.t)
+            self.protocol.behave(initial, self.model.next, cuts)
             if self.types.changes == before:
-                self.properties()
+                self.properties(self.model.next)
             if self.types.changes == before:
                 return
         raise beyond("values that nest ever deeper")
 
-    def order(self) -> Order:
-        return Order({h.name: "\n".join(h.lines) for h in self.t.helpers.values()})
-
-    def blame(self, rejected: Rejected) -> None:
-        """Leave out the claims that need a method which our language does not take.
-
-        **Errors** TlaError if more than claims need it."""
-        order = self.order()
-        users = [
-            n
-            for n, lines in self.methods.items()
-            if rejected.method in {n, *order.names("\n".join(lines))}
-        ]
-        error = beyond(rejected.reason)
-        if not users or not all(name in self.claims for name in users):
-            found = self.root.scope.find(re.sub(r"_\d*$", "", rejected.method))
-            error.span = found.definition.at if isinstance(found, Defined) else None
-            raise error
-        self.lessons.left.update({self.claims[name]: rejected.reason for name in users})
-
-    # ----------------------------------------------------------------------------- methods
-    def method(
-        self, head: str, given: dict[str, Type], result: str, said: str, body: list[str]
-    ) -> list[str]:
-        parameters = "".join(f", {name}: {self.types.text(t, name)}" for name, t in given.items())
-        lines = [
-            *laid_out(f"def {head}{parameters}) -> {result}:", "    "),
-            *docstring(said, " " * 8),
-        ]
-        for line in body or ["pass"]:
-            lines += laid_out(line.lstrip(), " " * (8 + len(line) - len(line.lstrip())))
-        return [*lines, ""]
-
-    def actions(self) -> None:
-        assert self.model.next is not None
-        initial = self.machine.conjunction(self.model.initial)
-        first = Methods(self.t, first=True).of(*initial, Method("init", unnamed=False))
-        if len(first) != 1 or len(first[0].nexts) != len(self.machine.names):
-            with placed(self.model.initial[0][0]):
-                raise beyond("a disjunction of initial states")
-        found = Methods(self.t).of(*self.model.next, Method("Next"))
-        self.methods["init"] = self.action("init", first[0])
-        total, seen = Counter(m.name for m in found), Counter[str]()
-        for m in found:
-            seen[m.name] += 1
-            name = self.t.member(m.name + f"_{seen[m.name]}" * (total[m.name] > 1))
-            said = m.comment if seen[m.name] == 1 else f"Another case of {m.name}."
-            self.methods[name] = ["    @action", *self.action(name, replace(m, comment=said))]
-
-    def action(self, name: str, m: Method) -> list[str]:
-        body = self.order().lines(m.body)
-        given = {n: t for n, t in m.parameters.items() if mentioned(n, "\n".join(body))}
-        return self.method(f"{name}(self", given, "None", m.comment, body)
-
-    def properties(self) -> None:
-        t, left = self.t, self.lessons.left
-        t.nexts, t.state, t.used, t.facts = None, "self", frozenset(), {}
-        for claim in self.model.constraints:
-            self.claimed("constraint", claim, [(claim.formula, claim.scope)])
-        for claim in (*self.model.invariants, *self.model.properties):
-            if claim.name in left:
-                continue
+    def properties(self, step: Formula) -> None:
+        model, lessons = self.model, self.lessons
+        self.claims = Claims(self.protocol, self.refined)
+        for claim in model.constraints:
+            self.claims.add("constraint", claim)
+        for claim in (*model.invariants, *model.properties):
             try:
-                if claim in self.model.invariants:
-                    self.claimed("invariant", claim, [(claim.formula, claim.scope)])
-                    continue
-                parts = Reader(self.machine).parts(claim)
-                self.claimed("invariant", claim, parts.invariants)
-                self.claimed("step_invariant", claim, parts.steps)
+                if claim.name not in lessons.left:
+                    self.claims.add("invariant" * (claim in model.invariants), claim)
             except TlaError as error:
-                left[claim.name] = error.message.partition(", for a spec")[0]
+                lessons.left[claim.name] = reason_of(error)
                 raise Again from error
-            for what, said in (("initial states", parts.initial), ("the long run", parts.long_run)):
-                if said:
-                    t.notes.add(f"Left out: what {claim.name} says of {what}.")
+        if self.protocol.asserts and "Assert" not in lessons.left:
+            self.claims.assertions(step)
+        needed = any(x.long_run for x in self.claims.marked.values())
+        self.fairness = Fairness(self.protocol, needed=needed)
+        try:
+            self.fairness.write()
+        except TlaError as error:
+            if needed:
+                lessons.unfair = reason_of(error)
+                raise Again from error
+            self.fairness.texts = []
+            self.t.notes.add("The fairness is not carried over; no claim here depends on it.")
 
-    def claimed(self, mark: str, claim: Claim, formulas: list[Formula]) -> None:
-        if not formulas:
-            return
-        t = self.t
-        with t.knowing():
-            try:
-                body, made = t.block(*t.opened(*self.machine.conjunction(formulas)))
-            except Never:
-                raise beyond("a claim that never has a value") from None
-        if made is TRUE:
-            t.notes.add(f"The types say what {claim.name} says.")
-            return
-        name = t.member(claim.name)
-        after = f", after: {self.name}" * (mark == "step_invariant")
-        lines = self.method(f"{name}(self{after}", {}, "bool", self.above(claim.name), body)
-        self.methods[name] = [f"    @{mark}", *lines]
-        if mark != "constraint":
-            self.claims[name] = claim.name
+    def refined(self, claim: str, e: s.Expr, scope: Scope) -> str:
+        """The name of a method marked ``@refines`` for this formula, if it can be one."""
+        if claim in self.lessons.unfolded:
+            return ""
+        try:
+            if (claim, e) not in self.abstracts:
+                self.abstracts[claim, e] = abstract_of(self.t, e, scope)
+            if (abstract := self.abstracts[claim, e]) is None:
+                return ""
+            other, name = refine(self.protocol, abstract, claim)
+        except (TlaError, Never) as error:
+            self.lessons.unfolded.add(claim)
+            raise Again from error
+        self.others[other] = claim
+        return name
 
-    # -------------------------------------------------------------------------------- text
-    def above(self, name: str) -> str:
-        found = self.root.scope.find(name)
-        return (
-            found.definition.comment if isinstance(found, Defined) else self.comments.get(name, "")
+    def left(self) -> list[Omission]:
+        model, said = self.model, {x.claim for x in self.claims.marked.values()}
+        places = {c.name: c.at for c in (*model.invariants, *model.properties)}
+        found = [
+            Omission(name, why, places.get(name, self.root.module.at))
+            for name, why in self.lessons.left.items()
+        ]
+        for (name, why), e in self.claims.left.items():
+            found.append(
+                Omission(
+                    "a part of " * (name in said) + name,
+                    why,
+                    places[name] if e.at is s.NOWHERE else e.at,
+                )
+            )
+        found += [
+            Omission("an Assert", "an Assert that is no conjunct of an action", at)
+            for at in self.t.asserts
+        ]
+        found += [
+            Omission(
+                f"deadlock, and claims on the steps that {c.name} cuts",
+                "an ACTION_CONSTRAINT, which becomes a guard",
+                c.at,
+            )
+            for c in model.action_constraints
+        ]
+        if view := model.view:
+            found.append(
+                Omission(view.name, "a VIEW: states that it takes for one count apart", view.at)
+            )
+        return found + [Omission(c.name, "POSTCONDITION", c.at) for c in [model.postcondition] if c]
+
+    def trial(self) -> Trial:
+        partly = {name for name, _ in self.claims.left}
+        return Trial(
+            self.model,
+            self.text(),
+            self.claims.marked,
+            set(self.lessons.left),
+            partly,
+            self.fairness.owed,
         )
 
-    def variables(self) -> list[str]:
-        lines, types = list[str](), self.types
-        for variable in self.machine.names:
-            if (name := attribute(variable)) not in self.fields.types:
-                continue
-            text = types.text(self.fields.types[name], name)
-            keys = [
-                types.text(self.t.element(x), self.called(x.value))
-                for xs in self.fields.keys[name]
-                for x in xs
-            ]
-            if keys:
-                text = (
-                    f"Map[tuple[{', '.join(keys)}], {text}]"
-                    if keys[1:]
-                    else f"Map[{keys[0]}, {text}]"
-                )
-            elif self.t.is_set(name):
-                text = text.replace("frozenset", "Set", 1)
-            said, line = self.above(variable), f"{name}: {text}"
-            if remark(said) and len(line + remark(said)) < 92:
-                lines.append(f"    {line}  # {remark(said)}")
-            else:
-                lines += [*commented(" ".join(cleaned(said)), "    "), *laid_out(line, "    ")]
-        for record in types.records.values():
-            self.declared(record, "")
-        return lines
+    def blame(self, rejected: Rejected) -> None:
+        """Take back a guess, or leave out the claims that need a method which will not do.
 
-    def called(self, value: Value) -> str:
-        return next((n for n, c in self.root.constants.items() if c.value == value), "Key")
+        **Errors** TlaError if more than claims need it."""
+        lessons, marked = self.lessons, self.claims.marked
+        deep = [
+            n
+            for n, depth in lessons.depths.items()
+            if rejected.method.startswith(n) and depth < DEEPEST
+        ]
+        users = self.protocol.users(rejected.method) if rejected.owner in ("", self.name) else []
+        refining = {c for p, c in self.others.items() if p.name == rejected.owner}
+        refining |= {marked[n].claim for n in users if n in marked and marked[n].mark == "refines"}
+        if rejected.code == "BP518" and deep:
+            lessons.depths |= {n: min(DEEPEST, lessons.depths[n] * 3 // 2) for n in deep}
+        elif rejected.code == "BP516" and not lessons.ambiguous:
+            lessons.ambiguous = True
+        elif not lessons.no_bags and "Bag[" in self.text():
+            lessons.no_bags = True
+        elif refining:
+            lessons.unfolded |= refining
+        elif rejected.code == "fairness" or (users and set(users) <= set(self.fairness.added)):
+            lessons.unfair = rejected.reason
+        elif users and all(n in marked and marked[n].mark != "constraint" for n in users):
+            lessons.left.update({marked[n].claim: rejected.reason for n in users})
+        else:
+            error, found = (
+                beyond(rejected.reason),
+                self.root.scope.find(re.sub(r"_\d*$", "", rejected.method)),
+            )
+            error.span = found.definition.at if isinstance(found, Defined) else None
+            raise error
 
+    # -------------------------------------------------------------------------------- text
     def declared(self, what: object, name: str) -> list[str]:
         types = self.types
         if isinstance(what, Sort):
@@ -240,46 +265,47 @@ class _Writer:
                 base = (
                     f"{'QuorumOf' if meet else 'SubsetOf'}[{types.text(typed('sort', what.base))}]"
                 )
-            said = docstring(self.above(what.name), "    ") or [f'    """One of the set {name}."""']
+            said = docstring(self.protocol.above(what.name), "    ") or [
+                f'    """One of the set {name}."""'
+            ]
             return [f"class {name}({base}):", *said]
         if isinstance(what, Record):
             fields = [f"    {attribute(n)}: {types.text(t, n)}" for n, t in what.fields.items()]
             return ["@record", f"class {name}:", *(fields or ['    """Its class says it all."""'])]
+        if isinstance(what, tuple):
+            union = types.text(frozenset(what), spelled=True)
+            return (
+                [f"{name} = {union}"]
+                if len(name + union) < 97
+                else laid_out(f"{name} = ({union})", "")
+            )
         assert isinstance(what, frozenset)
         return [
             f"class {name}(Enum):",
-            *(f"    {types.label(x)} = {json.dumps(str(x))}" for x in in_order(what)),
+            *(
+                f"    {types.label(x)} = {json.dumps(x if type(x) is int else str(x))}"
+                for x in in_order(what)
+            ),
         ]
 
     def text(self, expected: str = "", compared: str = "") -> str:
         t, types, module = self.t, self.types, self.root.module
-        body = [line for lines in self.methods.values() for line in lines]
-        needed = self.order().names("\n".join(body))
-        for h in t.helpers.values():
-            if h.name in needed:
-                body += self.method(
-                    f"{h.name}(self", h.parameters, types.text(h.result), h.comment, h.lines
-                )
-        constants = {c.text[5:]: c for c in t.constants.values() if c.text[5:] in needed}
-        body = [
-            f"class {self.name}(Protocol):",
-            *(docstring(module.comment, "    ") or [f'    """The module {module.name}."""']),
-            "",
-            *(f"    {name} = Const[{types.text(c.type)}]()" for name, c in constants.items()),
-            *[""] * bool(constants),
-            *self.variables(),
-            "",
-            *body[:-1],
-        ]
-        blocks: dict[object, str] = {self: "\n".join(body)}
+        own = "\n\n\n".join(p.text() for p in (*self.others, self.protocol))
+        constants = {
+            c.text[5:]: c for c in t.constants.values() if f" {c.text[5:]} = Const[" in own
+        }
+        blocks: dict[object, str] = {self: own}
         while more := [
             x
             for x, n in types.names.items()
-            if x not in blocks and mentioned(n, bare(*blocks.values()))
+            if x not in blocks
+            and not isinstance(x, int | str)
+            and mentioned(n, bare(*blocks.values()))
         ]:
             blocks |= {x: "\n".join(self.declared(x, types.names[x])) for x in more}
         sorts = sorted((x for x in types.sorts.values() if x in blocks), key=lambda x: bool(x.base))
         labels = [x for x in blocks if isinstance(x, frozenset)]
+        unions = [x for x in blocks if isinstance(x, tuple)]
         settings = {
             "sizes": [f"{types.names[x]}: {len(x.members)}" for x in sorts if not x.base],
             "quorums": [
@@ -290,37 +316,69 @@ class _Writer:
             "constants": [f'"{name}": {self.value(c.value)}' for name, c in constants.items()],
         }
         classes = [
-            blocks[x] for x in (*sorts, *labels, *types.records.values(), self) if x in blocks
+            blocks[x]
+            for x in (*sorts, *labels, *types.records.values(), *unions, self)
+            if x in blocks
         ]
         text = "\n\n\n".join([*classes, "\n".join(self.models(settings, expected, compared))])
+        standard = ["from dataclasses import replace"] * mentioned("replace", bare(text))
+        standard += ["from enum import Enum"] * bool(labels)
         head = [
             f'"""The module {module.name}, carried over from TLA+."""',
             "",
             "from __future__ import annotations",
             "",
-            *(["from enum import Enum", ""] if labels else []),
-            *imported([name for name in lang.__all__ if mentioned(name, bare(text))]),
+            *standard,
+            *[""] * bool(standard),
+            *import_lines([name for name in lang.__all__ if mentioned(name, bare(text))]),
         ]
         return "\n".join([*head, "", "", text]) + "\n"
 
     def models(self, settings: dict[str, list[str]], expected: str, compared: str) -> list[str]:
-        left = [f"Left out: {name}, for {why}." for name, why in self.lessons.left.items()]
-        given = [f'name="{self.root.module.name}"', f"protocol={self.name}"]
+        """Within a constraint nothing is shown of the long run: that gets a model of its own."""
+        model, marked, title = self.model, self.claims.marked, self.root.module.name
+        variants = self.protocol.variants
+        given = [f"protocol={self.name}"]
         given += [f"{name}={{{', '.join(parts)}}}" for name, parts in settings.items() if parts]
-        given += ["deadlock=True"] * self.model.configuration.deadlock
-        given += [f"expect={expected}"] * bool(expected)
-        return [
-            *(
-                line
-                for note in (*left, *sorted(self.t.notes), compared)
-                for line in commented(note, "")
-            ),
-            "MODELS = [",
-            "    Model(",
-            *(line for setting in given for line in laid_out(f"{setting},", " " * 8)),
-            "    ),",
-            "]",
-        ]
+        given += ["deadlock=True"] * (model.configuration.deadlock and not model.action_constraints)
+        fair = [f"fairness=[{', '.join(dict.fromkeys(self.fairness.texts))}]"] * bool(
+            self.fairness.texts
+        )
+        expect = [f"expect={expected}"] * bool(expected)
+        models = [[f'name="{title}"', *given, *fair, *expect]]
+        if (
+            model.constraints
+            and expected.startswith("Holds")
+            and any(x.long_run for x in marked.values())
+        ):
+            safety = [
+                n
+                for n, x in marked.items()
+                if not x.long_run and x.mark != "constraint" and n not in variants
+            ]
+            models = [
+                [f'name="{title}"', *given, f"properties={json.dumps(safety)}", *expect],
+                ['name="in the long run"', *given, *fair, "slow=True"],
+            ]
+        for claim, (name, _) in variants.items():
+            models.append(
+                [
+                    f'name="{claim}"',
+                    f"protocol={name}",
+                    *given[1:],
+                    f'properties=["{claim}"]',
+                    *fair * marked[claim].long_run,
+                ]
+            )
+        notes = (*(f"Left out: {x}." for x in self.left()), *sorted(self.t.notes), compared)
+        lines = [*(line for note in notes for line in commented(note, "")), "MODELS = ["]
+        for parts in models:
+            lines += [
+                "    Model(",
+                *(line for x in parts for line in laid_out(f"{x},", " " * 8)),
+                "    ),",
+            ]
+        return [*lines, "]"]
 
     def value(self, value: Value, first: int | None = None) -> str:
         """As a model gives it: elements by their numbers."""
@@ -331,6 +389,8 @@ class _Writer:
                 else "set()"
             )
         sort = self.types.sort_of(value)
+        if not sort and isinstance(value, str | ModelValue):
+            return self.t.label(value).text
         return str(sort.members.index(value) + (first or not sort.ordered) if sort else value)
 
 
@@ -339,11 +399,7 @@ def bare(*texts: str) -> str:
     return re.sub(r'(?s:""".*?""")|"[^"\n]*"|#.*', "", "\n".join(texts))
 
 
-def commented(text: str, indent: str) -> list[str]:
-    return textwrap.wrap(text, 100, initial_indent=f"{indent}# ", subsequent_indent=f"{indent}# ")
-
-
-def imported(names: list[str]) -> list[str]:
+def import_lines(names: list[str]) -> list[str]:
     """One import, each name on a line of its own where they do not fit."""
     line = f"from ballotproof.spec.lang import {', '.join(names)}"
     if len(line) <= 100:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..names import Scope, Substituted
-from . import bags, sets
+from . import actions, bags, choice, definitions, sets
 from .code import (
     ADD,
     ATOM,
@@ -25,7 +26,8 @@ from .code import (
     number,
     plus,
 )
-from .types import BOOL, INT, Never, beyond, typed
+from .library import definition_of
+from .types import BOOL, EMPTY, INT, Form, Never, beyond, only, typed
 
 if TYPE_CHECKING:
     from .expressions import Texts
@@ -55,10 +57,24 @@ def applied(t: Texts, e: s.Apply, scope: Scope) -> Thing:
         case "SelectSeq", (a, b):
             return selected(t, t.sequence(t.of(a, scope)), Substituted(b, scope))
         case "Assert", _:
-            t.notes.add(f"Left out: the Assert in line {e.at.line}.")
+            t.asserts[e.at] = None
             return TRUE
         case "PrintT", _:
             return TRUE
+        case "ENABLED", (a,):
+            return actions.enabled(t, a, scope)
+        case "FoldLeft", (op, base, over):
+            return definitions.folded(t, op, base, over, scope)
+        case "FoldSet", (op, base, over) if made := definitions.summed(t, op, base, over, scope):
+            return made
+        case name, args if name in bags.OPERATORS and not t.types.lessons.no_bags:
+            return bags.OPERATORS[name](t, *[t.code(x, scope) for x in args])
+        case name, _ if name not in OPERATORS and (
+            found := definition_of(name, t.levels.find(e, scope)[0])
+        ):
+            return definitions.applied(t, found, replace(e, name=found.definition.name), scope)
+        case "Nat" | "Int" | "Real" | "STRING" | "Seq", _:
+            raise beyond("a choice from an infinite set")
         case name, args if name in OPERATORS:
             return OPERATORS[name](t, *[t.of(x, scope) for x in args])
         case _:
@@ -81,7 +97,8 @@ def reckoned(sign: str, level: int, t: Texts, left: Thing, right: Thing) -> Code
     a, b = t.integer(left), t.integer(right)
     if level == ADD and b.how == ("number",):
         return plus(a, b.value if sign == "+" else -b.value)
-    return Code(f"{a.at(level)} {sign} {b.at(level + 1)}", INT, level)
+    t.risks += sign in ("%", "//") and not b.value
+    return Code(f"{a.at(level)} {sign} {b.at(level + 1)}", INT, level, how=(sign, a, b))
 
 
 def opposite(t: Texts, of: Thing) -> Code:
@@ -90,14 +107,14 @@ def opposite(t: Texts, of: Thing) -> Code:
 
 
 def ordered(sign: str, t: Texts, left: Thing, right: Thing) -> Code:
-    a, b = t.present(left), t.present(right)
+    a, b = t.present(left, "int"), t.present(right, "int")
     t.types.join(a.type, b.type)
     return compared(a, sign, b)
 
 
 def of_sets(sign: str, level: int, t: Texts, left: Thing, right: Thing) -> Code:
-    a, b = t.firm(t.present(left)), t.firm(t.present(right))
-    type_ = t.types.join(a.type, b.type)
+    type_, (a, b) = t.alike(t.firm(t.present(left)), t.firm(t.present(right)))
+    a, b = (x if t.element(x) or x.how[:1] == ("field",) else t.set_of([]) for x in (a, b))
     if b.how == ("set",) or a.how == ("set",):
         empty, other = (b, a) if b.how == ("set",) else (a, b)
         return {"|": other, "&": empty, "-": a}[sign]
@@ -118,12 +135,20 @@ def union(t: Texts, of: Thing) -> Code:
 
 
 def size(t: Texts, of: Thing) -> Code:
-    return Code(f"len({t.present(of).text})", INT)
+    code = t.plain(of)
+    code = t.sequence(code) if Form("none", ()) in code.type else t.present(code, "set", "seq")
+    form = only(code.type)
+    if code.how[:1] == ("range",):
+        return Code(f"max({plus(reckoned('-', ADD, t, code.how[2], code.how[1]), 1).text}, 0)", INT)
+    return number(len(form.of)) if form.kind == "tuple" else Code(f"len({code.text})", INT)
 
 
 def concatenated(t: Texts, left: Thing, right: Thing) -> Code:
-    a, b = t.sequence(left), t.sequence(right)
-    return Code(f"{a.at(ADD)} + {b.at(TIMES)}", t.types.join(a.type, b.type), ADD)
+    type_, (a, b) = t.alike(t.sequence(left), t.sequence(right))
+    if EMPTY in (a.type, b.type):
+        return b if a.type == EMPTY else a
+    last = Code(b.how[1], type_) if b.how[:1] == ("sequence",) and a.type == type_ else b
+    return Code(f"{a.at(ADD)} + {last.at(TIMES)}", type_, ADD)
 
 
 def sliced(t: Texts, of: Thing, low: Thing, high: Thing | None = None) -> Code:
@@ -157,7 +182,6 @@ def values_of(t: Texts, f: Thing) -> Code:
 
 
 OPERATORS: dict[str, Callable[..., Thing]] = {
-    **bags.OPERATORS,
     "TRUE": lambda _: TRUE,
     "FALSE": lambda _: FALSE,
     "BOOLEAN": lambda _: Code("frozenset({False, True})", typed("set", BOOL), how=("all",)),
@@ -182,8 +206,8 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "ToSet": values_of,
     "Cardinality": size,
     "IsFiniteSet": lambda _, __: TRUE,
-    "Max": lambda t, a: sets.extreme(t, t.present(a), "max", None),
-    "Min": lambda t, a: sets.extreme(t, t.present(a), "min", None),
+    "Max": lambda t, a: choice.extreme(t, t.present(a), "max", None),
+    "Min": lambda t, a: choice.extreme(t, t.present(a), "min", None),
     "Len": size,
     "Head": lambda t, q: t.entry(q, number(1)),
     "Last": lambda t, q: t.entry(q, size(t, q)),

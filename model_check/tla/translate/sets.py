@@ -8,20 +8,19 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from .. import syntax as s
-from ..evaluate.levels import children
 from ..evaluate.sets import Integers, Subsets
 from ..evaluate.values import in_order
 from ..names import Native, Scope
-from .code import FALSE, OR, TRUE, Code, Table, Thing, compared, joined, negated, number
-from .types import BOOL, INT, Form, Never, beyond, only, typed
+from .code import FALSE, OR, TRUE, Code, Table, Thing, compared, joined, negated, number, plus
+from .types import BOOL, INT, Form, Never, beyond, family, is_open, only, typed
 
 if TYPE_CHECKING:
     from .expressions import Texts
 
-__all__ = ["Loops", "belongs", "bound", "chosen", "extreme", "within"]
+__all__ = ["Loops", "belongs", "bound", "within"]
 
 MOST_CHOICES = 8
-"""Subsets of so many elements, and functions of so many arguments, are gone through."""
+"""Up to so many elements, subsets are a sort, and a function is chosen entry by entry."""
 
 
 @dataclass(slots=True)
@@ -76,44 +75,80 @@ class Loops:
                 return t.tuple_of([self.each(name, part, around) for part in parts])
             case s.RecordSet(fields):
                 return t.record({n: self.part(n, of, around) for n, of in fields})
-            case s.FunctionSet(domain, to):
-                over = t.test(domain, around)
-                if not over.value or len(over.value) > MOST_CHOICES:
-                    raise beyond("a choice among all functions of a large or changing set")
-                if (form := only(t.element(over))).kind == "sort":
-                    raise t.types.no_sort(form.of)
-                t.notes.add(f"The choice of a function in line {inner.at.line} is for this model.")
-                return t.listed(
-                    {k: self.each(f"{name}_{k}", to, around) for k in in_order(over.value)}
-                )
+            case s.FunctionSet():
+                return self.function(name, inner, around)
             case s.Apply("SUBSET", (of,)):
                 return self.subset(name, t.test(of, around))
+            case s.Filter(over, test) if isinstance(over.domain, s.FunctionSet):
+                inside, item = self.bind([over], around)
+                self.where(t.test(test, inside))
+                return item
             case _:
-                return self.through(name, t.test(e, scope))
+                pass
+        items = t.test(e, scope)
+        return (
+            t.plain(items.how[1])
+            if items.how[:1] == ("set",) and len(items.how) == 2 and is_open(items.type)
+            else self.through(name, items)
+        )
 
     def part(self, name: str, e: s.Expr, scope: Scope) -> Thing:
-        if isinstance(e, s.SetLiteral) and len(e.items) == 1 and isinstance(e.items[0], s.String):
+        if isinstance(e, s.SetLiteral) and len(e.items) == 1:
             return self.t.of(e.items[0], scope)
         return self.each(name, e, scope)
 
-    def subset(self, name: str, of: Code) -> Code:
+    def function(self, name: str, e: s.FunctionSet, scope: Scope) -> Thing:
         t = self.t
-        members = t.types.members(t.element(of)) or of.value if t.element(of) else ()
-        if members is None or len(members) > MOST_CHOICES:
-            raise beyond("a choice among all subsets of a large or changing set")
-        subsets = Subsets(frozenset(members)).force()
-        sort = t.types.sort(f"{t.types.text(t.element(of))}Set", subsets)
-        made = self.through(
-            name, t.all_of(typed("sort", sort)) if sort else t.plain(t.literal(subsets))
-        )
+        overs = t.domains(e.domain, scope)
+        if isinstance(e.range, s.SetLiteral) and len(e.range.items) == 1:
+            value = t.of(e.range.items[0], scope)
+            return Table(overs, lambda _: value)
+        shape = Table(overs, lambda key: key)
+        over, places = t.domain(shape), t.as_range(shape)
+        if not t.element(over):
+            return t.tuple_of([])
+        if (form := only(t.element(over))).kind == "sort" and type(form.of.members[0]) is int:
+            raise t.types.no_sort(form.of)
+        if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
+            entries = {k: self.each(f"{name}_{k}", e.range, scope) for k in in_order(over.value)}
+            return Table(overs, t.listed(entries).entry)
+        values = self.source(t.test(e.range, scope))
+        if places is not None:
+            low = places.how[1].value
+            text = f"sequences({values.text}, {plus(places.how[2], 1 - low).text})"
+            return self.through(
+                name, Code(text, typed("set", typed("seq", t.element(values), low)))
+            )
+        keys = self.source(over)
+        type_ = typed("set", typed("fun", (t.element(keys), t.element(values))))
+        f = self.through(name, Code(f"functions({keys.text}, {values.text})", type_))
+        return Table(overs, partial(t.entry, f), ("pairs", f))
+
+    def source(self, over: Code) -> Code:
+        """A set whose elements can be stored."""
+        form = only(self.t.element(over))
+        return self.t.firm(over) if form.kind == "sort" and form.of.base else over
+
+    def subset(self, name: str, of: Code) -> Code:
+        t, of = self.t, self.source(of)
+        element, sort = t.element(of), None
+        if not element:
+            return t.set_of([])
+        if (form := only(element)).kind == "sort" and len(form.of.members) <= MOST_CHOICES:
+            sort = t.types.sort(
+                f"{t.types.text(element)}Set", Subsets(frozenset(form.of.members)).force()
+            )
+        if sort is None:
+            return self.through(
+                name, Code(f"subsets({of.text})", typed("set", typed("set", element)))
+            )
+        made = self.through(name, t.all_of(typed("sort", sort)))
         self.where(t.every([made], lambda x: t.inside(x, of)))
         return made
 
 
 def bound(t: Texts, e: s.Expr, scope: Scope) -> Code:
-    """Quantifiers, CHOOSE, and sets that are made element by element."""
-    if isinstance(e, s.Choose):
-        return chosen(t, e, scope, t.plain)
+    """Quantifiers, and sets that are made element by element."""
     loops = Loops(t)
     with t.knowing():
         try:
@@ -136,8 +171,11 @@ def bound(t: Texts, e: s.Expr, scope: Scope) -> Code:
                 if isinstance(e, s.Quantified)
                 else t.set_of([])
             )
+    test = joined("and", loops.tests)
     if not loops.names:
-        return t.set_of([made])
+        return t.plain(t.either(test, lambda: t.set_of([made]), lambda: t.set_of([])))
+    if test is TRUE and [x.text for x, _ in loops.names] == [made.text]:
+        return t.firm(loops.names[0][1])
     inner = f"{made.text} {loops}"
     return Code(f"frozenset({inner})", typed("set", made.type), how=("each", inner))
 
@@ -154,46 +192,10 @@ def quantified(loops: Loops, e: s.Quantified, scope: Scope) -> Code:
     made = t.test(body, scope)
     if made is (TRUE if every else FALSE):
         return made
+    if not loops.names:
+        test = joined("and", loops.tests)
+        return joined("or", [negated(test), made]) if every else joined("and", [test, made])
     return Code(f"{'all' if every else 'any'}({made.text} {loops})", BOOL)
-
-
-def chosen(t: Texts, e: s.Choose, scope: Scope, part: Callable[[Thing], Code]) -> Code:
-    """The least: a sort from which something is chosen has an order."""
-    loops = Loops(t)
-    t.risks += 1
-    with t.knowing():
-        inside, item = loops.bind([e.bound], scope)
-        loops.where(t.test(e.body, inside))
-        made = part(item)
-        nothing = frozenset(form for form in made.type if form.kind == "none")
-        if nothing:
-            missing = Code(f"any({t.is_of(made, nothing).text} {loops})", BOOL)
-            least = partial(chosen, t, e, scope, lambda x: t.present(part(x)))
-            return t.plain(t.either(missing, lambda: Code("None", nothing), least))
-        form, x = only(made.type), t.local("x", made.type).text
-    if form.kind == "label":
-        among = f"{x} for {x} in {t.types.text(made.type)} if any({made.text} == {x} {loops})"
-        return Code(f"tuple({among})[0]", made.type)
-    if form.kind == "sort" and not form.of.base:
-        form.of.ordered = True
-    elif form.kind != "int":
-        raise beyond("CHOOSE among values without an order")
-    return Code(f"min({made.text} {loops})", made.type)
-
-
-def extreme(t: Texts, over: Code, word: str, default: int | None) -> Code:
-    of = t.element(over)
-    if not of:
-        if default is None:
-            raise Never
-        return number(default)
-    inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.at(OR)}"
-    if default is not None:
-        return Code(f"{word}(({inner}), default={default})", t.types.join(of, INT))
-    if over.how[:1] == ("set",) and len(over.how) == 3:
-        return Code(f"{word}({over.how[1].text}, {over.how[2].text})", of)
-    t.risks += 1
-    return Code(f"{word}({inner})", of)
 
 
 # -------------------------------------------------------------------------------- membership
@@ -209,13 +211,27 @@ def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
             tests = [lambda: belongs(t, a, around, x), lambda: negated(belongs(t, b, around, x))]
             return t.junction("and", tests)
         case s.Apply("SUBSET", (of,)):
-            return if_present(t, x, lambda y: within(t, y, of, around))
+            return if_present(t, x, "set", lambda y: within(t, y, of, around))
+        case s.Apply("\\cap", parts):
+            return t.junction("and", [partial(belongs, t, part, around, x) for part in parts])
+        case s.Apply("UNION", (s.Image(body, bounds),)):
+            each = s.Quantified("\\E", bounds, s.Apply("\\in", (s.Apply("the value"), body)))
+            return t.test(each, t.bind(around, {"the value": x}))
+        case s.Apply("UNION", (s.SetLiteral(parts),)):
+            return t.junction("or", [partial(belongs, t, part, around, x) for part in parts])
+        case s.Filter(s.Bound((name,), over), body) if over and is_described(t, over, around):
+            tests = [
+                lambda: belongs(t, over, around, x),
+                lambda: t.test(body, t.bind(around, {name: x})),
+            ]
+            return t.junction("and", tests)
         case s.Apply("Seq", (of,)) if isinstance(t.levels.find(inner, around)[0], Native):
-            return if_present(t, x, lambda y: within(t, t.sequence(y), of, around))
+            return if_present(t, x, "seq", lambda y: within(t, t.sequence(y), of, around))
         case s.Apply("\\X", parts):
             return if_present(
                 t,
                 x,
+                "seq",
                 lambda y: joined(
                     "and",
                     (
@@ -226,11 +242,18 @@ def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
             )
         case s.FunctionSet():
             test = partial(is_function, t, inner, around)
-            return test(x) if isinstance(x, Table) else if_present(t, x, test)
+            return (
+                test(x) if isinstance(x, Table) or t.classes(x) else if_present(t, x, "seq", test)
+            )
         case s.RecordSet(fields):
             return is_record(t, dict(fields), around, t.plain(x))
         case s.Apply("BOOLEAN"):
-            return t.is_of(t.plain(x), BOOL)
+            return if_present(t, x, "bool", lambda _: TRUE)
+        case s.Apply("STRING") if only((code := t.plain(x)).type).kind == "label":
+            members = t.types.members(code.type) or ()
+            return t.inside(x, t.set_of([t.label(m) for m in members if isinstance(m, str)]))
+        case s.Apply() if (found := t.unfolded(inner, around)) and is_described(t, *found):
+            return belongs(t, *found, x)
         case _:
             pass
     if isinstance(known := t.known(e, scope), Integers):
@@ -238,6 +261,7 @@ def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
         return if_present(
             t,
             x,
+            "int",
             lambda y: (
                 compared(t.integer(y), ">=", number(0)) if natural else t.is_of(t.integer(y), INT)
             ),
@@ -259,10 +283,39 @@ def either_way(t: Texts, parts: Sequence[s.Expr], scope: Scope, x: Code) -> Code
     )
 
 
-def if_present(t: Texts, x: Thing, test: Callable[[Code], Code]) -> Code:
+def is_described(t: Texts, e: s.Expr, scope: Scope) -> bool:
+    """Whether a set may be too large to be built, and says by its form what is in it."""
+    e, scope = t.opened(e, scope)
+    match e:
+        case s.FunctionSet() | s.RecordSet() | s.Apply("SUBSET" | "Seq" | "Nat" | "Int" | "\\X"):
+            return True
+        case s.Filter(s.Bound(_, inner)) | s.Apply("UNION", (s.Image(inner),)) if inner:
+            return is_described(t, inner, scope)
+        case s.Apply("\\cup" | "\\cap" | "\\", parts):
+            return any(is_described(t, part, scope) for part in parts)
+        case s.Apply() if found := t.unfolded(e, scope):
+            return is_described(t, *found)
+        case _:
+            return False
+
+
+def if_present(t: Texts, x: Thing, kind: str, test: Callable[[Code], Code]) -> Code:
+    """Whether a value is of a family, and passes a test."""
     code = t.plain(x)
-    there = t.is_of(code, [form for form in code.type if form.kind not in ("none", "label")])
-    return t.junction("and", [lambda: there, lambda: test(t.present(code))])
+    if kind == "seq" and Form("none", ()) in code.type:
+        t.sequence(code)
+
+    def is_one(form: Form) -> bool:
+        if form.kind == "sort":
+            return kind == ("set" if form.of.base else type(form.of.members[0]).__name__)
+        return kind == ("seq" if form.kind == "bag" else family(form)) or form == t.types.box_in(
+            code.type, kind
+        )
+
+    there = t.is_of(code, filter(is_one, code.type))
+    if kind == "int" and (numbers := t.types.numbers(only(code.type))):
+        there = t.inside(code, t.set_of([t.label(n) for n in numbers]))
+    return t.junction("and", [lambda: there, lambda: test(t.present(code, kind))])
 
 
 def within(t: Texts, items: Code, e: s.Expr, scope: Scope) -> Code:
@@ -271,19 +324,18 @@ def within(t: Texts, items: Code, e: s.Expr, scope: Scope) -> Code:
 
 def is_function(t: Texts, e: s.FunctionSet, scope: Scope, f: Thing) -> Code:
     if isinstance(f, Table):
-        inner, around = t.opened(e.domain, scope)
-        several = f.domains[1:] and isinstance(inner, s.Apply) and inner.name == "\\X"
-        overs = (
-            [t.code(x, around) for x, _ in children(inner)]
-            if several
-            else [t.code(e.domain, scope)]
-        )
-        pairs = zip(f.domains, overs, strict=False)
+        overs = t.domains(e.domain, scope)
+        pairs = [*zip(f.domains, overs, strict=False)]
+        if len(overs) != len(f.domains):
+            pairs = [(t.domain(f), t.code(e.domain, scope))]
         same = [t.equal(a, b) for a, b in pairs if a.value is None or a.value != b.value]
         return joined(
             "and", [*same, t.every(f.domains, lambda k: belongs(t, e.range, scope, f.entry(k)))]
         )
     own, over = t.domain(f), t.code(e.domain, scope)
+    if own.how[:1] != ("range",):
+        entries = t.every([own], lambda k: belongs(t, e.range, scope, t.entry(f, k)))
+        return joined("and", [t.equal(own, over), entries])
     if over.how[:1] == ("range",) and over.how[1].text == own.how[1].text:
         own, over = own.how[2], over.how[2]
     return joined("and", [t.equal(own, over), within(t, t.sequence(f), e.range, scope)])
@@ -298,7 +350,5 @@ def is_record(t: Texts, fields: dict[str, s.Expr], scope: Scope, x: Code) -> Cod
         tests = [partial(fits, form, name) for name in fields]
         return t.junction("and", [lambda: t.is_of(t.plain(x), [form]), *tests])
 
-    records = [
-        r for r in t.types.records.values() if {*r.fields, *(r.tag or ())[:1]} == set(fields)
-    ]
+    records = [r for r in t.classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     return t.junction("or", [partial(of_class, Form("record", r)) for r in records])

@@ -10,27 +10,65 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from .code import Code, mentioned, negated
+from .code import FALSE, OR, TRUE, UNION, Code, joined, mentioned, negated
+from .context import Helper
+from .types import BOOL
 
-__all__ = ["Branch", "Line", "Order", "Statement", "Write"]
+__all__ = [
+    "Assertion",
+    "Branch",
+    "Draw",
+    "Line",
+    "Order",
+    "Statement",
+    "Write",
+    "reaches",
+    "writes",
+]
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
     """A guard; with a ``name``, the value of a local."""
 
-    text: str
+    code: Code
     name: str = ""
+
+    @property
+    def text(self) -> str:
+        return self.code.text
+
+
+@dataclass(frozen=True, slots=True)
+class Draw:
+    """A parameter takes each element of a set."""
+
+    name: str
+    over: Code
+
+    @property
+    def text(self) -> str:
+        """Nothing if its type says it all."""
+        return "" if self.over.how[:1] == ("all",) else f"{self.name} in {self.over.at(UNION)}"
+
+
+@dataclass(frozen=True, slots=True)
+class Assertion:
+    """It has no text in the action: an invariant says that it holds."""
+
+    code: Code
+    text: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Write:
-    """``how`` is ``=``, or a method such as ``add``."""
+    """``how`` is ``=``, or a method such as ``add``; perhaps in a ``loop``."""
 
     variable: str
     keys: tuple[str, ...]
     how: str
     value: str
+    loop: str = ""
 
     def __str__(self) -> str:
         target = f"self.{self.variable}" + (f"[{', '.join(self.keys)}]" if self.keys else "")
@@ -38,7 +76,7 @@ class Write:
             return f"{target}.{self.how}({self.value})"
         for sign in "+-|":
             rest = self.value.removeprefix(f"{target} {sign} ")
-            if rest != self.value and re.fullmatch(r"[\w.]+|\{[^{}]*\}", rest):
+            if rest != self.value and re.fullmatch(r"[\w.]+|\{[^{}]*\}|[\w.]+\([^()]*\)", rest):
                 return f"{target} {sign}= {rest}"
         return f"{target} = {self.value}"
 
@@ -50,13 +88,41 @@ class Branch:
     orelse: tuple[Statement, ...]
 
 
-Statement = Line | Write | Branch
+Statement = Line | Draw | Assertion | Write | Branch
 
 
 def writes(x: Statement) -> set[str]:
     if isinstance(x, Branch):
         return set[str]().union(*map(writes, x.then + x.orelse))
     return {x.variable} if isinstance(x, Write) else set()
+
+
+def reaches(parts: Sequence[Statement], *, failure: bool = False) -> Code:
+    """Whether some choice leads to the end of statements without locals; with ``failure``, to an
+    assertion that is false."""
+    if not parts:
+        return FALSE if failure else TRUE
+    first = parts[0]
+    if isinstance(first, Branch) and not changes_only(first):
+        a, b = (reaches([*arm, *parts[1:]], failure=failure) for arm in (first.then, first.orelse))
+        ways = [joined("and", [first.test, a]), joined("and", [negated(first.test), b])]
+        return a if a.text == b.text else joined("or", ways)
+    rest = reaches(parts[1:], failure=failure)
+    match first:
+        case Line(code):
+            return joined("and", [code, rest])
+        case Assertion(code) if failure:
+            return joined("or", [negated(code), rest])
+        case Draw(name, over) if rest is not FALSE:
+            return Code(f"any({rest.text} for {name} in {over.at(OR)})", BOOL)
+        case _:
+            return rest
+
+
+def changes_only(x: Statement) -> bool:
+    return (
+        all(map(changes_only, x.then + x.orelse)) if isinstance(x, Branch) else isinstance(x, Write)
+    )
 
 
 def assuming(parts: Sequence[Statement], test: Code, truth: bool) -> tuple[Statement, ...]:
@@ -70,10 +136,10 @@ def assuming(parts: Sequence[Statement], test: Code, truth: bool) -> tuple[State
 
 
 class Order:
-    """``helpers`` has the text of each method that may be called."""
+    """``helpers`` are the methods that may be called."""
 
-    def __init__(self, helpers: Mapping[str, str]) -> None:
-        self.helpers = helpers
+    def __init__(self, helpers: Mapping[object, Helper]) -> None:
+        self.helpers = {h.name: "\n".join(h.lines) for h in helpers.values()}
         self.made = 0
 
     def names(self, text: str) -> set[str]:
@@ -89,7 +155,9 @@ class Order:
         return self.names(" ".join([*x.keys, x.value]) if isinstance(x, Write) else x.text)
 
     def lines(self, parts: Sequence[Statement]) -> list[str]:
-        blocks = [self.text(x) for x in parts if not writes(x) and not getattr(x, "name", "")]
+        blocks = [
+            self.text(x) for x in parts if not writes(x) and not (isinstance(x, Line) and x.name)
+        ]
         blocks.append(self.effects([x for x in parts if writes(x)]))
         for x in reversed(parts):  # a local stands just before what needs it
             if isinstance(x, Line) and x.name:
@@ -99,8 +167,10 @@ class Order:
         return [line for block in blocks for line in block]
 
     def text(self, x: Statement) -> list[str]:
+        if isinstance(x, Write) and x.loop:
+            return [f"{x.loop}:", f"    {x}"]
         if not isinstance(x, Branch):
-            return [f"require({x.text})" if isinstance(x, Line) else str(x)]
+            return [str(x)] if isinstance(x, Write) else [f"require({x.text})"] * bool(x.text)
         test, then, orelse = x.test, self.lines(x.then), self.lines(x.orelse)
         if not then:
             test, then, orelse = negated(test), orelse, then
@@ -154,6 +224,10 @@ class Order:
 
         lines = []
         for x in sorted(parts, key=lambda x: not x.value.startswith(("Map(", "fill("))):
+            if x.loop:  # it needs nothing that changes
+                lines += self.text(x)
+                written.add(x.variable)
+                continue
             keys = tuple(kept(key, "key") for key in x.keys)
             lines.append(str(Write(x.variable, keys, x.how, kept(x.value, f"new_{x.variable}"))))
             written.add(x.variable)

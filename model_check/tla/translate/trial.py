@@ -5,99 +5,192 @@ from __future__ import annotations
 import re
 import sys
 import tempfile
-from collections.abc import Mapping
-from dataclasses import replace
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
 from pathlib import Path
 
+from ....spec import lang
 from ....spec.lang.errors import BallotproofError
 from ...answers.document import violations_of
 from ...answers.verdict import Verdict
 from ...check import check as check_ours
+from ...check import simulate
 from ...engine import Engine
+from ...examination import Walks
 from ...explore.claims import Kind
 from ...explore.search import Limits
 from ...frontend.discover import find
+from ...frontend.read import read
 from ..check import check
-from ..model import Model
+from ..model import Claim, Model
+from .claims import Marked
 
-__all__ = ["Rejected", "tried"]
+__all__ = ["NOT_COMPARED", "Rejected", "Trial", "loaded", "tried"]
 
 COMPARED = 5_000
 """Both are searched for as many whole levels as have about so many states."""
+WIDEST = 20
+"""So many times more are taken to get past the initial states."""
+NOT_COMPARED = "Not compared with the module: it has too many states within a step or two."
 COUNTED = Limits(states=2_000_000, seconds=10)
 """So far the module alone is searched for what the model must yield."""
+WALKS = Walks(seed=1, number=20, steps=100)
+"""Beyond the compared states, these look for deeper recursions, and a CHOOSE with two answers."""
 
 
 class Rejected(Exception):
-    """The text is no specification, or another one; ``method`` is where, if that is known."""
+    """The text is no specification, or another one. ``method`` of the class ``owner`` is where, and
+    ``code`` the diagnostic, as far as they are known."""
 
-    def __init__(self, reason: str, method: str = "") -> None:
+    def __init__(self, reason: str, method: str = "", owner: str = "", code: str = "") -> None:
         super().__init__(reason)
-        self.reason, self.method = reason, method
+        self.reason, self.method, self.owner, self.code = reason, method, owner, code
 
 
-def tried(model: Model, text: str, claims: Mapping[str, str]) -> tuple[str, str]:
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """Claims are left out ``partly``, or ``dropped`` whole. ``owed`` are invariants of the module
+    on which the fairness of the text rests."""
+
+    model: Model
+    text: str
+    marked: Mapping[str, Marked]
+    dropped: set[str]
+    partly: set[str]
+    owed: list[Claim]
+
+    def module(self, limits: Limits, *, safety: bool = True, keep_going: bool = True) -> Verdict:
+        claims = {x.claim for x in self.marked.values()}
+        model = replace(self.model, symmetry=[], postcondition=None, view=None)
+        model.invariants = [
+            *(c for c in model.invariants if c.name not in self.dropped),
+            *self.owed,
+        ]
+        model.properties = [
+            c
+            for c in model.properties
+            if c.name in claims or (c.name not in self.dropped | self.partly)
+        ]
+        deadlock = False if model.action_constraints else None
+        verdict = check(
+            model, limits=limits, keep_going=keep_going, safety=safety, deadlock=deadlock
+        ).verdict
+        if {v.name for v in violations_of(verdict)} & {c.name for c in self.owed}:
+            raise Rejected("fairness of steps that Next does not have", code="fairness")
+        return verdict
+
+    def broken(self, verdict: Verdict, depth: int) -> dict[str, int]:
+        """After how many steps each claim of the text is broken, in its states or steps."""
+        found: dict[str, int] = {}
+        for name, steps in broken(verdict, depth).items():
+            part = self.marked.get(name, Marked(name, ""))
+            if not part.late:
+                found[part.claim] = min(steps, found.get(part.claim, steps))
+        return found
+
+    def differs(self, claim: str) -> Rejected:
+        method = next((m for m, x in self.marked.items() if x.claim == claim), "")
+        return Rejected("a claim whose translation has another verdict", method)
+
+
+def tried(trial: Trial) -> tuple[str, str]:
     """What the model is to expect, and a remark if the two were not compared to the end.
-    ``claims`` has the name in the module of each method that is one. **Errors** Rejected."""
-    model = replace(model, symmetry=[], postcondition=None)
-    model.invariants = [c for c in model.invariants if c.name in claims.values()]
-    model.properties = [c for c in model.properties if c.name in claims.values()]
+
+    **Errors** Rejected."""
     limits = Limits(states=COMPARED)
-    theirs = check(model, limits=limits, keep_going=True, safety=True).verdict
-    if not theirs.evidence.complete and theirs.evidence.levels:
-        limits = Limits(depth=len(theirs.evidence.levels))
-        theirs = check(model, limits=limits, keep_going=True, safety=True).verdict
-    mine = checked(text, limits)
+    theirs = trial.module(limits)
+    if theirs.evidence.complete:
+        limits = Limits(states=theirs.evidence.states + COMPARED)
+    else:
+        limits = Limits(depth=max(2, len(theirs.evidence.levels)), states=WIDEST * COMPARED)
+        theirs = trial.module(limits)
+    if theirs.evidence.states >= WIDEST * COMPARED:
+        with loaded(trial.text) as models:
+            for model in models:
+                read(model.protocol, model)
+        return "", NOT_COMPARED
+    complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
+    with loaded(trial.text) as (model, *variants):
+        others = [check_ours(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
+        mine = check_ours(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
+        if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
+            simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=COUNTED.seconds))
+        first = (
+            check_ours(model, engine=Engine.INTERPRET, limits=limits)
+            if violations_of(mine)[1:]
+            else mine
+        )
     if mine.evidence.states != theirs.evidence.states:
         counts = f"{mine.evidence.states:,} in the place of {theirs.evidence.states:,}"
         raise Rejected(f"a module whose translation has other states ({counts})")
-    depth = limits.depth or sys.maxsize
-    for name, _ in broken(mine, claims, depth).items() ^ broken(theirs, {}, depth).items():
-        method = next((m for m, claim in claims.items() if claim == name), "")
-        raise Rejected("a claim whose translation has another verdict", method)
-    said = f"Compared with the module for the first {theirs.evidence.states:,} states."
-    if theirs.evidence.complete or violations_of(mine):
-        return expectation(mine, {}), said * (not theirs.evidence.complete)
-    whole = check(model, limits=COUNTED, safety=True).verdict
-    return expectation(whole, {claim: method for method, claim in claims.items()}), said
+    for name, _ in trial.broken(mine, depth).items() ^ broken(theirs, depth).items():
+        raise trial.differs(name)
+    late = any(x.late for x in trial.marked.values())
+    if late and complete and not violations_of(theirs):
+        there = {v.name for v in violations_of(trial.module(limits, safety=False))}
+        here = {trial.marked[v.name].claim for x in (mine, *others) for v in violations_of(x)}
+        for name in sorted((here - there) | (there - here - trial.partly)):
+            raise trial.differs(name)
+    said = (
+        ""
+        if complete
+        else f"Compared with the module for the first {theirs.evidence.states:,} states."
+    )
+    if violations_of(first):
+        return expectation(first, {name: name for name in trial.marked}), said
+    whole = theirs if complete else trial.module(COUNTED, safety=not late, keep_going=False)
+    parts = Counter(x.claim for x in trial.marked.values())
+    return expectation(
+        whole,
+        {
+            x.claim: m
+            for m, x in trial.marked.items()
+            if parts[x.claim] == 1 and x.claim not in trial.partly and not variants
+        },
+    ), said
 
 
-def broken(verdict: Verdict, names: Mapping[str, str], depth: int) -> dict[str, int]:
+def broken(verdict: Verdict, depth: int) -> dict[str, int]:
     """After how many steps each claim is broken; engines differ in what they see of the edge."""
     steps = {
         v.name if v.kind is not Kind.DEADLOCK else "": v.counterexample.steps
         for v in violations_of(verdict)[::-1]
     }
-    return {names.get(name, name): n for name, n in steps.items() if n < depth - 1}
+    return {name: n for name, n in steps.items() if n < depth - 1}
 
 
-def expectation(verdict: Verdict, names: Mapping[str, str]) -> str:
+def expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
+    """Nothing if it is not known which of the ``methods`` is broken."""
     for first in violations_of(verdict):
         if first.kind is Kind.DEADLOCK:
             return f"Deadlocks(steps={first.counterexample.steps})"
-        return (
-            f'Violated("{names.get(first.name, first.name)}", steps={first.counterexample.steps})'
-        )
+        steps = f", steps={first.counterexample.steps}" * (first.kind is not Kind.LIVENESS)
+        return f'Violated("{methods[first.name]}"{steps})' if first.name in methods else ""
     evidence = verdict.evidence
     return f"Holds(states={evidence.states:_}, depth={evidence.depth})" * evidence.complete
 
 
-def checked(text: str, limits: Limits) -> Verdict:
+@contextmanager
+def loaded(text: str) -> Iterator[list[lang.Model]]:
+    """The models of a text. **Errors** Rejected, also for mistakes that it makes in here."""
     paths = list(sys.path)
     with tempfile.TemporaryDirectory(prefix="imported_") as folder:
         path = Path(folder, f"{Path(folder).name}.py")
         path.write_text(text, encoding="utf-8")
         try:
-            model = replace(find(str(path))[0].model, symmetry=False)
-            return check_ours(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
+            yield [replace(x.model, symmetry=False) for x in find(str(path))]
         except BallotproofError as error:
             place = re.search(
-                rf"{path.name}:(\d+):\d+: (?:error\S* )?(.*?)(?:, in `|$)", str(error), re.M
+                rf"{path.name}:(\d+):\d+: (?:error\[(\w+)\]: )?(.*?)(?:, in `|$)", str(error), re.M
             )
-            above = "\n".join(text.splitlines()[: int(place[1]) if place else 0])
+            line, code, said = place.groups("") if place else ("0", "", str(error))
+            above = "\n".join(text.splitlines()[: int(line) + (code == "BP518")])
             methods = re.findall(r"^    def (\w+)", above, re.MULTILINE) or [""]
-            reason = f"what our language does not take ({place[2] if place else error})"
-            raise Rejected(reason, methods[-1]) from error
+            owners = re.findall(r"^class (\w+)", above, re.MULTILINE) or [""]
+            reason = f"what our language does not take ({said})"
+            raise Rejected(reason, methods[-1], owners[-1], code) from error
         finally:
             sys.path[:] = paths
             sys.modules.pop(path.stem, None)

@@ -7,23 +7,25 @@ in the :class:`Lessons`, and all begins anew.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from .. import syntax as s
 from ..errors import TlaError, out_of_reach
 from ..evaluate.values import ModelValue, Value, in_order
 from .words import class_name, member_name
 
 __all__ = [
-    "BOOL", "INT", "NEVER", "Again", "Form", "Lessons", "Never", "Record", "Sort", "Type", "Types",
-    "beyond", "is_open", "only", "typed",
+    "BOOL", "EMPTY", "INT", "NEVER", "Again", "Form", "Lessons", "Never", "Record", "Sort", "Type",
+    "Types", "beyond", "family", "fits", "is_open", "only", "placed", "reason_of", "typed",
 ]  # fmt: skip
 
 
 class Form(NamedTuple):
     """``kind`` is int, bool, none or label (``of`` a value), sort, record, set, bag, seq (whose
-    first place has the number ``low``) or tuple."""
+    first place has the number ``low``), tuple, or fun: a function as a set of pairs."""
 
     kind: str
     of: Any = None
@@ -40,6 +42,8 @@ def typed(kind: str, of: Any = None, low: int = 1) -> Type:
 
 NEVER: Type = frozenset()
 INT, BOOL = typed("int"), typed("bool")
+EMPTY = typed("seq", NEVER)
+"""Of ``<<>>``, which is also the function of nothing, and the empty bag."""
 
 
 class Again(Exception):
@@ -55,14 +59,57 @@ def beyond(what: str) -> TlaError:
     return out_of_reach(f"{what}, for a specification with types,", advice)
 
 
+def reason_of(error: TlaError) -> str:
+    return error.message.partition(", for a spec")[0]
+
+
+@contextmanager
+def placed(e: s.Expr) -> Iterator[None]:
+    """Errors without a place get this one, if it is in a file."""
+    try:
+        yield
+    except TlaError as error:
+        if error.span is None and not e.at.file.startswith("<"):
+            error.span = e.at
+        raise
+
+
+def family(form: Form) -> object:
+    """Forms of one family have a common form. Others share a place only in boxes."""
+    return form.of if form.kind == "sort" else "seq" if form.kind in ("tuple", "fun") else form.kind
+
+
+def fits(a: Type, b: Type, *, exactly: bool = False) -> bool:
+    """Whether the text of a value can stand for one of a wider type. Inside a tuple, the front end
+    converts nothing: there the two have to agree ``exactly`` on None."""
+    if exactly and a and {f.kind for f in a} != {f.kind for f in b}:
+        return False
+
+    def one(f: Form, g: Form) -> bool:
+        if f.kind != g.kind or (f.low != g.low and f.of):
+            return False
+        if f.kind in ("tuple", "fun"):
+            return all(fits(x, y, exactly=True) for x, y in zip(f.of, g.of, strict=False))
+        return f.kind not in ("set", "seq", "bag") or fits(f.of, g.of, exactly=exactly)
+
+    return a <= b or all(any(one(f, g) for g in b) for f in a)
+
+
 def only(type_: Type) -> Form:
     return next(iter(type_)) if len(type_) == 1 else Form("several")
+
+
+def is_pair(form: Form) -> bool:
+    """Whether it is a tuple that no sequence is like."""
+    return (
+        form.kind == "tuple" and len({family(f) for part in form.of for f in part} - {"none"}) > 1
+    )
 
 
 def is_open(type_: Type) -> bool:
     """Whether some part of a type is still unknown; or it is a bag, which only a field can be."""
     inner = [f.of for f in type_ if f.kind in ("set", "seq")]
-    inner += [part for f in type_ if f.kind == "tuple" for part in f.of]
+    inner += [part for f in type_ if f.kind in ("tuple", "fun") for part in f.of]
     return all(f.kind in ("none", "bag") for f in type_) or any(map(is_open, inner))
 
 
@@ -78,22 +125,30 @@ class Sort:
 
 @dataclass(eq=False, slots=True)
 class Record:
-    """``tag`` is the field, with its value, that the class stands for."""
+    """``tag`` is the field, with its value, that the class stands for. A ``box`` holds one value
+    of that family: only records can share a place."""
 
     tag: tuple[str, Value] | None
     fields: dict[str, Type]
+    box: object = None
 
 
 @dataclass(slots=True)
 class Lessons:
-    """Sets that are no sorts, values that stand for None, fields that are no tags, variables that
-    are no ``Set``, and claims that are left out, with the reason."""
+    """What earlier attempts have shown."""
 
     no_sorts: set[frozenset[Value]] = field(default_factory=set)
-    nones: set[Value] = field(default_factory=set)
+    nones: set[Value] = field(default_factory=set)  # values that stand for None
+    no_nones: set[Value] = field(default_factory=set)  # and those that meet another which does
     no_tags: set[str] = field(default_factory=set)
-    whole: set[str] = field(default_factory=set)
-    left: dict[str, str] = field(default_factory=dict)
+    whole: set[str] = field(default_factory=set)  # variables that are no Set
+    maps: dict[str, int] = field(default_factory=dict)  # how many functions deep one is a Map
+    no_bags: bool = False
+    ambiguous: bool = False  # some CHOOSE has several answers
+    depths: dict[str, int] = field(default_factory=dict)  # of recursions
+    unfolded: set[str] = field(default_factory=set)  # refinements that are said as invariants
+    unfair: str = ""  # why the fairness is not carried over
+    left: dict[str, str] = field(default_factory=dict)  # claims, with the reason
 
 
 class Types:
@@ -104,6 +159,7 @@ class Types:
         self.records: dict[object, Record] = {}
         self.groups: dict[Value, frozenset[Value]] = {}  # labels that meet: an enumeration
         self.names: dict[object, str] = {}
+        self.titles: dict[frozenset[Value], str] = {}  # what the module calls constant sets
         self.changes = 0
 
     # ------------------------------------------------------------------------------- sorts
@@ -127,7 +183,7 @@ class Types:
         return (
             isinstance(value, ModelValue)
             and not taken
-            and not any(value in s for s in self.lessons.no_sorts)
+            and not any(value in x for x in self.lessons.no_sorts)
         )
 
     def sort_of(self, value: Value) -> Sort | None:
@@ -142,6 +198,19 @@ class Types:
     def group(self, label: Value) -> frozenset[Value]:
         return self.groups.setdefault(label, frozenset({label}))
 
+    def numbers(self, form: Form) -> list[int]:
+        """The numbers in an enumeration: processes are often a few of them and some names."""
+        return (
+            sorted(x for x in self.group(form.of) if type(x) is int) if form.kind == "label" else []
+        )
+
+    def no_bags(self) -> Again:
+        self.lessons.no_bags = True
+        return Again()
+
+    def box_in(self, type_: Type, kind: object) -> Form | None:
+        return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
+
     def members(self, type_: Type) -> list[Value] | None:
         """All values of a sort or an enumeration."""
         form = only(type_)
@@ -152,42 +221,77 @@ class Types:
     # ----------------------------------------------------------------------------- joining
     def join(self, *types: Type) -> Type:
         """The type that has the values of all these. **Errors** Again, TlaError."""
-        kinds: dict[str, list[Form]] = {}
-        for form in NEVER.union(*types):
-            kinds.setdefault("seq" if form.kind == "tuple" else form.kind, []).append(form)
+        forms = NEVER.union(*types)
+        if forms > EMPTY and any(f.kind == "bag" for f in forms):
+            forms -= EMPTY
+        if (
+            forms > EMPTY
+            and () not in self.lessons.no_nones
+            and any(f == Form("none", ()) or is_pair(f) for f in forms)
+        ):
+            forms = (forms - EMPTY) | typed("none", ())  # `<<>>` says that there is no pair
+        if forms > INT and any(map(self.numbers, forms)):
+            forms -= INT
+        kinds: dict[object, list[Form]] = {}
+        for form in forms:
+            kinds.setdefault(family(form), []).append(form)
         nones = kinds.pop("none", [])
-        if len(kinds) > 1 or len(kinds.get("sort", ())) > 1 or len(nones) > 1:
-            raise self.mixed(kinds)
-        found = [form for kind, forms in kinds.items() for form in self.merged(kind, forms)]
-        return frozenset([*nones, *found])
+        if len(nones) > 1:
+            other = in_order(f.of for f in nones if f.of != ())[0]
+            self.lessons.nones.discard(other)
+            self.lessons.no_nones.add(other)
+            raise Again
+        if len(kinds) > 1:
+            return frozenset([*nones, *self.mixed(kinds, bool(nones))])
+        return frozenset([*nones, *(f for kind, x in kinds.items() for f in self.merged(kind, x))])
 
-    def mixed(self, kinds: dict[str, list[Form]]) -> Exception:
+    def mixed(self, kinds: dict[object, list[Form]], optional: bool) -> list[Form]:
+        """A single name is None; names of several sets are one enumeration; all else is boxed."""
         labels = {label for form in kinds.get("label", ()) for label in self.group(form.of)}
-        named = {label for label in labels if isinstance(label, ModelValue)}
-        if len(kinds) > 1 and len(named or labels) == 1:
-            self.lessons.nones |= named or labels
-            return Again()
-        if "sort" in kinds:
-            return self.no_sort(*[form.of for form in kinds["sort"]])
-        return beyond("a place with values of several kinds")
+        named = {label for label in labels if isinstance(label, ModelValue)} or labels
+        if (
+            len(named) == 1
+            and not optional
+            and not named & (self.lessons.no_nones | self.lessons.nones)
+        ):
+            self.lessons.nones |= named
+            raise Again
+        if "bag" in kinds:
+            raise self.no_bags()
+        sorts = [kind for kind in kinds if isinstance(kind, Sort)]
+        others = [x for x in sorts if not isinstance(x.members[0], ModelValue)]
+        if others or kinds.keys() <= {*sorts, "label"}:
+            raise self.no_sort(*(others or sorts))
+        found = kinds.pop("record", [])
+        keys = [k for f in kinds.get("seq", ()) if f.kind == "fun" for k in f.of[0]]
+        if any(isinstance(k.of, str) for k in keys) and any(f.of.box is None for f in found):
+            raise beyond("a place with records and with functions of strings")
+        for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
+            box = self.records.setdefault(kind, Record(None, {}, kind))
+            self.widen(box.fields, "value", frozenset(kinds[kind]))
+            found.append(Form("record", box))
+        return found
 
-    def merged(self, kind: str, forms: list[Form]) -> list[Form]:
+    def merged(self, kind: object, forms: list[Form]) -> list[Form]:
         if kind == "label":
             groups = {self.group(form.of) for form in forms}
             whole = frozenset[Value]().union(*groups)
             self.changes += len(groups) > 1
             self.groups.update(dict.fromkeys(whole, whole))
-            return [Form(kind, in_order(whole)[0])]
+            return [Form("label", in_order(whole)[0])]
         if kind in ("set", "bag"):
-            return [Form(kind, self.join(*[form.of for form in forms]))]
+            return [Form(forms[0].kind, self.join(*[form.of for form in forms]))]
         if kind != "seq":
             return forms
         if all(form.kind == "tuple" and len(form.of) == len(forms[0].of) for form in forms):
             return [Form("tuple", tuple(map(self.join, *[form.of for form in forms])))]
-        if len({form.low for form in forms}) > 1:
-            raise beyond("a place with functions that begin at different numbers")
-        parts = [x for form in forms for x in (form.of if form.kind == "tuple" else [form.of])]
-        return [Form("seq", self.join(*parts), forms[0].low)]
+        lists = [form for form in forms if form.kind != "fun" and form.of]
+        pairs = [form.of for form in forms if form.kind == "fun"]
+        parts = [x for form in lists for x in (form.of if form.kind == "tuple" else [form.of])]
+        lows = {form.low for form in lists}
+        if pairs or len(lows) > 1:
+            return [Form("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
+        return [Form("seq", self.join(*parts), min(lows, default=1))]
 
     def widen(self, places: dict[str, Type], name: str, type_: Type) -> None:
         wider = self.join(places.get(name, NEVER), type_)
@@ -215,11 +319,15 @@ class Types:
         alike = [x for x in in_order(self.group(value)) if member_name(str(x)) == name]
         return name + "_" * alike.index(value)
 
-    def text(self, type_: Type, hint: str = "") -> str:
-        """The annotation. A class that has no name yet is called after the ``hint``."""
+    def text(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
+        """The annotation. A class that has no name yet is called after the ``hint``.
+        Unless it is to be ``spelled`` out, the union of all messages has a name."""
         records = [Form("record", r) for r in self.records.values() if Form("record", r) in type_]
         others = [form for form in type_ if form.kind not in ("record", "none")]
         parts = [self.form(form, hint) for form in (*records, *others)] or ["bool"]
+        tagged = [r for r in self.records.values() if r.tag]
+        if not spelled and tagged[2:] and tagged == [form.of for form in records]:
+            parts = [self.name(tuple(records), "Message")]
         return " | ".join(parts + ["None"] * any(form.kind == "none" for form in type_))
 
     def form(self, form: Form, hint: str) -> str:
@@ -227,7 +335,12 @@ class Types:
             case "sort":
                 return self.name(form.of, form.of.name)
             case "label":
-                return self.name(self.group(form.of), hint or "Label")
+                group = self.group(form.of)
+                return self.name(group, self.titles.get(group, hint or "Label"))
+            case "record" if (box := form.of.box) is not None:
+                return self.name(form.of, f"some {box.name if isinstance(box, Sort) else box}")
+            case "fun":
+                return f"frozenset[{self.form(Form('tuple', form.of), hint)}]"
             case "record":
                 return self.name(form.of, str(form.of.tag[1]) if form.of.tag else f"{hint} entry")
             case "set":

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, replace
+from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 
 from ..evaluate.sets import LazySet
@@ -26,66 +26,32 @@ from .code import (
     number,
     plus,
 )
-from .types import BOOL, INT, NEVER, Again, Form, Never, Record, Type, Types, beyond, only, typed
-from .words import attribute, safe
+from .context import Context, Helper
+from .types import (
+    BOOL,
+    EMPTY,
+    INT,
+    NEVER,
+    Again,
+    Form,
+    Never,
+    Record,
+    Type,
+    beyond,
+    family,
+    fits,
+    only,
+    typed,
+)
+from .words import attribute
 
-__all__ = ["Helper", "Values"]
+__all__ = ["Values"]
 
-TAGS = ("type", "mtype", "kind", "tag", "t")
+TAGS = ("type", "mtype", "kind", "tag", "t", "op")
 MOST_LISTED = 130
 
 
-@dataclass(slots=True)
-class Helper:
-    """A method with a value. It is ``risky`` if it may have none."""
-
-    name: str
-    parameters: dict[str, Type]
-    result: Type
-    lines: list[str]
-    comment: str = ""
-    risky: bool = False
-
-
-class Values:
-    """``used`` are the names of Python at the place being written, ``facts`` what tests have shown
-    there. ``risks`` counts texts that may have no value, and so stay behind their guards."""
-
-    def __init__(self, types: Types, members: Iterable[str]) -> None:
-        self.types = types
-        self.members = set(members)  # of the class
-        self.constants: dict[str, Code] = {}
-        self.helpers: dict[object, Helper] = {}
-        self.used: frozenset[str] = frozenset()
-        self.facts: Mapping[str, Type] = {}
-        self.risks = 0
-
-    # ------------------------------------------------------------------------------- names
-    @contextmanager
-    def knowing(self, facts: Mapping[str, Type] | None = None) -> Iterator[None]:
-        """Names and facts that are added in here are gone afterwards."""
-        before = self.used, self.facts
-        self.facts = {**self.facts, **(facts or {})}
-        try:
-            yield
-        finally:
-            self.used, self.facts = before
-
-    def local(self, wanted: str, type_: Type) -> Code:
-        name = unused(
-            "me" if wanted == "self" else safe(wanted), {*self.used, *self.types.names.values()}
-        )
-        self.used |= {name}
-        return Code(name, type_)
-
-    def member(self, wanted: str) -> str:
-        name = unused(safe(wanted), {*self.members, *self.types.names.values()})
-        self.members.add(name)
-        return name
-
-    def narrowed(self, code: Code) -> Code:
-        return replace(code, type=self.facts[code.text]) if code.text in self.facts else code
-
+class Values(Context):
     # --------------------------------------------------------------------------- constants
     def constant(self, name: str, type_: Type, value: Value) -> Code:
         """A ``Const`` that the model binds."""
@@ -111,11 +77,10 @@ class Values:
                     return self.constant(str(value), typed("sort", sort), value)
                 if value in types.lessons.nones:
                     return Code("None", typed("none", value), value=value)
-                type_ = types.join(typed("label", value))
-                return Code(f"{types.text(type_)}.{types.label(value)}", type_, value=value)
+                return self.label(value)
             case tuple():
                 return self.tuple_of([self.literal(x) for x in value])
-            case Function() if all(isinstance(key, str) for key in value):
+            case Function() if all(isinstance(key, str) and key.isidentifier() for key in value):
                 return self.record({key: self.literal(x) for key, x in value.items()})
             case Function():
                 return self.listed({key: self.literal(value[key]) for key in in_order(value)})
@@ -137,15 +102,17 @@ class Values:
 
     # ------------------------------------------------------------------------------ making
     def plain(self, thing: Thing) -> Code:
-        """As text: a function of numbers is a sequence."""
+        """As text: a function of a range is a sequence, any other a set of pairs."""
         if isinstance(thing, Code):
             return self.narrowed(thing)
+        if thing.how[:1] == ("pairs",):
+            return self.plain(thing.how[1])
         over = self.as_range(thing)
         if over is None:
             of = only(self.element(thing.domains[0]))
             if of.kind == "sort" and type(of.of.members[0]) is int:
                 raise self.types.no_sort(of.of)
-            raise beyond("a function inside of a value")
+            return self.pairs(thing)
         with self.knowing():
             i = self.local("i", INT)
             try:
@@ -155,6 +122,36 @@ class Values:
         type_ = typed("seq", entry.type, over.how[1].value)
         return Code(f"tuple({entry.text} for {i.text} in {over.text})", type_)
 
+    def pairs(self, table: Table) -> Code:
+        with self.knowing():
+            try:
+                if (
+                    len(how := table.domains[0].how) == 2
+                    and how[0] == "set"
+                    and not table.domains[1:]
+                ):
+                    key, loops = how[1], ""
+                else:
+                    key, loops = self.keys(table.domains, "k")
+                pair = self.tuple_of([key, table.entry(key)])
+            except Never:
+                return self.tuple_of([])
+        text = f"{pair.text} {loops}" if loops else f"{{{pair.text}}}"
+        return Code(f"frozenset({text})", typed("fun", only(pair.type).of))
+
+    def keys(self, overs: Sequence[Code], name: str) -> tuple[Code, str]:
+        """Any element of a product, and the loops that give it."""
+        if not all(map(self.element, overs)):
+            raise Never
+        names = [self.local(name, self.element(over)) for over in overs]
+        loops = " ".join(f"for {x.text} in {s.at(OR)}" for x, s in zip(names, overs, strict=True))
+        return self.key(names), loops
+
+    def pair_of(self, f: Code) -> tuple[Code, Code, str]:
+        """Any key of a set of pairs, its value, and the loop that gives them."""
+        k, v = map(self.local, "kv", map(self.types.join, only(f.type).of))
+        return k, v, f"for {k.text}, {v.text} in {f.at(OR)}"
+
     def as_range(self, table: Table) -> Code | None:
         """Its domain, if that is all numbers from a constant one to another."""
         over, *more = table.domains
@@ -162,9 +159,13 @@ class Values:
             return None
         if over.how[:1] == ("range",) and over.how[1].value is not None:
             return over
-        if over.value and len(over.value) == max(over.value) - min(over.value) + 1:
+        if (
+            over.value
+            and all(type(x) is int for x in over.value)
+            and len(over.value) == max(over.value) - min(over.value) + 1
+        ):
             return self.range(number(min(over.value)), number(max(over.value)))
-        raise beyond("a function of numbers with gaps")
+        return None
 
     def firm(self, thing: Thing) -> Code:
         """As a value that can be stored and compared."""
@@ -194,8 +195,7 @@ class Values:
         )
 
     def set_of(self, things: Sequence[Thing]) -> Code:
-        items = [self.firm(x) for x in things]
-        of = self.types.join(*[x.type for x in items])
+        of, items = self.alike(*map(self.firm, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
         if value and len(value) > 1 and in_order(value) == self.types.members(of):
             return self.all_of(of)
@@ -209,7 +209,8 @@ class Values:
         type_ = typed("tuple", types) if items[1:] else typed("seq", self.types.join(*types))
         return Code(f"({text})", type_, how=("tuple", *items))
 
-    def record(self, things: Mapping[str, Thing]) -> Code:
+    def record(self, things: Mapping[str, Thing], old: Code | None = None) -> Code:
+        """With an ``old`` one of the same class, only what differs from it is written."""
         types = self.types
         fields = {name: self.firm(x) for name, x in things.items()}
         name = next((n for n in TAGS if n in fields and n not in types.lessons.no_tags), None)
@@ -221,10 +222,16 @@ class Values:
         record = types.records.setdefault((tag, frozenset(fields)), made)
         for each in record.fields:
             types.widen(record.fields, each, fields[each].type)
-        named = len(record.fields) > 2
-        given = ", ".join(f"{attribute(n)}=" * named + fields[n].text for n in record.fields)
-        type_ = typed("record", record)
-        return Code(f"{types.text(type_)}({given})", type_, how=("record", fields))
+        texts = {
+            attribute(n): self.widened(fields[n], of, declared=True).text
+            for n, of in record.fields.items()
+        }
+        named, type_ = len(texts) > 2, typed("record", record)
+        text = f"{types.text(type_)}({', '.join(f'{n}=' * named + x for n, x in texts.items())})"
+        if old is not None and old.type == type_:
+            new = [f"{n}={x}" for n, x in texts.items() if x != f"{old.at(ATOM)}.{n}"]
+            text = f"replace({', '.join([old.text, *new])})" if len(new) < len(texts) else text
+        return Code(text, type_, how=("record", fields, old))
 
     def either(self, test: Code, then: Callable[[], Thing], orelse: Callable[[], Thing]) -> Thing:
         if test is TRUE or test is FALSE:
@@ -236,7 +243,9 @@ class Values:
                 arms.append(made if isinstance(made, Table) else self.firm(made))
         if not arms:
             raise Never
-        a, b = arms[0], arms[-1]
+        if len(arms) == 1:
+            return arms[0]
+        a, b = arms
         if isinstance(a, Table) and isinstance(b, Table) and a.domains == b.domains:
             f, g = a.entry, b.entry
             return Table(
@@ -244,8 +253,7 @@ class Values:
                 lambda k: self.either(test, lambda: f(k), lambda: g(k)),
                 ("if", test, a, b),
             )
-        a, b = self.firm(a), self.firm(b)
-        type_ = self.types.join(a.type, b.type)
+        type_, (a, b) = self.alike(self.firm(a), self.firm(b))
         if a.text == b.text:
             return replace(a, type=type_)
         if test.how[:1] == ("compared",) and test.how[2][0] in "<>":
@@ -256,54 +264,35 @@ class Values:
         return Code(f"{a.at(OR)} if {test.at(OR)} else {b.text}", type_, IF, how=("if", test, a, b))
 
     # --------------------------------------------------------------------------- narrowing
-    def is_of(self, code: Code, forms: Iterable[Form]) -> Code:
-        """Whether a value is None, or of some classes."""
-        wanted = code.type.intersection(forms)
-        if wanted in (NEVER, code.type):
-            return TRUE if wanted else FALSE
-        if only(wanted).kind == "none":
-            made = compared(code, "is", Code("None", wanted))
-        elif only(code.type - wanted).kind == "none":
-            made = compared(code, "is not", Code("None", wanted))
-        else:
-            names = self.types.text(wanted).split(" | ")
-            made = joined("or", [Code(f"isinstance({code.text}, {n})", BOOL) for n in names])
-            made = replace(made, how=("class", code.text))
-        if not code.is_path:
-            return made
-        return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
-    def taken_for(self, code: Code, wanted: Type) -> Code:
-        """A value of which the module knows more than its type says."""
-        if not wanted:
-            raise Never
-        if wanted == code.type:
-            return code
-        self.risks += 1
-        if (key := (code.type, wanted)) not in self.helpers:
-            test = self.is_of(Code("x", code.type), wanted)
-            lines = [f"return tuple(x for x in (value,) if {test.text})[0]"]
-            name = self.member("as_" + self.types.text(wanted).split("[")[0].replace(" | ", "_or_"))
-            said = "The value with a narrower type; it is a mistake if it has another."
-            self.helpers[key] = Helper(name, {"value": code.type}, wanted, lines, said)
-        return Code(f"self.{self.helpers[key].name}({code.text})", wanted)
-
-    def present(self, thing: Thing) -> Code:
-        code = self.plain(thing)
-        if only(code.type).kind == "label":  # it will turn out to stand for None
-            raise Never
-        return self.taken_for(code, frozenset(f for f in code.type if f.kind != "none"))
+    def present(self, thing: Thing, *kinds: str) -> Code:
+        """A value that is taken to be of one of these families; else a truth value or a set."""
+        code, kinds = self.plain(thing), kinds or ("bool", "set")
+        if "int" in kinds and self.types.numbers(only(code.type)):
+            return self.numbered(code, INT)
+        code = self.unboxed(code, *kinds)
+        if not any(family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
+            raise Never  # the place has yet to get such values
+        return code
 
     def integer(self, thing: Thing) -> Code:
-        code = self.present(thing)
+        code = self.present(thing, "int")
         self.types.join(code.type, INT)
         return code
 
     def sequence(self, thing: Thing) -> Code:
-        code = self.present(thing)
-        return replace(
-            code, type=self.types.join(code.type, typed("seq", NEVER, only(code.type).low))
-        )
+        code = self.plain(thing)
+        if Form("none", ()) in code.type:
+            self.types.lessons.no_nones.add(())
+            raise Again
+        code = self.present(code, "seq")
+        form = only(code.type)
+        if form.kind == "fun":
+            places = self.range(number(1), Code(f"len({code.text})", INT))
+            return self.plain(Table((places,), partial(self.entry, code)))
+        if form.kind != "tuple":
+            return code
+        return self.widened(code, typed("seq", self.types.join(*form.of)))
 
     def element(self, code: Code) -> Type:
         form = only(code.type)
@@ -314,11 +303,35 @@ class Values:
         return self.types.join(form.of)
 
     # ----------------------------------------------------------------------------- looking
+    def classes(self, code: Code) -> list[Record]:
+        return [
+            r
+            for r in self.types.records.values()
+            if Form("record", r) in code.type and r.box is None
+        ]
+
+    def by_class(self, code: Code, make: Callable[[Code, list[str]], Thing]) -> Code:
+        """What is made of a record and the names of its fields, whichever class it has."""
+
+        def made(records: list[Record]) -> Thing:
+            first, *rest = records
+            type_, names = typed("record", first), [*first.fields, *(first.tag or ())[:1]]
+            test = self.is_of(self.narrowed(code), type_) if rest else TRUE
+            return self.either(
+                test,
+                lambda: make(self.taken_for(self.narrowed(code), type_), names),
+                lambda: made(rest),
+            )
+
+        return self.plain(made(self.classes(code)))
+
     def field(self, thing: Thing, name: str) -> Code:
         code = self.plain(thing)
         if code.how[:1] == ("record",) and name in code.how[1]:
             return self.plain(code.how[1][name])
-        records = [r for r in self.types.records.values() if Form("record", r) in code.type]
+        if any(form.kind == "fun" for form in code.type):
+            return self.plain(self.entry(code, self.plain(self.literal(name))))
+        records = self.classes(code)
         tags = {Form("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
         if tags:
             labels = [(form, self.plain(self.literal(tag))) for form, tag in tags.items()]
@@ -331,20 +344,35 @@ class Values:
         records = [r for r in records if name in r.fields]
         code = self.taken_for(code, frozenset(Form("record", r) for r in records))
         type_ = self.types.join(*[r.fields[name] for r in records])
+        if not all(fits(r.fields[name], type_) for r in records):
+            return self.by_class(code, lambda one, _: self.field(one, name))
         return self.narrowed(Code(f"{code.at(ATOM)}.{attribute(name)}", type_))
 
     def entry(self, f: Thing, key: Code) -> Thing:
         if isinstance(f, Table):
             return f.entry(key)
-        if isinstance(key.value, str):
-            return self.field(f, key.value)
-        f = self.present(f)
+        if self.classes(f) and only(key.type).kind != "int":
+            if isinstance(key.value, str):
+                return self.field(f, key.value)
+            return self.by_class(
+                f, lambda r, names: self.listed({n: self.field(r, n) for n in names}).entry(key)
+            )
+        f = self.present(f, "seq")
         form = only(f.type)
+        if form.kind == "bag":
+            return Code(f"{self.domain(f).text}.count({self.firm(key).text})", INT)
+        if form.kind == "fun":
+            self.risks += 1
+            with self.knowing():
+                k, v, loop = self.pair_of(f)
+                if (test := self.equal(k, key)) is FALSE:
+                    raise Never
+            return Code(f"the({v.text} {loop} if {test.at(OR)})", v.type)
         if form.kind == "tuple" and key.how == ("number",) and 0 < key.value <= len(form.of):
             if f.how[:1] == ("tuple",):
                 return self.plain(f.how[key.value])
             return Code(f"{f.at(ATOM)}[{key.value - 1}]", form.of[key.value - 1])
-        if not (of := self.element(self.sequence(f))):
+        if not (of := self.element(f := self.sequence(f))):
             raise Never
         self.risks += 1
         return Code(f"{f.at(ATOM)}[{plus(self.integer(key), -form.low).text}]", of)
@@ -360,12 +388,22 @@ class Values:
     def domain(self, f: Thing) -> Code:
         if isinstance(f, Table):
             if f.domains[1:]:
-                raise beyond("DOMAIN of a function of several arguments")
+                with self.knowing():
+                    key, loops = self.keys(f.domains, "k")
+                return Code(f"frozenset({key.text} {loops})", typed("set", key.type))
             return f.domains[0]
         if only(f.type).kind == "bag":
             if f.how[:1] != ("field",):
-                raise beyond("this use of a bag")
+                raise self.types.no_bags()
             return Code(f.text, typed("set", only(f.type).of), loose=True)
+        if self.classes(f):
+            return self.by_class(f, lambda _, names: self.literal(frozenset(names)))
+        if f.type == EMPTY:
+            return self.set_of([])
+        if any(form.kind == "fun" for form in f.type):
+            with self.knowing():
+                k, _, loop = self.pair_of(f := self.present(f, "seq"))
+            return Code(f"frozenset({k.text} {loop})", typed("set", k.type), how=("keys", f))
         f = self.sequence(f)
         low = only(f.type).low
         return self.range(number(low), plus(Code(f"len({f.text})", INT), low - 1))
@@ -374,13 +412,21 @@ class Values:
         if not all(map(self.element, overs)):
             return TRUE
         with self.knowing():
-            names = [self.local("x", self.element(over)) for over in overs]
-            body = test(self.key(names))
-        loops = " ".join(f"for {x.text} in {s.at(OR)}" for x, s in zip(names, overs, strict=True))
+            key, loops = self.keys(overs, "x")
+            body = test(key)
         return body if body is TRUE else Code(f"all({body.text} {loops})", BOOL)
 
     def equal(self, a: Thing, b: Thing) -> Code:
-        if isinstance(a, Table) and isinstance(b, Table):
+        if isinstance(a, Table) and isinstance(b, Table) and len(a.domains) == len(b.domains):
+            if a.how[:1] == ("field",) and a.how == b.how:
+                return TRUE
+            if (
+                a.how[:1] == b.how[:1] == ("field",)
+                and {a.how[1], b.how[1]}
+                == {f"{x}.{a.how[1].partition('.')[2]}" for x in ("self", "after")}
+                and "[" not in a.how[1]
+            ):
+                return compared(Code(a.how[1], NEVER), "==", Code(b.how[1], NEVER))
             f, g = a.entry, b.entry
             same = [self.equal(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
             return joined("and", [*same, self.every(a.domains, lambda k: self.equal(f(k), g(k)))])
@@ -394,9 +440,9 @@ class Values:
                 )
             if only(other.type).kind == "none":
                 return self.is_of(one, other.type)
-            if other.how in (("set",), ("tuple",)) and only(one.type).kind in ("set", "seq"):
+            if other.how in (("set",), ("tuple",)) and only(one.type).kind in ("set", "seq", "fun"):
                 empty = compared(Code(f"len({one.text})", INT), "==", number(0))
-                return empty if self.element(one) else TRUE
+                return empty if only(one.type).of else TRUE
             if one.type == BOOL and (other is TRUE or other is FALSE):
                 return one if other is TRUE else negated(one)
         a, b = self.firm(a), self.firm(b)
@@ -407,7 +453,10 @@ class Values:
             if (count := len(one_form.of)) != len(other_form.of):
                 return FALSE
             return joined("and", map(self.equal, self.parts(a, count), self.parts(b, count)))
-        kinds = {form.kind for form in self.types.join(a.type, b.type)}
+        type_, (a, b) = self.alike(a, b)
+        if "None" in (a.text, b.text):
+            return self.equal(a, b)
+        kinds = {form.kind for form in type_}
         labels = kinds == {"label"} and None not in (a.value, b.value)
         if labels and a.value == b.value:
             return TRUE
@@ -422,6 +471,19 @@ class Values:
             return FALSE
         if over.how[:1] == ("all",) and self.types.join(x.type) == of and x.how[:1] != ("tag",):
             return TRUE
+        if over.how[:1] == ("keys",):
+            with self.knowing():
+                k, _, loop = self.pair_of(over.how[1])
+                same = self.equal(k, x)
+            return same if same is FALSE else Code(f"any({same.text} {loop})", BOOL)
+        if (box := self.types.box_in(x.type, kind := family(only(of)))) is not None:
+            return self.junction(
+                "and",
+                [
+                    lambda: self.is_of(x, [box]),
+                    lambda: self.inside(self.unboxed(self.plain(x), kind), over),
+                ],
+            )
         if over.how[:1] == ("set",):
             labels = only(x.type).kind == only(of).kind == "label" and x.value is None
             if labels and len(over.how) > 2 and x.how[:1] != ("tag",):
@@ -432,10 +494,19 @@ class Values:
         if only(of).kind == "sort" and only(of).of.base:
             over = self.firm(over)
             of = self.element(over)
-        if self.types.join(x.type, of) != of and only(x.type).kind in ("tuple", "seq", "set"):
+        both = self.types.join(x.type, of)
+        x = self.widened(x, both)
+        if not fits(of, both) or (
+            both != of and any(f.kind in ("tuple", "seq", "set", "fun") for f in x.type)
+        ):
             with self.knowing():
                 y = self.local("x", of)
-                return Code(f"any({self.equal(x, y).text} for {y.text} in {over.at(OR)})", BOOL)
+                same = self.equal(x, y)
+            return (
+                same
+                if same is FALSE
+                else Code(f"any({same.text} for {y.text} in {over.at(OR)})", BOOL)
+            )
         possible = frozenset(f for f in x.type if f.kind not in ("none", "record") or f in of)
 
         def test() -> Code:
@@ -474,13 +545,23 @@ class Values:
                 lambda k: self.either(self.equal(k, key), lambda: new, lambda: old(k)),
                 ("put", f, key, new),
             )
-        f = self.present(f)
+        if self.classes(f) and only(key.type).kind != "int":
+            return self.by_class(f, partial(self.with_field, key, new))
+        f = self.present(f, "seq")
         form = only(f.type)
-        if isinstance(key.value, str):
-            if form.kind != "record":
-                raise beyond("EXCEPT of records with different fields")
-            names = [*form.of.fields, *(form.of.tag or ())[:1]]
-            return self.record({n: new if n == key.value else self.field(f, n) for n in names})
+        if form.kind == "bag":
+            raise self.types.no_bags()
+        if form.kind == "fun":
+            with self.knowing():
+                k, v, loop = self.pair_of(f)
+                pair = self.tuple_of([k, self.either(self.equal(k, key), lambda: new, lambda: v)])
+            return Code(
+                f"frozenset({pair.text} {loop})",
+                typed("fun", only(pair.type).of),
+                how=("put", f, key, new),
+            )
+        if f.type == EMPTY:
+            return f
         if form.kind == "tuple" and key.how == ("number",):
             items = enumerate(self.parts(f, len(form.of)), 1)
             return self.tuple_of([new if i == key.value else x for i, x in items])
@@ -488,14 +569,22 @@ class Values:
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
             f = self.plain(f.how[1])
         type_ = self.types.join(f.type, typed("seq", item.type, form.low))
+        whole, item = self.widened(f, type_), self.widened(item, only(type_).of)
         if (which := ("replaced", type_)) not in self.helpers:
             given = {"items": type_, "i": INT, "new": only(type_).of}
             lines = ["return tuple(new if j == i else items[j] for j in range(len(items)))"]
             self.helpers[which] = Helper(self.member("replaced"), given, type_, lines)
-        text = f"self.{self.helpers[which].name}({f.text}, {i.text}, {item.text})"
+        text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"
         return Code(text, type_, how=("put", f, key, new))
 
+    def with_field(self, key: Code, new: Thing, old: Code, names: list[str]) -> Code:
+        def value(name: str) -> Thing:
+            if isinstance(key.value, str):
+                return new if name == key.value else self.field(old, name)
+            return self.either(
+                self.equal(key, self.literal(name)), lambda: new, lambda: self.field(old, name)
+            )
 
-def unused(name: str, taken: set[str]) -> str:
-    base = name + "_" * name[-1].isdigit()
-    return next(x for x in (name, *(f"{base}{i + 2}" for i in range(len(taken)))) if x not in taken)
+        return self.record(
+            {n: value(n) for n in names}, old.how[2] if old.how[:1] == ("record",) else old
+        )

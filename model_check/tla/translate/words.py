@@ -9,9 +9,18 @@ import textwrap
 
 from ....spec import lang
 
-__all__ = ["attribute", "class_name", "docstring", "member_name", "remark", "safe"]
+__all__ = [
+    "attribute",
+    "class_name",
+    "cleaned",
+    "commented",
+    "docstring",
+    "member_name",
+    "remark",
+    "safe",
+]
 
-TAKEN = {*keyword.kwlist, *dir(builtins), *lang.__all__, "self", "after", "init", "Enum"}
+TAKEN = {*keyword.kwlist, *dir(builtins), *lang.__all__, "self", "after", "init", "Enum", "replace"}
 WIDTH = 96
 
 
@@ -26,15 +35,16 @@ def safe(name: str) -> str:
 def attribute(name: str) -> str:
     """The name of a field or variable, which may be that of a function of Python."""
     plain = re.sub(r"\W", "_", name)
+    plain = "x" * plain[:1].isdigit() + plain
     return f"{plain}_" if keyword.iskeyword(plain) or plain in ("init", "self") else plain
 
 
-def class_name(text: str) -> str:
+def class_name(text: str, before: str = "Message") -> str:
     """``prepare ok`` and ``prepare_ok`` as ``PrepareOk``; ``1b`` as ``Message1b``."""
     parts = [p for p in re.split(r"[^A-Za-z0-9]+", text) if p]
     made = "".join(p[:1].upper() + p[1:] for p in parts)
     if not made or made[0].isdigit():
-        made = f"Message{made}"
+        made = f"{before}{made}"
     return safe(made)
 
 
@@ -77,3 +87,7 @@ def remark(comment: str) -> str:
     """A comment that fits behind a line; empty if it does not."""
     found = " ".join(cleaned(comment))
     return found if len(found) <= 60 else ""
+
+
+def commented(text: str, indent: str) -> list[str]:
+    return textwrap.wrap(text, 100, initial_indent=f"{indent}# ", subsequent_indent=f"{indent}# ")

@@ -1,0 +1,161 @@
+"""``WF_v(A)`` and ``SF_v(A)`` as the fairness of a model.
+
+Ours is of actions by name. So ``A`` is translated as ``Next`` was, and each of its cases is looked
+for among the actions. If one is missing, ``A`` becomes an action of its own. That adds no step if
+``A`` is part of ``Next``, which the comparison with the module checks as an invariant.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from .. import syntax as s
+from ..model import Claim
+from ..names import Scope, Substituted
+from ..temporal import Reader
+from .actions import Method, Methods
+from .expressions import Texts
+from .protocol import Protocol
+from .sets import Loops
+from .statements import writes
+from .types import Never, Type, beyond
+from .words import attribute
+
+__all__ = ["Fairness", "watched"]
+
+Body = tuple[dict[str, Type], list[str]]
+
+
+class Fairness:
+    """``texts`` are for the model; ``added`` are the actions that were made for them, which is done
+    only if they are ``needed``, and ``owed`` is what must hold of the module then."""
+
+    def __init__(self, protocol: Protocol, *, needed: bool) -> None:
+        self.protocol, self.t, self.needed = protocol, protocol.t, needed
+        self.model, self.reader = self.t.machine.model, Reader(self.t.machine)
+        self.methods = Methods(self.t)
+        self.bodies = {name: protocol.body(m) for name, m in protocol.steps.items()}
+        self.texts: list[str] = []
+        self.added: list[str] = []
+        self.owed: list[Claim] = []
+
+    def write(self) -> None:
+        """**Errors** TlaError if the specification assumes something else of behaviours."""
+        for f in self.model.fairness:
+            self.formula(
+                s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope, Method("Step")
+            )
+        for e, scope in self.model.behaviours:
+            self.formula(e, scope, Method("Step"))
+
+    def formula(self, e: s.Expr, scope: Scope, m: Method) -> None:
+        self.methods.enter(m)
+        match e:
+            case s.Fair():
+                self.fair(e, scope, m)
+            case s.Apply("/\\", parts):
+                for part in parts:
+                    self.formula(part, scope, m)
+            case s.Quantified("\\A", bounds, body):
+                loops = Loops(self.t)
+                try:
+                    inside, _ = loops.bind(bounds, scope)
+                except Never:
+                    return
+                for each in self.methods.chosen(loops, m):
+                    self.formula(body, inside, each)
+            case _ if found := self.reader.opened(e, scope):
+                self.formula(*found, m)
+            case _:
+                raise beyond("an assumption on behaviours that is no fairness")
+
+    def fair(self, e: s.Fair, scope: Scope, m: Method) -> None:
+        assert self.model.next is not None
+        if self.model.action_constraints:
+            raise beyond("fairness under an ACTION_CONSTRAINT")
+        ways, seen = self.methods.of(e.action, scope, m), set(watched(self.t, e.subscript, scope))
+        if partial := any(len(x.nexts) < len(self.t.names) for x in ways):
+            ways = [
+                replace(y, name=x.name) for x in ways for y in self.methods.of(*self.model.next, x)
+            ]
+        if any(writes(part) - seen for x in ways for part in x.body):
+            ways = self.methods.each(
+                [s.Apply("~", (s.Apply("UNCHANGED", (e.subscript,)),))], scope, ways
+            )
+        ways = [x for x in ways if any(map(writes, x.body))]
+        if not ways:
+            return
+        found = [self.same(self.protocol.body(x), list(m.parameters)) for x in ways]
+        names, each = [name for name, _ in found], found[0][1]
+        if partial or not all(name and given == each for name, given in found):
+            if not self.needed:
+                raise beyond("no claim that needs it")
+            said, each = (
+                f"Steps of other actions, for the fairness in line {e.at.line}.",
+                list(m.parameters),
+            )
+            names = self.protocol.add(
+                [replace(x, name=f"{x.name}_fair", comment=said) for x in ways], each
+            )
+            self.added += names
+            self.owe(e, partial)
+        given = [f"{self.protocol.name}.{name}" for name in dict.fromkeys(names)]
+        if each := [name for name in each if name]:
+            given.append(f"each={json.dumps(each if each[1:] else each[0])}")
+        self.texts.append(f"{'strongly' if e.strong else 'weakly'}_fair({', '.join(given)})")
+
+    def same(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
+        """The action with this text, and what it calls some parameters; no name if none has it."""
+        given, lines = body
+        for name, (theirs, other) in self.bodies.items():
+            if (len(given), len(lines)) != (len(theirs), len(other)):
+                continue
+            choices = [[n for n, of in theirs.items() if of == type_] for type_ in given.values()]
+            for order in itertools.islice(itertools.product(*choices), 256):
+                names = dict(zip(given, order, strict=True))
+                if len(set(order)) == len(order) and plain(lines, names) == plain(
+                    other, {n: n for n in theirs}
+                ):
+                    return name, [names.get(n, "") for n in each]
+        return "", []
+
+    def owe(self, e: s.Fair, partial: bool) -> None:
+        assert self.model.next is not None
+        for f in (*self.model.fairness, *self.reader.fairness(self.model.behaviours)[0]):
+            if f.action is e.action:
+                step, other = s.Box(f.action, f.subscript, True), s.Apply("a step")
+                claim = op("~", op("ENABLED", op("/\\", step, op("~", other))))
+                if partial:
+                    claim = op("=>", op("ENABLED", step), op("ENABLED", op("/\\", other, step)))
+                scope = f.scope.inside({other.name: Substituted(*self.model.next)})
+                self.owed.append(Claim(f"fairness {len(self.owed)}", claim, scope, e.at))
+
+
+def watched(t: Texts, e: s.Expr, scope: Scope) -> Iterator[str]:
+    """Variables that cannot change unless the subscript does."""
+    e, scope = t.opened(e, scope)
+    if isinstance(e, s.TupleLiteral):
+        for item in e.items:
+            yield from watched(t, item, scope)
+    elif found := t.machine.steps_of.variable(e, scope, primed=False):
+        yield attribute(found.name)
+
+
+def op(name: str, *args: s.Expr) -> s.Expr:
+    return s.Apply(name, args)
+
+
+def plain(lines: list[str], names: Mapping[str, str]) -> tuple[set[str], list[str]]:
+    """The guards in any order, and the rest; parameters have other names, apart from all."""
+    lines = [
+        re.sub(
+            r"(?<![\w.])\w+\b(?!=)", lambda x: f"${names[x[0]]}" if x[0] in names else x[0], line
+        )
+        for line in lines
+    ]
+    guards = {line for line in lines if line.startswith("require(")}
+    return guards, [line for line in lines if line not in guards]

@@ -1,0 +1,111 @@
+"""Definitions that modules make for what TLA+ lacks and our language has: max, min, sum and bags.
+
+What an operator does is seen by trying it on a few values. That is a guess, and the comparison with
+the module is what checks it. A sum is known by its form.
+"""
+
+from __future__ import annotations
+
+import itertools
+from functools import lru_cache
+
+from .. import syntax as s
+from ..errors import TlaError
+from ..evaluate.levels import children, mentions
+from ..evaluate.machine import Machine
+from ..evaluate.values import Value, function
+from ..names import Constant, Defined
+
+__all__ = ["bag_operator", "extreme_of", "summand"]
+
+NUMBERS = (-1, 0, 1, 2, 7)
+SETS = [
+    frozenset(chosen)
+    for size in range(len(NUMBERS) + 1)
+    for chosen in itertools.combinations(NUMBERS, size)
+]
+
+
+@lru_cache(maxsize=64)
+def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None] | None:
+    """``max`` or ``min``, with what the empty set yields; None for any other operator."""
+    definition = defined.definition
+    if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
+        return None
+    if machine.x.levels.of_definition(defined) or not chooses(definition.body):
+        return None
+    return tried(machine, defined)
+
+
+def chooses(e: s.Expr) -> bool:
+    """Whether it needs what our language lacks."""
+    match e:
+        case s.Choose():
+            return True
+        case s.Let(definitions) if any(d.function for d in definitions):
+            return True
+        case _:
+            return any(chooses(inner) for inner, _ in children(e))
+
+
+def tried(machine: Machine, defined: Defined) -> tuple[str, int | None] | None:
+    found = [value_at(machine, defined, numbers) for numbers in SETS]
+    empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
+    if not isinstance(empty, int | None):
+        return None
+    for word, pick in (("max", max), ("min", min)):
+        if all(pick(numbers) == value for numbers, value in rest):
+            return word, empty
+    return None
+
+
+def value_at(machine: Machine, defined: Defined, *args: Value) -> Value:
+    definition = defined.definition
+    assert not isinstance(definition.body, s.Instance)
+    pairs = zip(definition.parameters, args, strict=True)
+    given = {p.name: Constant(p.name, 0, definition.at, x, True) for p, x in pairs}
+    try:
+        return machine.value(definition.body, defined.scope.inside(given))
+    except TlaError:
+        return None
+
+
+@lru_cache(maxsize=256)
+def bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
+    """``add`` or ``remove``, and which argument is the bag; None for any other operator."""
+    definition = defined.definition
+    if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):
+        return None
+    if machine.x.levels.of_definition(defined) or not mentions(definition.body.test, "DOMAIN"):
+        return None
+
+    def bag(copies: int, others: int) -> Value:
+        return function({x: n for x, n in (("it", copies), ("other", others)) if n > 0})
+
+    for (how, more), place in itertools.product((("add", 1), ("remove", -1)), (0, 1)):
+        if all(
+            value_at(machine, defined, *(bag(n, m), "it")[:: 1 - 2 * place]) == bag(n + more, m)
+            for n, m in itertools.product((0, 1, 2, 3, 10**6), (0, 2))
+        ):
+            return how, place
+    return None
+
+
+def summand(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
+    """Of ``F(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \\in S : TRUE IN e + F(S \\ {x})``, the
+    operator that adds ``e``, and ``S``."""
+    match definition.body:
+        case s.If(
+            s.Apply("=", (s.Apply(name, ()) as over, s.SetLiteral(()))),
+            s.Number(0),
+            s.Let((s.Definition(x, (), s.Choose(bound, s.Apply("TRUE"))),), s.Apply("+", (a, b))),
+        ) if bound.domain == over:
+            rest = s.Apply("\\", (over, s.SetLiteral((s.Apply(x),))))
+            args = tuple(rest if p.name == name else s.Apply(p.name) for p in definition.parameters)
+            calls = s.Apply(definition.name, args), s.Index(s.Apply(definition.name), args)
+            for term, call in ((a, b), (b, a)):
+                if call in calls and not mentions(term, name) + mentions(term, definition.name):
+                    return s.Lambda((x, "so far"), s.Apply("+", (term, s.Apply("so far")))), over
+        case _:
+            pass
+    return None

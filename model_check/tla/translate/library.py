@@ -1,0 +1,111 @@
+"""Operators of the standard and community modules, said in TLA+ with those that have a text of
+their own. They are translated like any definition; a test compares each with the built-in one."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from .. import syntax as s
+from ..modules import natives
+from ..names import Defined, Meaning, Scope
+from ..parse import parse_definitions
+
+__all__ = ["definition_of"]
+
+SIGNS = {
+    ":>": "Single", "@@": "Merged", "\\oplus": "BagSum", "\\ominus": "BagDifference",
+    "\\sqsubseteq": "IsSubBag", "^": "Power", "&": "BitAnd", "|": "BitOr", "^^": "BitXor",
+}  # fmt: skip
+
+TEXT = r"""
+Single(key, value) == [k \in {key} |-> value]
+Merged(f, g) == [k \in DOMAIN f \cup DOMAIN g |-> IF k \in DOMAIN f THEN f[k] ELSE g[k]]
+TLCEval(x) == x
+Print(x, value) == value
+Permutations(S) == Injection(S, S)
+Power(base, n) == FoldLeft(LAMBDA made, x : made * x, 1, [i \in 1..n |-> base])
+BitAnd(a, b) ==
+  LET bits == {i \in 0..30 : i <= a /\ i <= b}
+  IN MapThenSumSet(LAMBDA i : (2^i) * ((a \div (2^i)) % 2) * ((b \div (2^i)) % 2), bits)
+BitOr(a, b) == (a + b) - (a & b)
+BitXor(a, b) == (a + b) - 2 * (a & b)
+shiftR(a, n) == a \div (2^n)
+
+EmptyBag == <<>>
+IsABag(B) == \A x \in DOMAIN B : B[x] > 0
+SetToBag(S) == [x \in S |-> 1]
+BagToSet(B) == DOMAIN B
+BagIn(x, B) == x \in DOMAIN B
+CopiesIn(x, B) == IF x \in DOMAIN B THEN B[x] ELSE 0
+BagCardinality(B) == SumFunction(B)
+BagSum(A, B) == [x \in DOMAIN A \cup DOMAIN B |-> CopiesIn(x, A) + CopiesIn(x, B)]
+BagDifference(A, B) == [x \in {y \in DOMAIN A : A[y] > CopiesIn(y, B)} |-> A[x] - CopiesIn(x, B)]
+IsSubBag(A, B) == \A x \in DOMAIN A : A[x] <= CopiesIn(x, B)
+BagAdd(B, item) == B (+) SetToBag({item})
+BagRemove(B, item) == B (-) SetToBag({item})
+BagRemoveAll(B, item) == Restrict(B, DOMAIN B \ {item})
+
+FoldSet(op(_, _), base, S) == FoldLeft(LAMBDA made, x : op(x, made), base, SetToSeq(S))
+ReduceSet(op(_, _), S, base) == FoldSet(op, base, S)
+MapThenSumSet(op(_), S) == FoldSet(LAMBDA x, made : op(x) + made, 0, S)
+SumSet(S) == MapThenSumSet(LAMBDA x : x, S)
+Quantify(S, P(_)) == Cardinality({x \in S : P(x)})
+kSubset(k, S) == {T \in SUBSET S : Cardinality(T) = k}
+SymDiff(A, B) == (A \ B) \cup (B \ A)
+FlattenSet(S) == UNION S
+
+Restrict(f, S) == [x \in S |-> f[x]]
+IsInjective(f) == \A a, b \in DOMAIN f : f[a] = f[b] => a = b
+Injection(S, T) == {f \in [S -> T] : IsInjective(f)}
+Bijection(S, T) == {f \in Injection(S, T) : Range(f) = T}
+FoldFunctionOnSet(op(_, _), base, f, S) == FoldSet(LAMBDA k, made : op(f[k], made), base, S)
+FoldFunction(op(_, _), base, f) == FoldFunctionOnSet(op, base, f, DOMAIN f)
+SumFunctionOnSet(f, S) == MapThenSumSet(LAMBDA k : f[k], S)
+SumFunction(f) == SumFunctionOnSet(f, DOMAIN f)
+
+SetToSeq(S) ==
+  FoldLeft(LAMBDA made, i : Append(made, CHOOSE x \in S \ ToSet(made) : TRUE),
+           <<>>, [i \in 1..Cardinality(S) |-> i])
+SetToSeqs(S) == Injection(1..Cardinality(S), S)
+TupleOf(S, n) == [1..n -> S]
+SeqOf(S, n) == UNION {[1..m -> S] : m \in 0..n}
+BoundedSeq(S, n) == SeqOf(S, n)
+Contains(q, x) == \E i \in DOMAIN q : q[i] = x
+Reverse(q) == [i \in 1..Len(q) |-> q[(Len(q) - i) + 1]]
+Remove(q, item) == SelectSeq(q, LAMBDA x : x # item)
+InsertAt(q, i, x) == Append(SubSeq(q, 1, i - 1), x) \o SubSeq(q, i, Len(q))
+ReplaceAt(q, i, x) == [q EXCEPT ![i] = x]
+RemoveAt(q, i) == SubSeq(q, 1, i - 1) \o SubSeq(q, i + 1, Len(q))
+Cons(x, q) == <<x>> \o q
+Front(q) == IF q = <<>> THEN q ELSE SubSeq(q, 1, Len(q) - 1)
+IsStrictPrefix(p, q) == IsPrefix(p, q) /\ p # q
+IsSuffix(p, q) == IsPrefix(Reverse(p), Reverse(q))
+Prefixes(q) == {SubSeq(q, 1, n) : n \in 0..Len(q)}
+CommonPrefixes(S) == {p \in UNION {Prefixes(q) : q \in S} : \A q \in S : IsPrefix(p, q)}
+LongestCommonPrefix(S) ==
+  CHOOSE p \in CommonPrefixes(S) : \A q \in CommonPrefixes(S) : Len(q) <= Len(p)
+FoldSeq(op(_, _), base, q) == FoldLeft(LAMBDA made, x : op(x, made), base, q)
+FoldRight(op(_, _), q, base) == FoldSeq(op, base, Reverse(q))
+FlattenSeq(qs) == FoldLeft(LAMBDA made, q : made \o q, <<>>, qs)
+
+AreConnectedIn(m, n, G) ==
+  n \in FoldLeft(LAMBDA seen, i : seen \cup {b \in G.node : \E a \in seen : <<a, b>> \in G.edge},
+                 {m} \cap G.node, [i \in 1..Cardinality(G.node) |-> i])
+IsStronglyConnected(G) == \A m, n \in G.node : AreConnectedIn(m, n, G)
+IsStronglyConnectedUndirected(G) ==
+  G.node # {} /\ IsStronglyConnected([node |-> G.node, edge |-> UNION {e \X e : e \in G.edge}])
+"""
+
+
+def definition_of(name: str, meaning: Meaning | None) -> Defined | None:
+    if meaning and meaning is natives("UndirectedGraphs").get(name):  # Graphs has the same names
+        name += "Undirected"
+    return definitions().get(SIGNS.get(name, name))
+
+
+@cache
+def definitions() -> dict[str, Defined]:
+    scope = Scope({}, None, s.Module("Library"))
+    for module in ("SequencesExt", "BagsExt", "Bitwise", "Graphs"):
+        scope.names.update(natives(module))
+    return {d.name: Defined(d, scope) for d in parse_definitions(TEXT, "<library>")}

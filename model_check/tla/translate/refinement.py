@@ -1,0 +1,107 @@
+"""``Other!Spec`` as a second class, and the method marked ``@refines`` that maps states to its."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from .. import syntax as s
+from ..model import Claim, Formula
+from ..modules import Root
+from ..names import Defined, Scope, Variable
+from ..temporal import Reader
+from .expressions import Texts
+from .fairness import watched
+from .fields import Fields, Store
+from .protocol import Protocol
+from .types import beyond
+from .words import attribute
+
+__all__ = ["Abstract", "abstract_of", "refine"]
+
+
+@dataclass(frozen=True, slots=True)
+class Abstract:
+    """An instance with variables of its own; ``mapping`` has what the module puts for them."""
+
+    module: s.Module
+    initial: Formula
+    step: Formula
+    mapping: dict[str, Formula]
+    fields: Fields
+
+
+def variables(root: Root, name: str) -> Iterator[s.Parameter]:
+    if (module := root.library.read.get(name)) is not None:
+        for other in module.extends:
+            yield from variables(root, other)
+        yield from module.variables
+
+
+def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
+    """None unless a formula is ``Init /\\ [][Next]_vars`` of an instance, with fairness or not."""
+    reader, root = Reader(t.machine), t.machine.model.root
+    while isinstance(e, s.Apply) and not e.path and (inner := reader.opened(e, scope)):
+        e, scope = inner
+    if not isinstance(e, s.Apply) or e.args or len(e.path) != 1 or e.path[0][1]:
+        return None
+    found = scope.find(e.path[0][0])
+    if not isinstance(found, Defined) or not isinstance(
+        instance := found.definition.body, s.Instance
+    ):
+        return None
+    given = dict(instance.substitutions)
+    own = {
+        f"its {v.name}": Variable(v.name, i, v.at)
+        for i, v in enumerate(variables(root, instance.module))
+    }
+    mapping = {
+        attribute(v.name): (given.get(v.name, s.Apply(v.name)), found.scope) for v in own.values()
+    }
+    given |= {v.name: s.Apply(name) for name, v in own.items()}
+    names = root.instance(
+        replace(instance, substitutions=tuple(given.items())), found.scope.inside(own)
+    )
+    parts = reader.parts(Claim(e.name, s.Apply(e.name), Scope(names), e.at))
+    match parts.steps:
+        case [(s.Box(action, subscript, False), inside)] if (
+            own and parts.initial and not parts.invariants
+        ):
+            if set(watched(t, subscript, inside)) == mapping.keys():
+                module, initial = (
+                    root.library.read[instance.module],
+                    t.machine.conjunction(parts.initial),
+                )
+                return Abstract(
+                    module, initial, (action, inside), mapping, Fields(list(mapping), padded=True)
+                )
+        case _:
+            pass
+    return None
+
+
+def refine(protocol: Protocol, abstract: Abstract, claim: str) -> tuple[Protocol, str]:
+    """The other class, and the name of the method that has been added to this one."""
+    t, module = protocol.t, abstract.module
+    texts = Texts(t.machine, t.types, abstract.fields)
+    texts.constants, texts.notes = t.constants, t.notes
+    wanted = "Abstract" * (module.name in t.types.defined) + module.name
+    other = Protocol(t.types.name(id(abstract), wanted), module.comment, texts)
+    other.behave(abstract.initial, abstract.step)
+    if any(len(m.nexts) < len(texts.names) for m in other.steps.values()):
+        raise beyond("an action that leaves a variable open")
+    store = Store(t, abstract.fields, first=True)
+    given = []
+    for field, formula in abstract.mapping.items():
+        value = t.of(*formula)
+        text = store.whole(field, value)
+        if (
+            value.how[:1] == ("field",)
+            and t.fields.signature(value.how[1][5:], t) == abstract.fields.signature(field, t) != ""
+        ):
+            text = value.how[1]
+        given.append(f"{field}={text}")
+    name, lines = t.member(claim), [f"return {other.name}({', '.join(given)})"]
+    method = protocol.method(f"{name}(self", {}, other.name, protocol.above(claim), lines)
+    protocol.methods[name] = [f"    @refines({other.name})", *method]
+    return other, name
