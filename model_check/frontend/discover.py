@@ -369,7 +369,9 @@ def _find_in_module(place: str, name: str | None) -> list[Found]:
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
     extended = {base for p in protocols for base in p.__mro__[1:]}
-    without = [p for p in protocols if p not in with_models and p not in extended]
+    refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
+    without = [p for p in protocols if p not in with_models | extended]
+    without = [p for p in without if p not in refined or Protocol not in p.__bases__]
     found = models + [f for p in without for f in models_for(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
         named = [(f, f"{shown}::{f.model.protocol.__name__}") for f in found]

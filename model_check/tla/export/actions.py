@@ -8,12 +8,14 @@ name of a LET meanwhile. Branches become values, and loops functions and sets.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ....spec.lang.errors import Unsupported
+from ...frontend.coercion import in_order
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BagSort, MapSort, Sort, TupleSort, records_of
+from ...ir.sorts import BagSort, MapSort, SeqSort, Sort, TupleSort, records_of
 from .expressions import Scope, Writer
 
 __all__ = ["Actions"]
@@ -40,6 +42,7 @@ class Actions:
     def __init__(self, writer: Writer) -> None:
         self.w = writer
         self.fields = [f.name for f in writer.spec.fields]
+        self.w.effects = self.effects
         self.first = False
         self.fixed: set[str] = set()
 
@@ -187,7 +190,10 @@ class Actions:
             case n.Branch(test, then, orelse):
                 return self.branch(self.w.of(test, scope), then, orelse, scope)
             case n.Loop():
-                return [], self.loop(statement, scope)
+                if is_apart(statement, scope):
+                    with suppress(Unsupported):
+                        return [], self.loop(statement, scope)
+                return self.w.rounds(statement, scope)
             case _:
                 raise Unsupported(f"TLA+ has no words for {type(statement).__name__} in a branch")
 
@@ -301,3 +307,31 @@ class Actions:
         if tests:
             value = f"IF {AND.join(tests)} THEN {value} ELSE {before}[{', '.join(names)}]"
         return f"[{bounds} |-> {value}]"
+
+
+def is_apart(loop: n.Loop, scope: Scope) -> bool:
+    """Whether all rounds can be said at once. The front end has seen to that where elements have
+    no order; but a bag counts how many rounds add the same."""
+    inside = list(walk.statements_in(loop.body))
+    for x in inside:
+        if (
+            isinstance(x, n.Assign)
+            and isinstance(x.value, n.With)
+            and isinstance(x.value.sort, BagSort)
+        ):
+            parts = (
+                x.value.element.args
+                if isinstance(x.value.element, n.Record)
+                else (x.value.element,)
+            )
+            if n.Var(loop.name, loop.sort) not in parts or isinstance(loop.domain.sort, SeqSort):
+                return False
+    if not in_order(loop.domain):
+        return True
+    written, read = walk.fields_written(loop.body), list(walk.everything_in(loop.body))
+    own = sum(isinstance(x, n.Assign) for x in inside)
+    return (
+        sum(isinstance(x, n.Field) and x.name in written for x in read) == own == len(written)
+        and not any(isinstance(x, n.Call) for x in read)
+        and not any(isinstance(x, n.Let) and x.name in scope.locals for x in inside)
+    )

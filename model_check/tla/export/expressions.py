@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import assert_never, cast
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
+from ...ir import walk
 from ...ir.sorts import (
     BagSort,
     BoolSort,
@@ -38,7 +40,9 @@ class Scope:
     fields: Mapping[str, str] = field(default_factory=dict)
 
     def bind(self, **names: str) -> Scope:
-        return replace(self, locals={**self.locals, **names})
+        """A name that is hidden now stays in sight of TLA+."""
+        hidden = {f"#{self.locals[x]}": self.locals[x] for x in names if x in self.locals}
+        return replace(self, locals={**self.locals, **hidden, **names})
 
     def change(self, name: str, text: str) -> Scope:
         return replace(self, fields={**self.fields, name: text})
@@ -57,6 +61,17 @@ HELPERS = {
     "Greatest": ["Greatest(S) == CHOOSE x \\in S : \\A y \\in S : x >= y"],
     "Elements": ["Elements(s) == {s[i] : i \\in DOMAIN s}"],
     "Slice": ["Slice(s, low, high) == SubSeq(s, low + 1, IF high < Len(s) THEN high ELSE Len(s))"],
+    "Fold": [
+        "Fold(op(_, _), base, s) ==",
+        "   LET f[i \\in 0..Len(s)] == IF i = 0 THEN base ELSE op(f[i - 1], s[i])",
+        "   IN f[Len(s)]",
+    ],
+    "InOrder": [
+        "RECURSIVE InOrder(_)",
+        "InOrder(S) ==",
+        "   IF S = {} THEN <<>>",
+        "   ELSE LET x == CHOOSE x \\in S : TRUE IN <<x>> \\o InOrder(S \\ {x})",
+    ],
     "Sum": [
         "RECURSIVE Sum(_, _)",
         "Sum(f, S) ==",
@@ -69,6 +84,9 @@ HELPERS = {
 
 class Writer:
     """Writes expressions. What it uses of :data:`HELPERS` is in ``used``."""
+
+    effects: Callable[[tuple[n.Stmt, ...], Scope], tuple[list[str], Scope]]
+    """What statements ask and change; the writer of actions gives it."""
 
     def __init__(self, spec: n.Spec, names: Names, tagged: frozenset[str]) -> None:
         self.spec = spec
@@ -84,6 +102,7 @@ class Writer:
 
     def fresh(self, name: str, scope: Scope) -> str:
         """A name for something bound: never one that is in sight."""
+        name = re.sub(r"\W+", "_", name)
         made = name if name[:1].islower() or name[:1] == "_" else name.lower()
         while made in self.names.taken or made in scope.locals.values():
             made += "_"
@@ -371,8 +390,9 @@ class Writer:
 
     def sum(self, e: n.Fold, scope: Scope) -> str:
         """A sum over all choices: they make a set, on which the body is a function."""
-        if len(e.generators) != 1:
-            raise Unsupported("TLA+ gets sums over one loop only: write a helper for the inner one")
+        if e.generators[1:]:
+            inner = replace(e, generators=e.generators[1:])
+            e = replace(e, body=inner, generators=e.generators[:1])
         (g,) = e.generators
         first = self.fresh(g.name, scope)
         second = self.fresh(f"{first}_", scope.bind(**{g.name: first}))
@@ -393,26 +413,89 @@ class Writer:
 
     def sequence(self, e: n.Fold, scope: Scope) -> str:
         """``tuple(body for x in s if where)``, in the order of s."""
-        if len(e.generators) != 1:
-            raise Unsupported("TLA+ gets sequences made by one loop only")
+        if e.generators[1:]:
+            rows = replace(
+                e, body=replace(e, generators=e.generators[1:]), generators=e.generators[:1]
+            )
+            a, b = self.fresh("a", scope), self.fresh("b", scope)
+            return self.helper(
+                "Fold", f"LAMBDA {a}, {b} : {a} \\o {b}", "<<>>", self.sequence(rows, scope)
+            )
         (g,) = e.generators
-        name, at = self.fresh(g.name, scope), self.fresh("i", scope)
-        inner = scope.bind(**{g.name: name, "#at": at})
-        if isinstance(g.domain, n.Range):
-            low, high = self.of(g.domain.low, scope), self.of(g.domain.high, scope)
-            whole = f"[{at} \\in 1..({high} - {low}) |-> {low} + {at} - 1]"
-        else:
-            whole = self.of(g.domain, scope)
+        name = self.fresh(g.name, scope)
+        at, every = (self.fresh(x, scope.bind(**{"#": name})) for x in ("i", "all"))
+        inner = scope.bind(**{g.name: name, f"#{at}": at, f"#{every}": every})
+        whole = self.listed(g.domain, scope)
         if g.where is not None:
             test = self.of(g.where, inner)
             whole = f"SelectSeq({whole}, LAMBDA {name} : {test})"
         if e.body == n.Var(g.name, g.sort):
             return whole
-        every = self.fresh("all", scope)
         body = self.of(e.body, inner)
         return (
             f"(LET {every} == {whole} "
             f"IN [{at} \\in DOMAIN {every} |-> LET {name} == {every}[{at}] IN {body}])"
+        )
+
+    def listed(self, e: n.Expr, scope: Scope) -> str:
+        """What a loop goes through, as a sequence."""
+        if isinstance(e, n.Range):
+            at = self.fresh("i", scope)
+            low, high = (self.of(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
+            return f"[{at} \\in 1..({high} - {low}) |-> {low} + {at} - 1]"
+        if isinstance(e, n.All) and isinstance(e.of, EnumSort):
+            return f"<<{self.all(e.of)[1:-1]}>>"
+        return (
+            self.of(e, scope)
+            if isinstance(e.sort, SeqSort)
+            else self.helper("InOrder", self.elements(e, scope))
+        )
+
+    def rounds(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
+        """A loop, one round after the other: a fold that carries what they change, and whether
+        their guards have held."""
+        inside = list(walk.statements_in(loop.body))
+        names = [
+            *dict.fromkeys(
+                x.name for x in inside if isinstance(x, n.Let) and x.name in scope.locals
+            )
+        ]
+        fields, guarded = (
+            sorted(walk.fields_written(loop.body)),
+            any(isinstance(x, n.Require) for x in inside),
+        )
+        count = len(names) + len(fields) + guarded
+
+        def packed(at: Scope, test: str) -> str:
+            parts = [
+                *(at.locals[x] for x in names),
+                *(at.fields.get(x, x) for x in fields),
+                *[test] * guarded,
+            ]
+            return parts[0] if count == 1 else f"<<{', '.join(parts)}>>"
+
+        def unpacked(text: str) -> tuple[list[str], Scope]:
+            parts = iter([text] if count == 1 else [f"{text}[{i + 1}]" for i in range(count)])
+            given = {x: next(parts) for x in names}
+            made = Scope(
+                scope.bind(**given).locals, {**scope.fields, **{x: next(parts) for x in fields}}
+            )
+            return list(parts), made
+
+        before, each = (self.names.fresh(self.fresh(x, scope)) for x in ("before", loop.name + "_"))
+        held, first = unpacked(before)
+        tests, last = self.effects(loop.body, first.bind(**{loop.name: each}))
+        step = packed(last, "TRUE")
+        if guarded:
+            test = " /\\ ".join(held + tests)
+            step = f"IF {test} THEN {step} ELSE {packed(first, 'FALSE')}"
+        return unpacked(
+            self.helper(
+                "Fold",
+                f"LAMBDA {before}, {each} : {step}",
+                packed(scope, "TRUE"),
+                self.listed(loop.domain, scope),
+            )
         )
 
     # --------------------------------------------------------------------------------- helpers
@@ -451,4 +534,5 @@ class Writer:
                 no = self.block((*orelse, *rest), scope)
                 return f"IF {self.of(test, scope)} THEN {yes} ELSE {no}"
             case _:
-                raise Unsupported("TLA+ has no loops: write the helper with all, any or a set")
+                assert isinstance(first, n.Loop)
+                return self.block(tuple(rest), self.rounds(first, scope)[1])

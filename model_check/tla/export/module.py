@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from contextlib import suppress
+from dataclasses import dataclass, field, is_dataclass, replace
+from functools import cached_property
 from typing import Any
 
 from ....spec.lang.errors import Unsupported
@@ -13,6 +15,7 @@ from ....spec.lang.fairness import Strength
 from ....spec.lang.model import Model
 from ....spec.lang.values import Sort as LangSort
 from ....spec.lang.values import SubsetOf, TotalOrder
+from ...backends.interpret import Interpreter
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import walk
@@ -29,6 +32,7 @@ from .tidy import tidy
 __all__ = ["Exported", "export"]
 
 WIDTH = 77
+MOST_STATES = 1_000_000
 OR = " \\/ "
 MODULES = {
     "Integers": r"\.\.|[-+*<>]=?|\d",
@@ -104,13 +108,13 @@ class _Exporter:
             *comment(self.spec.doc),
             f"EXTENDS {', '.join(self.extends([*helpers, *rest]))}",
             "",
+            *helpers,  # first, for the names that they bind may be those of variables
             *listing("CONSTANTS", declared),
             "",
             *listing("VARIABLES", variables),
             "",
             *definition(s.Definition("vars", (), s.TupleLiteral(tuple(map(s.Apply, variables))))),
             "",
-            *helpers,
             *rest,
             "=" * WIDTH,
         ]
@@ -222,11 +226,44 @@ class _Exporter:
             text = f"{sign}_vars({OR.join(f'({p})' for p in parts)})"
             first = actions[assumed.actions[0]]
             over = [
-                f"{self.writer.fresh(p.name, Scope())} \\in {self.writer.all(p.sort)}"
+                f"{self.writer.fresh(p.name, Scope())} \\in {self.choices(assumed.actions, p)}"
                 for p in first.parameters
                 if p.name in assumed.each
             ]
             yield f"\\A {', '.join(over)} : {text}" if over else text
+
+    def choices(self, actions: Sequence[str], p: n.Parameter) -> str:
+        """For which values of a parameter fairness is assumed. TLC needs a finite set: where the
+        sort is none, those are listed with which a step can be taken."""
+        with suppress(Unsupported):
+            return self.writer.all(p.sort)
+        found = {given[p.name] for action, given in self.steps if action in actions}
+        self.elements.update(dict.fromkeys(sorted(x for each in found for x in elements_in(each))))
+        name = self.names.fresh(f"{self.names.actions[actions[0]]}Choices")
+        text = f"{name} == {value(frozenset(found), self.writer.tagged)}"
+        said = comment(
+            f"Each {p.name} that occurs with the constants of {self.name}.cfg; export anew for others."
+        )
+        self.singled[name] = [*said, *self.laid([text], spread=False), ""]
+        return name
+
+    @cached_property
+    def steps(self) -> list[tuple[str, Mapping[str, Any]]]:
+        """All actions with all arguments that can be taken. **Errors** Unsupported."""
+        system = Interpreter(read(self.model.protocol, self.model), self.model)
+        waiting, found = list(system.initial()), {}
+        seen = set(waiting)
+        for state in filter(system.within, waiting):  # grows while it is read
+            if len(seen) > MOST_STATES:
+                raise Unsupported(
+                    f"its messages are not listed, as it has over {MOST_STATES:,} states"
+                )
+            for step in system.successors(state):
+                found[step.action, step.arguments] = step
+                if step.target not in seen:
+                    seen.add(step.target)
+                    waiting.append(step.target)
+        return [(step.action, system.show_arguments(step)) for step in found.values()]
 
     # ---------------------------------------------------------------------------------- claims
     def properties(self) -> Iterator[str]:
@@ -341,8 +378,8 @@ def listing(word: str, names: Sequence[str]) -> list[str]:
     return hanging(f"{word} ", lines) if names else []
 
 
-def value(x: Any) -> str:
-    """A constant as a configuration has it."""
+def value(x: Any, tags: frozenset[str] = frozenset()) -> str:
+    """A constant as a configuration has it; or a record, with its type if that is in ``tags``."""
     match x:
         case None:
             return NOTHING
@@ -357,9 +394,16 @@ def value(x: Any) -> str:
         case LangSort():
             return repr(x)
         case tuple():
-            return "<<" + ", ".join(map(value, x)) + ">>"
+            return "<<" + ", ".join(value(y, tags) for y in x) + ">>"
         case frozenset():
-            return "{" + ", ".join(sorted(map(value, x), key=lambda t: (len(t), t))) + "}"
+            return (
+                "{"
+                + ", ".join(sorted((value(y, tags) for y in x), key=lambda t: (len(t), t)))
+                + "}"
+            )
+        case _ if is_dataclass(x):
+            tag = [f'type |-> "{type(x).__name__}"'] * (type(x).__name__ in tags)
+            return f"[{', '.join(tag + [f'{f} |-> {value(y, tags)}' for f, y in vars(x).items()])}]"
         case _ if hasattr(x, "name"):
             return f'"{x.name}"'
         case _:
@@ -368,7 +412,8 @@ def value(x: Any) -> str:
 
 def elements_in(x: Any) -> Iterator[str]:
     """The model values in a constant."""
-    if isinstance(x, tuple | frozenset):
+    x = tuple(vars(x).values()) if is_dataclass(x) else x
+    if isinstance(x, tuple | frozenset | SubsetOf):
         for inner in x:
             yield from elements_in(inner)
     elif isinstance(x, LangSort) and not isinstance(x, TotalOrder | SubsetOf):

@@ -17,7 +17,7 @@ OBVIOUS OMITTED ONLY SUFFICES Nat Int Seq Len Head Tail Append SubSeq SelectSeq 
 IsFiniteSet Print PrintT Assert JavaTime Permutations SortSeq RandomElement Any ToString
 TLCGet TLCSet TLCEval Init Next Spec vars None IsABag BagToSet SetToBag BagIn EmptyBag
 CopiesIn BagUnion SubBag BagOfAll BagCardinality Sum Least Greatest Slice Smaller Larger
-Elements Quotient Remainder
+Elements Quotient Remainder Fold InOrder
 """
 RESERVED = frozenset(WORDS.split())
 """What TLA+ and its standard modules have taken."""

@@ -149,7 +149,8 @@ class Context:
         if only(code.type).kind == "none":
             return replace(code, text="None", level=ATOM)
         if fits(code.type, to):
-            return code
+            empty = {EMPTY: "()", typed("set", NEVER): "frozenset()"}.get(code.type)
+            return replace(code, text=empty, level=ATOM) if empty and code.type != to else code
         if code.how[:1] == ("if",):
             test, a, b = code.how[1], self.widened(code.how[2], to), self.widened(code.how[3], to)
             return Code(
@@ -205,6 +206,9 @@ class Context:
                     if to.kind == "set"
                     else f"({text}{',' * (len(items) == 1)})"
                 )
+            case "fun", "fun" if code.how[:1] == ("entries",):
+                self.used = {**self.used, **code.how[4]}
+                return f"frozenset({pair(*code.how[1:3])} {code.how[3]})"
             case "fun", "fun":
                 k, v = self.local("k", form.of[0]), self.local("v", form.of[1])
                 return f"frozenset({pair(k, v)} for {k.text}, {v.text} in {whole})"

@@ -35,7 +35,9 @@ class Fields:
         overs = [x for xs in self.keys.get(name, ()) for x in xs]
         if name not in self.types or any(x.how != ("all",) for x in overs):
             return ""
-        return f"{[x.text for x in overs]} {t.types.text(self.types[name])} {self.is_set(name, t.types)}"
+        return str(
+            ([x.text for x in overs], t.types.text(self.types[name]), self.is_set(name, t.types))
+        )
 
     def is_set(self, name: str, types: Types) -> bool:
         """Whether a variable is a ``Set``: of records, which come and go one by one."""

@@ -77,6 +77,12 @@ class Loops:
                 return t.record({n: self.part(n, of, around) for n, of in fields})
             case s.FunctionSet():
                 return self.function(name, inner, around)
+            case s.Apply(_, (_, *_)) if (
+                inner.name.isidentifier()
+                and (found := t.unfolded(inner, around))
+                and is_described(t, *found)
+            ):
+                return self.each(name, *found)
             case s.Apply("SUBSET", (of,)):
                 return self.subset(name, t.test(of, around))
             case s.Filter(over, test) if isinstance(over.domain, s.FunctionSet):
@@ -100,8 +106,9 @@ class Loops:
     def function(self, name: str, e: s.FunctionSet, scope: Scope) -> Thing:
         t = self.t
         overs = t.domains(e.domain, scope)
-        if isinstance(e.range, s.SetLiteral) and len(e.range.items) == 1:
-            value = t.of(e.range.items[0], scope)
+        inner, around = t.opened(e.range, scope)
+        if isinstance(inner, s.SetLiteral) and len(inner.items) == 1:
+            value = t.of(inner.items[0], around)
             return Table(overs, lambda _: value)
         shape = Table(overs, lambda key: key)
         over, places = t.domain(shape), t.as_range(shape)

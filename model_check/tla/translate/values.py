@@ -120,7 +120,7 @@ class Values(Context):
             except Never:
                 return self.tuple_of([])
         type_ = typed("seq", entry.type, over.how[1].value)
-        return Code(f"tuple({entry.text} for {i.text} in {over.text})", type_)
+        return Code(f"tuple({entry.text} for {i.text} in {over.text})", type_, how=("table", thing))
 
     def pairs(self, table: Table) -> Code:
         with self.knowing():
@@ -134,10 +134,11 @@ class Values(Context):
                 else:
                     key, loops = self.keys(table.domains, "k")
                 pair = self.tuple_of([key, table.entry(key)])
+                entries = ("entries", *pair.how[1:], loops, self.used) if loops else ()
             except Never:
                 return self.tuple_of([])
         text = f"{pair.text} {loops}" if loops else f"{{{pair.text}}}"
-        return Code(f"frozenset({text})", typed("fun", only(pair.type).of))
+        return Code(f"frozenset({text})", typed("fun", only(pair.type).of), how=entries)
 
     def keys(self, overs: Sequence[Code], name: str) -> tuple[Code, str]:
         """Any element of a product, and the loops that give it."""
@@ -351,6 +352,10 @@ class Values(Context):
     def entry(self, f: Thing, key: Code) -> Thing:
         if isinstance(f, Table):
             return f.entry(key)
+        if f.how[:1] == ("table",):
+            return self.entry(f.how[1], self.integer(key))
+        if f.how[:1] == ("put",) and f.how[2].text == key.text:
+            return self.plain(f.how[3])
         if self.classes(f) and only(key.type).kind != "int":
             if isinstance(key.value, str):
                 return self.field(f, key.value)

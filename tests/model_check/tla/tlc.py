@@ -12,7 +12,7 @@ from shutil import which
 
 __all__ = ["Said", "found", "run"]
 
-QUICK = ["-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
+QUICK = ["-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xverify:none", "-Xmn128m", "-Xmx512m"]
 COUNTS = re.compile(r"(\d+) distinct states found, (\d+) states left on queue")
 DEPTH = re.compile(r"search is (\d+)\.")
 BROKEN = re.compile(
@@ -51,11 +51,25 @@ def run(
     seconds: float | None = None,
     workers: int = 1,
     quick: bool = False,
+    classes: Path | None = None,
 ) -> Said:
     """Check a module with the configuration beside it; ``quick`` for less than a few seconds.
 
     **Errors** TimeoutExpired."""
-    command = ["java", "-XX:+UseSerialGC", *QUICK * quick, "-Xmx3g", "-cp", str(jar()), "tlc2.TLC"]
+    shared = []
+    if classes is not None:  # the first run keeps the classes that it has loaded there for the next
+        option = "SharedArchiveFile" if classes.exists() else "ArchiveClassesAtExit"
+        shared = ["-XX:+IgnoreUnrecognizedVMOptions", f"-XX:{option}={classes}"]
+    command = [
+        "java",
+        "-XX:+UseSerialGC",
+        "-Xmx3g",
+        *QUICK * quick,
+        *shared,
+        "-cp",
+        str(jar()),
+        "tlc2.TLC",
+    ]
     command += ["-workers", str(workers), *([] if deadlock else ["-deadlock"])]
     with tempfile.TemporaryDirectory(prefix="tlc-") as folder:
         # The release in the wheel does not know CHECK_DEADLOCK yet; its option says the same.
