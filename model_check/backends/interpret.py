@@ -144,6 +144,11 @@ class Interpreter:
             made[helper.name] = lru_cache(ANSWERS)(made[helper.name])
         return made
 
+    def replace_helper(self, name: str, function: Callable[..., Any]) -> None:
+        """Call this in the place of a helper that reads no state."""
+        if name in self._emitted.helpers:
+            self._functions[self._emitted.helpers[name].name] = function
+
     @cached_property
     def _counters(self) -> dict[str, Callable[..., None]]:
         actions = replace(self.spec, properties=(), refinements=())

@@ -38,6 +38,7 @@ class Emitted:
     counters: dict[str, Routine]
     guards: dict[str, tuple[n.Require | n.Choose, ...]]
     looping: list[Routine]
+    helpers: dict[str, Routine]
 
 
 def emit(
@@ -68,6 +69,7 @@ def emit(
         counters={a.name: module.counter(a) for a in spec.actions if counting},
         guards={a.name: tuple(walk.conditions_of(a.body)) for a in spec.actions},
         looping=[r for name, r in module.helpers.items() if _loops(spec.function(name))],
+        helpers=module.helpers,
         text=module.text(),
         shown=partial(module.text, tidied=True),
     )

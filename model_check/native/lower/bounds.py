@@ -63,6 +63,15 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
+    def set_apart(self, kind: str, sort: Sort) -> str:
+        """Give computed values of a sort a place of their own."""
+        self.length(f"{kind} {sort}")
+        return self.place_of(kind, sort)
+
+    def place_of(self, kind: str, sort: Sort) -> str:
+        """The place of values that are ``temporary``, or ``local`` to a loop."""
+        return own if (own := f"{kind} {sort}") in self.room else kind
+
     def ints(self, place: str) -> tuple[int, int]:
         """The least and the greatest int that have a place; 0 always has."""
         return self.low.setdefault(place, 0), self.high.setdefault(place, 1)

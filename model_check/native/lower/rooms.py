@@ -85,13 +85,13 @@ def shape_of_known(f: Writer, v: Known) -> Shape:
 
 def natural(f: Writer, sort: Sort) -> Shape:
     """The shape of values of a sort that are only computed with."""
-    return f.layout.shape(sort, "temporary")
+    return f.layout.shape(sort, f.layout.bounds.place_of("temporary", sort))
 
 
 def changing(f: Writer, sort: Sort) -> Shape:
     """The shape of a local that a loop changes. How far is not known beforehand: it has bounds of
     its own, which are widened like those of a field."""
-    return f.layout.shape(sort, "local")
+    return f.layout.shape(sort, f.layout.bounds.place_of("local", sort))
 
 
 def nothing(f: Writer, sort: Sort) -> Val:

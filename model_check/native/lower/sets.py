@@ -36,7 +36,7 @@ def collected(f: Function, e: n.Fold) -> Val:
     by_masks = None if f.program.compact else filtered_set(f, e) or carried_over(f, e)
     if by_masks is not None:
         return by_masks
-    shape = f.layout.set_shape(e.sort, "temporary")
+    shape = f.layout.set_shape(e.sort, f.layout.bounds.place_of("temporary", e.sort))
     if isinstance(shape, SplitShape):
         shape = replace(shape, parts=tuple(roomy(f, p, e.generators) for p in shape.parts))
     else:
@@ -120,7 +120,7 @@ def carried_over(f: Function, e: n.Fold) -> Val | None:
     assert isinstance(e.sort, SetSort)
     (first, *rest) = e.generators
     free = f.static.free(e.body)
-    shape = f.layout.set_shape(e.sort, "temporary")
+    shape = f.layout.set_shape(e.sort, f.layout.bounds.place_of("temporary", e.sort))
     if rest or free is None or not isinstance(shape, SetShape):
         return None
     used = {x: f.env[x] for x in free - {first.name}}

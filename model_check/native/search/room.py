@@ -12,6 +12,7 @@ from ....spec.lang.errors import SpecError
 from ...backends.interpret import Interpreter
 from ...explore.system import State
 from ..lower.bounds import Bounds, observe
+from .survey import survey
 
 __all__ = ["SAMPLE", "TooNarrow", "cells_of", "observe_state", "sample", "targets_of"]
 
@@ -50,6 +51,8 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
                     break
                 state = chance.choice(targets)
                 observe_state(system, bounds, state, met)
+                waiting.append(state)
+        survey(system, bounds, dict.fromkeys(waiting[-WALKS * WALK_STEPS - SAMPLE :]))
     except SpecError:
         pass  # the search itself will meet the mistake
 

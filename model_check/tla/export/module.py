@@ -241,9 +241,7 @@ class _Exporter:
         self.elements.update(dict.fromkeys(sorted(x for each in found for x in elements_in(each))))
         name = self.names.fresh(f"{self.names.actions[actions[0]]}Choices")
         text = f"{name} == {value(frozenset(found), self.writer.tagged)}"
-        said = comment(
-            f"Each {p.name} that occurs with the constants of {self.name}.cfg; export anew for others."
-        )
+        said = comment(f"Each {p.name} that occurs with the constants of {self.name}.cfg.")
         self.singled[name] = [*said, *self.laid([text], spread=False), ""]
         return name
 

@@ -7,6 +7,7 @@ will do, which ``the`` checks at every step; that needs no order, so sorts stay 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -173,6 +174,10 @@ def extreme(t: Texts, over: Code, word: str, default: int | None) -> Code:
             raise Never
         return number(default)
     inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.at(OR)}"
+    if only(of).kind not in ("int", "sort"):
+        with t.knowing():
+            x, loop = t.keys([over], "x")
+            inner, of, over = f"{t.integer(x).text} {loop}", INT, replace(over, how=())
     if default is not None:
         return Code(f"{word}(({inner}), default={default})", t.types.join(of, INT))
     if over.how[:1] == ("set",) and len(over.how) == 3:
