@@ -70,8 +70,11 @@ def the(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
     boxed = isinstance(of, ir.OptionSort)  # options do not nest
     item = n.Tuple((x, n.Literal(True, ir.BOOL)), ir.TupleSort((of, ir.BOOL))) if boxed else x
     sort = ir.OptionSort(item.sort)
-    nothing, one = n.Literal(None, sort), n.Eq(n.Size(values), n.Literal(1, ir.INT))
-    found = n.Unwrap(n.If(one, n.Var("made", sort), nothing, sort), item.sort)
+    nothing, others = n.Literal(None, sort), n.Sub(n.Size(values), n.Literal(1, ir.INT))
+    alone = n.Seq((n.Literal(True, ir.BOOL),), ir.SeqSort(ir.BOOL))  # any index but 0 is a mistake
+    found = n.Unwrap(
+        n.If(n.At(alone, others, ir.BOOL), n.Var("made", sort), nothing, sort), item.sort
+    )
     loop = _each(x, values), n.Some(item, sort)
     return _looped(m, node, {values: e}, nothing, loop, n.Item(found, 0, of) if boxed else found)
 

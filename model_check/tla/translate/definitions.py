@@ -70,8 +70,9 @@ def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
     if level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.of(*body)
     with suppress(Never):
-        things = [t.of(a, scope) for a in e.args]
-        if not any(isinstance(x, Table) or is_open(x.type) for x in things):
+        risks, things = t.risks, [t.of(a, scope) for a in e.args]
+        lazy = t.types.lessons.careful and t.risks > risks
+        if not lazy and not any(isinstance(x, Table) or is_open(x.type) for x in things):
             args = [t.firm(x) if x.loose else x for x in map(t.plain, things)]
             inner = defined.scope.module is None or level & LOCAL
             if inner or t.state in ("self", "after") or not level & NOW:

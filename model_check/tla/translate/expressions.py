@@ -21,6 +21,7 @@ from .fields import Fields
 from .library import definition_of
 from .types import (
     BOOL,
+    EMPTY,
     INT,
     Never,
     Type,
@@ -282,9 +283,14 @@ class Texts(Values):
         if not path:
             return self.of(new, self.bind(scope, {s.AT: f}))
         key = self.code(path[0], scope)
+        if isinstance(f, Code) and f.type == EMPTY:
+            return f
         again = f.how[:1] == ("put",) and f.how[2].text == key.text
         old = f.how[3] if again else self.entry(f, key)
-        return self.put(f, key, self.altered(old, path[1:], new, scope))
+        made = self.put(f, key, self.altered(old, path[1:], new, scope))
+        if self.types.lessons.careful and not isinstance(key.value, str):
+            return self.either(self.inside(key, self.domain(f)), lambda: made, lambda: f)
+        return made
 
     # ------------------------------------------------------------------------------- names
     def applied(self, e: s.Apply, scope: Scope) -> Thing:

@@ -237,10 +237,12 @@ class _Writer:
         refining |= {marked[n].claim for n in users if n in marked and marked[n].mark == "refines"}
         if rejected.code == "BP518" and deep:
             lessons.depths |= {n: min(DEEPEST, lessons.depths[n] * 3 // 2) for n in deep}
-        elif rejected.code == "BP509" and not lessons.clamped:
-            lessons.clamped = True
+        elif rejected.code in ("BP504", "BP509", "BP515") and not lessons.careful:
+            lessons.careful = True
         elif rejected.code == "BP516" and not lessons.ambiguous:
             lessons.ambiguous = True
+        elif rejected.code in ("BP516", "") and not lessons.careful:
+            lessons.careful = True
         elif not lessons.no_bags and "Bag[" in self.text():
             lessons.no_bags = True
         elif refining:

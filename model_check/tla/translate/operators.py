@@ -154,7 +154,7 @@ def concatenated(t: Texts, left: Thing, right: Thing) -> Code:
 def sliced(t: Texts, of: Thing, low: Thing, high: Thing | None = None) -> Code:
     q, first = t.sequence(of), plus(t.integer(low), -1).text
     last = "" if high is None else t.integer(high).text
-    if t.types.lessons.clamped:
+    if t.types.lessons.careful:
         first, last = (f"max({x}, 0)" if x and not x.isdigit() else x for x in (first, last))
     t.risks += 1
     return Code(f"{q.at(ATOM)}[{'' if first == '0' else first}:{last}]", q.type)

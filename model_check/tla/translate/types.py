@@ -144,7 +144,7 @@ class Lessons:
     whole: set[str] = field(default_factory=set)  # variables that are no Set
     maps: dict[str, int] = field(default_factory=dict)  # how many functions deep one is a Map
     no_bags: bool = False
-    clamped: bool = False  # some SubSeq is empty, with a bound below 0
+    careful: bool = False  # arguments that have no value, EXCEPT and SubSeq beyond the ends
     ambiguous: bool = False  # some CHOOSE has several answers
     depths: dict[str, int] = field(default_factory=dict)  # of recursions
     unfolded: set[str] = field(default_factory=set)  # refinements that are said as invariants

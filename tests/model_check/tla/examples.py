@@ -25,15 +25,11 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from unittest.mock import patch
 
 from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.command import Order, deeply, examine
-from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.command import Order, examine
 from ballotproof.model_check.tla.native.library import engine
-from ballotproof.model_check.tla.translate import trial
-from ballotproof.model_check.tla.translate.module import write
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
 from benchmarks.tla import by_tlc
 
@@ -60,7 +56,6 @@ class Row:
     claim: str = ""
     tlc_claim: str = ""
     slow: str = ""
-    imported: str = ""
 
     @property
     def agrees(self) -> bool | None:
@@ -115,18 +110,7 @@ def checked(folder: Path, row: Row, seconds: float) -> Row:
     if row.stated == "safety failure" and tlc.found():
         said = tlc.BROKEN.search(by_tlc(folder / row.module, folder / row.path).output)
         fields["tlc_claim"] = "" if said is None else said[1] or "deadlock"
-    if row.expected:
-        fields["imported"] = imported(folder, row)
     return Row(**fields)
-
-
-def imported(folder: Path, row: Row) -> str:
-    try:
-        with patch.multiple(trial, COMPARED=BEGUN, COUNTED=Limits(states=1)):
-            deeply(lambda: write(load(folder / row.module, folder / row.path)))
-    except SpecError as error:
-        return re.split(r", for a spec| \(", error.message)[0]
-    return "yes"
 
 
 def apart(folder: Path, row: Row, seconds: float) -> Row:
@@ -162,19 +146,15 @@ def page(rows: list[Row]) -> str:
     failing = [r for r in rows if r.stated in FAILS]
     found = sum(r.agrees is True for r in failing)
     named = sum(r.claim == r.tlc_claim != "" for r in failing)
-    tried = [r for r in rows if r.imported]
     lines = [
         f"- {exact} of {len(counted)} models with a stated number of distinct states give exactly "
         "that number.",
         f"- {found} of {len(failing)} with a stated failure fail in that way. TLC named the broken "
         f"claim of {sum(bool(r.tlc_claim) for r in failing)}, the same as ours in {named}.",
-        f"- `import` takes {sum(r.imported == 'yes' for r in tried)} of the {len(tried)} that have "
-        f"a stated number and behaviours, each compared with its module for up to {BEGUN} states.",
     ]
     tables = {
         "`check` refuses, or finds no value": {(r.refused, r.module) for r in rows if r.refused},
         "`check` stays in Python for": {(r.slow, r.module) for r in rows if r.slow},
-        "`import` refuses": {(r.imported, r.module) for r in tried if r.imported != "yes"},
     }
     for title, reasons in tables.items():
         lines += ["", f"| {title} | modules |", "| --- | --- |"]

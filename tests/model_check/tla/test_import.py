@@ -1,5 +1,6 @@
 """What ``import`` writes is a specification like any other: typed, and with the same states."""
 
+import re
 import subprocess
 import sys
 from functools import cache
@@ -8,15 +9,22 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.tla.check import MistakeInState
 from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.translate import library, trial
+from ballotproof.model_check.tla.translate.module import imported as with_omissions
 from ballotproof.model_check.tla.translate.module import write
 from ballotproof.model_check.tla.translate.statements import Order
 
+from .drawn import of_behaviours, of_values
+from .test_command import run
 from .test_native import checked, put
 
 MODULES = Path(__file__).parent / "modules"
@@ -82,7 +90,7 @@ Next == \E n \in Node : Add(n) \/ Move(n)"""
 
 
 def swapping(folder, more="", configuration=""):
-    module = "EXTENDS Naturals\nVARIABLES x, y\nInit == x = 1 /\\ y = 2\n"
+    module = "EXTENDS Naturals, TLC\nVARIABLES x, y\nInit == x = 1 /\\ y = 2\n"
     module += f"{more}\nNext == x' = y /\\ y' = (x + 1) % 4"
     return load(put(folder, module, f"INIT Init NEXT Next {configuration}"))
 
@@ -95,9 +103,146 @@ def test_a_wrong_translation_is_not_printed(tmp_path):
 
 
 def test_a_claim_without_words_is_left_out_and_a_constraint_refused(tmp_path):
-    small = "Small == 2 ^ x < 9"
+    small = 'Small == ToString(x) # "9"'
     text = write(swapping(tmp_path, small, "INVARIANT Small"))
-    assert "# Left out: Small, for the operator ^." in text
+    assert "# Left out: Small (It.tla:5), for the operator ToString." in text
     with pytest.raises(TlaError, match="out of reach") as raised:
         write(swapping(tmp_path, small, "CONSTRAINT Small"))
     assert raised.value.span.line == 5
+
+
+def made_of(folder, module, configuration="INIT Init NEXT Next"):
+    """`import` itself compares counts and verdicts; what it had to leave out is asked here."""
+    module = f"EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs\n{module}"
+    path = put(folder, module, f"{configuration} CHECK_DEADLOCK FALSE")
+    return deeply(lambda: with_omissions(load(path)))
+
+
+# What the text must hold: the first values of x, and its steps for an n of the set N.
+CONSTRUCTS = {
+    "x: Bag[N]": ("x = <<>>", r"n \notin DOMAIN x /\ x' = With(n, x)"),
+    "x: frozenset[tuple[N, int]]": ("x = <<>>", "x' = x @@ (n :> Cardinality(DOMAIN x))"),
+    "replace(self.x, f=": (r"x \in [f : [N -> 0..1], k : {0}]", "x' = [x EXCEPT !.f[n] = 2]"),
+    "x: SomeN | SomeInt": ("x = 0", r"x' = IF x \in N THEN 1 ELSE n"),
+    "x: tuple[N, int] | None": ("x = <<>>", "x' = IF x = <<>> THEN <<n, 1>> ELSE <<x[1], 2>>"),
+    "X0 = 0": (r"x = [p \in N \cup {0} |-> p = 0]", "x' = [x EXCEPT ![n] = x[0], ![0] = ~@]"),
+    "in subsets(self.x)": ("x = 1..3", r"x' \in SUBSET x"),
+    "@recursive(depth=6)": (r"x \in 0..5", "x' = Triangle(x) % 4"),
+    "sum(self.x[": (r"x = [p \in N |-> 1]", "x' = [x EXCEPT ![n] = Total(x, N) % 3]"),
+    "self.least(": (r"x = N \X {1, 2}", r"x # {} /\ x' = x \ {CHOOSE p \in x : p[2] > 0}"),
+    "if case == 0:": (r"x = 7 \/ x \in 0..2", r"(x' = x + 1) \cdot (x' = x % 3)"),
+    "def Step_asserts": ("x = 0", r"""x < 2 /\ x' = x + 1 /\ Assert(x' < 3, "no")"""),
+    "not any(": ("x = 0", r"~ENABLED (x' \in 3..x) /\ x' = x + 1"),
+}
+DEFINITIONS = r"""CONSTANT N
+VARIABLE x
+With(m, b) == IF m \in DOMAIN b THEN [b EXCEPT ![m] = @ + 1] ELSE b @@ (m :> 1)
+RECURSIVE Triangle(_), Total(_, _)
+Triangle(i) == IF i = 0 THEN 0 ELSE i + Triangle(i - 1)
+Total(f, S) == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN f[e] + Total(f, S \ {e})
+"""
+
+
+@pytest.mark.parametrize("line", CONSTRUCTS)
+def test_a_construct_is_imported_and_runs_natively(line, tmp_path):
+    first, step = CONSTRUCTS[line]
+    module = f"{DEFINITIONS}Init == {first}\nStep(n) == {step}\nNext == \\E n \\in N : Step(n)"
+    made = made_of(tmp_path, module, "CONSTANT N = {a, b} INIT Init NEXT Next")
+    assert line in made.text
+    assert not made.left
+    with trial.loaded(made.text) as (model,):
+        assert check(model, engine=Engine.NATIVE).evidence.states == model.expect.states > 1
+
+
+ARGUMENTS = {
+    "f": "x", "g": "<<5, 6, 7>>", "q": "x", "p": "<<1>>", "qs": "<<x, <<3>>, x>>", "S": "DOMAIN x",
+    "T": "{1, 2}", "A": "<<2>>", "B": "x", "op": "LAMBDA u, v : 2 * u + v", "P": "LAMBDA u : u > 1",
+    "G": r"[node |-> DOMAIN x, edge |-> {<<i, x[i]>> : i \in DOMAIN x} \ {<<1, 2>>}]",
+    "a": "x[1] + 4", "m": "1",
+}  # fmt: skip
+CALLS = {
+    "MapThenSumSet": "LAMBDA u : u * u, ToSet(x)", "SymDiff": "ToSet(x), {2, 3}",
+    "FlattenSet": "{ToSet(x), {3}}", "CommonPrefixes": "{x, <<1, 2>>}",
+    "LongestCommonPrefix": "{x, <<1, 2>>}",
+}  # fmt: skip
+
+
+def test_the_library_says_what_the_built_in_operators_do(tmp_path):
+    """The evaluator holds each definition against its namesake, on all short sequences."""
+    signs, claims = {name: sign for sign, name in library.SIGNS.items()}, []
+    for name, defined in library.definitions().items():
+        args = [ARGUMENTS.get(p.name, "Len(x)") for p in defined.definition.parameters]
+        given = f"({CALLS.get(name, ', '.join(args))})" * bool(args)
+        theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
+        if name not in ("Print", "IsStronglyConnectedUndirected"):
+            claims.append((f"Same{name}", f"Our{name}{given} = ({theirs})"))
+    module = "EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs"
+    module += re.sub(r"(?m)^(?=\w)", "Our", library.TEXT) + "VARIABLE x\nNext == x' = x\n"
+    module += "Init == \\E n \\in 1..3 : x \\in [1..n -> 1..2]\n"
+    module += "\n".join(f"{name} == {claim}" for name, claim in claims)
+    path = put(tmp_path, module, f"INIT Init NEXT Next INVARIANTS {' '.join(dict(claims))}")
+    verdict = checked(path, "interpret", keep_going=True)[0].verdict
+    assert ([v.name for v in violations_of(verdict)], verdict.evidence.states) == ([], 14)
+
+
+LIVE = r"""CONSTANT N
+VARIABLES x, open
+Up(n) == open /\ x[n] < 2 /\ x' = [x EXCEPT ![n] = @ + 1] /\ UNCHANGED open
+Flip == open' = ~open /\ UNCHANGED x
+Next == Flip \/ \E n \in N : Up(n)
+Spec == x \in [N -> 0..1] /\ open = FALSE /\ [][Next]_<<x, open>> /\ WF_open(Flip) /\ %s
+Each == \A n \in N : x[n] = 0 ~> x[n] = 1
+Counts == \A i \in 1..2 : <>(\E n \in N : x[n] >= i)
+Rests == <>[](\A n \in N : x[n] = 2)
+Opens == []<>open
+Stays == \A n \in N : [](x[n] = 2 => [](x[n] = 2))
+Ahead == (\A n \in N : x[n] = 1) => [](\A n \in N : x[n] > 0)
+"""
+CLAIMS = "CONSTANT N = {a, b} SPECIFICATION Spec PROPERTIES Each Counts Rests Opens Stays Ahead"
+
+
+@pytest.mark.parametrize(("fairness", "text", "broken"), [
+    (r"\A p \in N : SF_x(Up(p))", 'strongly_fair(It.Up, each="n")', ""),
+    (r"\A p \in N : WF_x(Up(p))", 'weakly_fair(It.Up, each="n")', "Each Counts_1 Counts_2 Rests"),
+    (r"\A p \in N : SF_x(x[p] = 0 /\ Up(p))", '(It.Up_fair, each="p")', "Counts_2 Rests"),
+])  # fmt: skip
+def test_liveness_and_fairness_are_carried_over(fairness, text, broken, tmp_path):
+    made = made_of(tmp_path, LIVE % fairness, CLAIMS)
+    assert text in made.text
+    assert not made.left
+    with trial.loaded(made.text) as models:
+        verdicts = [check(m, engine=Engine.INTERPRET, keep_going=True) for m in models]
+    assert [{v.name for v in violations_of(x)} for x in verdicts] == [set(broken.split()), set()]
+
+
+def test_fairness_of_other_steps_adds_none_and_is_told(tmp_path):
+    made = made_of(tmp_path, LIVE % r"WF_x(x' = [n \in N |-> 2] /\ UNCHANGED open)", CLAIMS)
+    assert [x.claim for x in made.left] == ["Each", "Counts", "Rests", "Opens"]
+    assert "_fair" not in made.text
+    said = run("import", str(tmp_path / "It.tla")).stderr
+    assert "warning: Left out: Opens (It.tla:12), for fairness of steps that Next" in said
+
+
+@pytest.mark.parametrize(("by", "expected"), [(2, "Holds(states=4"), (1, 'Violated("Refines"')])
+def test_a_refinement_is_a_second_class(by, expected, tmp_path):
+    other = "---- MODULE Once ----\nVARIABLE y\nSpec == y = 0 /\\ [][y = 0 /\\ y' = 1]_y\n===="
+    (tmp_path / "Once.tla").write_text(other, encoding="utf-8")
+    module = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1\n"
+    module += f"O == INSTANCE Once WITH y <- x \\div {by}\nRefines == O!Spec"
+    text = made_of(tmp_path, module, "INIT Init NEXT Next PROPERTY Refines").text
+    assert f"return Once(y=self.x // {by})" in text
+    assert expected in text
+
+
+@pytest.mark.parametrize("draw", [of_values, of_behaviours])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(i, marks=pytest.mark.slow) for i in range(1, 30))]
+)
+def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
+    model = load(put(tmp_path, *draw(seed)))
+    try:
+        with patch.multiple(trial, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
+            said = deeply(lambda: with_omissions(model)).warnings
+    except (TlaError, MistakeInState) as error:
+        said = [str(error)]
+    assert not [x for x in said if "whose translation" in x]
