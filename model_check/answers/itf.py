@@ -139,7 +139,7 @@ class _States(Collection[dict[str, Any]]):
         return len(self._texts)
 
     def __contains__(self, state: object) -> bool:
-        return state in iter(self)
+        return any(state == x for x in self)
 
     def __iter__(self) -> Iterator[dict[str, Any]]:
         parse = msgspec.json.Decoder(dict[str, Any]).decode

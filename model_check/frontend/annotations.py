@@ -28,18 +28,11 @@ from ..ir import sorts as ir
 from .advice import for_type
 from .twice import note_twice
 
-__all__ = ["NEVER", "Annotations", "NeverSort", "failing_in", "subsort"]
+__all__ = [
+    "Annotations",
+    "failing_in",
+]
 
-
-@dataclass(frozen=True, slots=True)
-class NeverSort:
-    """The element sort of ``None``, ``()`` and ``frozenset()`` before anything fixes it."""
-
-    def __str__(self) -> str:
-        return "?"
-
-
-NEVER: Any = NeverSort()
 
 Fail = Callable[..., SpecError]
 
@@ -213,34 +206,3 @@ def failing_in(span: Span | None) -> Fail:
         return diagnostic.error(part, **values)
 
     return fail
-
-
-def subsort(a: ir.Sort, b: ir.Sort) -> bool:
-    """Whether every value of sort ``a`` is, unchanged, one of sort ``b``.
-
-    A record belongs to each union that lists it; options, tuples, sequences and sets follow their
-    elements.
-    """
-    if a in (b, NEVER):
-        return True
-    match a, b:
-        case ir.RecordSort(), ir.UnionSort():
-            return a in b.records
-        case ir.UnionSort(), ir.UnionSort():
-            return all(r in b.records for r in a.records)
-        case ir.OptionSort(), ir.OptionSort():
-            return subsort(a.of, b.of)
-        case ir.SeqSort(), ir.SeqSort():
-            return subsort(a.of, b.of)
-        case ir.SetSort(), ir.SetSort():
-            return subsort(a.of, b.of)
-        case ir.BagSort(), ir.BagSort():
-            return subsort(a.of, b.of)
-        case ir.TupleSort(), ir.TupleSort():
-            return len(a.items) == len(b.items) and all(
-                subsort(x, y) for x, y in zip(a.items, b.items, strict=True)
-            )
-        case ir.MapSort(), ir.MapSort():
-            return a.key == b.key and subsort(a.value, b.value)
-        case _:
-            return False

@@ -7,11 +7,11 @@ from collections.abc import Callable
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .annotations import NEVER, NeverSort, subsort
+from ..ir.sorts import NEVER, NeverSort, ordered, subsort
 
 __all__ = [
     "COLLECTIONS", "NOTHING", "Facts", "coerced", "element_of", "in_order", "is_open", "join",
-    "joined", "narrow", "not_empty", "number", "only_of", "ordered", "present", "show_sort",
+    "joined", "narrow", "not_empty", "number", "only_of", "present", "show_sort",
     "some", "taken_for", "union_of", "widened",
 ]  # fmt: skip
 
@@ -70,10 +70,6 @@ def some(sort: ir.Sort) -> ir.Sort:
 def union_of(records: tuple[ir.RecordSort, ...]) -> ir.Sort:
     """The sort of the records of these classes, one at least."""
     return records[0] if len(records) == 1 else ir.UnionSort(records)
-
-
-def ordered(sort: ir.Sort) -> bool:
-    return sort == ir.INT or (isinstance(sort, ir.ElementSort) and sort.ordered)
 
 
 def is_open(sort: ir.Sort) -> bool:

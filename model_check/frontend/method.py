@@ -19,8 +19,9 @@ from ...spec.lang.source import import_of, method_ast, nearest, sound_hints, spa
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.sorts import NEVER, subsort
 from .advice import for_mistake
-from .annotations import NEVER, Annotations, subsort
+from .annotations import Annotations
 from .coercion import coerced, show_sort
 from .scope import Scope
 

@@ -6,17 +6,21 @@ A record sort is a subsort of every union that lists it, and needs no conversion
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...spec.lang.classes import dataclass
 
 __all__ = [
     "BOOL",
-    "INT",
     "BagSort",
     "BoolSort",
     "ElementSort",
     "EnumSort",
+    "INT",
     "IntSort",
     "MapSort",
+    "NEVER",
+    "NeverSort",
     "OptionSort",
     "RecordSort",
     "SeqSort",
@@ -26,7 +30,9 @@ __all__ = [
     "TupleSort",
     "UnionSort",
     "common_sort",
+    "ordered",
     "records_of",
+    "subsort",
 ]
 
 
@@ -200,3 +206,44 @@ def common_sort(a: Sort, b: Sort) -> Sort | None:
             of = common_sort(a.of, b.of)
             return None if of is None else kind(of)
     return None
+
+
+@dataclass(frozen=True, slots=True)
+class NeverSort:
+    """The element sort of ``None``, ``()`` and ``frozenset()`` before anything fixes it."""
+
+    def __str__(self) -> str:
+        return "?"
+
+
+NEVER: Any = NeverSort()
+"""Only the front end has it: it is no sort of finished IR."""
+
+
+def subsort(a: Sort, b: Sort) -> bool:
+    """Whether every value of sort ``a`` is, unchanged, a value of sort ``b``.
+
+    A record belongs to each union that lists it; options, tuples, sequences, sets, bags and maps
+    follow their elements.
+    """
+    if a is NEVER or a == b:
+        return True
+    match a, b:
+        case RecordSort(), UnionSort():
+            return a in b.records
+        case UnionSort(), UnionSort():
+            return all(r in b.records for r in a.records)
+        case TupleSort(), TupleSort():
+            return len(a.items) == len(b.items) and all(map(subsort, a.items, b.items))
+        case MapSort(), MapSort():
+            return a.key == b.key and subsort(a.value, b.value)
+        case _:
+            pass
+    for kind in (OptionSort, SeqSort, SetSort, BagSort):
+        if isinstance(a, kind) and isinstance(b, kind):
+            return subsort(a.of, b.of)
+    return False
+
+
+def ordered(sort: Sort) -> bool:
+    return sort == INT or (isinstance(sort, ElementSort) and sort.ordered)

@@ -30,10 +30,12 @@ from .sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
+    ordered,
+    subsort,
 )
 from .walk import children, everything_in
 
-__all__ = ["Stage", "subsort", "wellformed"]
+__all__ = ["Stage", "wellformed"]
 
 
 class Stage(Enum):
@@ -42,27 +44,6 @@ class Stage(Enum):
     READ = "read"  # as the front end leaves it
     EFFECTS_INLINED = "effects inlined"  # actions are flat: no Perform, no Return
     INLINED = "inlined"  # no Call either: helpers are gone, properties are one expression
-
-
-def subsort(a: Sort, b: Sort) -> bool:
-    """Whether every value of sort ``a`` is, unchanged, a value of sort ``b``.
-
-    A record belongs to each union that lists it; options, tuples, sequences, sets, bags and maps
-    follow their elements.
-    """
-    if a == b:
-        return True
-    match a, b:
-        case RecordSort(), UnionSort():
-            return a in b.records
-        case UnionSort(), UnionSort():
-            return all(r in b.records for r in a.records)
-        case TupleSort(), TupleSort():
-            return len(a.items) == len(b.items) and all(map(subsort, a.items, b.items))
-        case MapSort(), MapSort():
-            return a.key == b.key and subsort(a.value, b.value)
-        case _:
-            return _same_kind(a, b, subsort)
 
 
 def _same_kind(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) -> bool:
@@ -348,8 +329,8 @@ class _Checker:
                 self.need(e.sort == INT, e, "not an int")
             case n.Op.MIN | n.Op.MAX:
                 self.fits(e.body, e.sort, e)
-                ordered = e.sort.of if isinstance(e.sort, OptionSort) else e.sort
-                self.need(_ordered(ordered), e, f"{e.sort} has no order")
+                present = e.sort.of if isinstance(e.sort, OptionSort) else e.sort
+                self.need(ordered(present), e, f"{e.sort} has no order")
             case n.Op.SET | n.Op.SEQ:
                 wanted = SetSort if e.op is n.Op.SET else SeqSort
                 if not isinstance(e.sort, wanted):
@@ -495,7 +476,7 @@ class _Checker:
                 return BOOL
             case n.Lt() | n.Le():
                 self.need(e.left.sort == e.right.sort, e, f"{e.left.sort} and {e.right.sort}")
-                self.need(_ordered(e.left.sort), e, f"{e.left.sort} has no order")
+                self.need(ordered(e.left.sort), e, f"{e.left.sort} has no order")
                 return BOOL
             case n.Add() | n.Sub() | n.Mul() | n.Div() | n.Mod():
                 self.fits(e.left, INT, e)
@@ -503,7 +484,7 @@ class _Checker:
                 return INT
             case n.Min() | n.Max():
                 self.need(e.left.sort == e.right.sort, e, f"{e.left.sort} and {e.right.sort}")
-                self.need(_ordered(e.left.sort), e, f"{e.left.sort} has no order")
+                self.need(ordered(e.left.sort), e, f"{e.left.sort} has no order")
                 return e.left.sort
             case n.Get() | n.Put():
                 return self.lookup(e)
@@ -650,10 +631,6 @@ def _natural(sort: Sort) -> bool:
             return _natural(sort.of)
         case _:
             return sort == BOOL
-
-
-def _ordered(sort: Sort) -> bool:
-    return sort == INT or (isinstance(sort, ElementSort) and sort.ordered)
 
 
 def _key_sorts(sort: MapSort) -> tuple[Sort, ...]:

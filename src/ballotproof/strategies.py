@@ -58,7 +58,9 @@ def behaviours(
         enabled = list(dict.fromkeys(s.action for s in steps))
         action = system.actions[wish]
         action = action if action in enabled else enabled[wish % len(enabled)]
-        return draw(st.sampled_from(sorted((s for s in steps if s.action == action), key=call)))
+        ways = sorted((s for s in steps if s.action == action), key=call)
+        step: Transition = draw(st.sampled_from(ways))
+        return step
 
     def call(step: Transition) -> str:
         """An order that is the same in each process, so that a failure comes again."""

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ballotproof.model_check.ir import sorts as ir
-from ballotproof.model_check.ir.wellformed import subsort
+from ballotproof.model_check.ir.sorts import subsort
 
 __all__ = [
     "Expr",

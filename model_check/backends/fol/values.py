@@ -22,7 +22,7 @@ from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
-from ...ir.sorts import RecordSort, Sort
+from ...ir.sorts import RecordSort
 from . import terms as t
 from .terms import Term
 
@@ -250,10 +250,6 @@ def within(a: SetValue, b: SetValue) -> Term:
     return t.both(
         t.forall(f.binders, f.guard, contains(b, f.value), f.patterns) for f in families(a)
     )
-
-
-def unsupported_sort(sort: Sort) -> str:
-    return f"values of {sort}"
 
 
 def joined(outer: Family, inner: Family) -> Family:

@@ -8,7 +8,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import NeverSort
+from ...ir.sorts import NeverSort
 from ..coercion import NOTHING, coerced, is_open, join, some
 from ..method import Method, getattr_static
 from ..reading import expr, is_set, statement

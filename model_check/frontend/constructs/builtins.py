@@ -7,8 +7,8 @@ import ast
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import NEVER
-from ..coercion import COLLECTIONS, element_of, in_order, join, ordered, present, widened
+from ...ir.sorts import NEVER, ordered
+from ..coercion import COLLECTIONS, element_of, in_order, join, present, widened
 from ..method import Method, is_universe
 from ..reading import builtin, expr
 from ..scope import Scope

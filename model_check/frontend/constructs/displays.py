@@ -9,7 +9,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import NEVER
+from ...ir.sorts import NEVER
 from ..coercion import COLLECTIONS, coerced, element_of, is_open, join, present, show_sort
 from ..facts import known_if
 from ..method import Method, is_universe

@@ -9,7 +9,7 @@ from ....spec.lang.errors import Span
 from ....spec.lang.protocol import require
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import subsort
+from ...ir.sorts import subsort
 from ..coercion import coerced, element_of, join, taken_for
 from ..facts import known_if
 from ..helpers import overridden, perform

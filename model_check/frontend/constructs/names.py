@@ -14,8 +14,8 @@ from ....spec.lang.source import nearest, text_of
 from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.sorts import NEVER
 from ..advice import first_value
-from ..annotations import NEVER
 from ..coercion import join, present
 from ..method import Method, Missing, getattr_static, is_record_class, is_universe
 from ..reading import expr, expression

@@ -12,14 +12,13 @@ from collections.abc import Callable
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..annotations import NEVER, subsort
+from ...ir.sorts import NEVER, ordered, subsort
 from ..coercion import (
     coerced,
     element_of,
     is_open,
     join,
     only_of,
-    ordered,
     present,
     show_sort,
     some,

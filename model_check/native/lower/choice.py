@@ -20,6 +20,7 @@ from ...ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
+    records_of,
 )
 from . import terms as t
 from .fit import fit
@@ -30,7 +31,6 @@ from .parts import (
     looked_up,
     option_of,
     parts_of,
-    records_of,
     tabulated,
     term_of,
     unlaned,

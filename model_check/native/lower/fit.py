@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from ....spec.lang.errors import InternalError
-from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort
+from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort, records_of
 from . import terms as t
 from .bounds import OutOfBounds
 from .codes import Code, codes_in, is_below, is_same, larger, only_if, packed, smaller
@@ -23,7 +23,6 @@ from .parts import (
     option_of,
     parts_of,
     pieces_of,
-    records_of,
     term_of,
 )
 from .rooms import shape_of
@@ -411,13 +410,6 @@ def belonging(f: Writer, x: Val, record: Sort) -> tuple[Term, Val]:
         return FALSE, x
     is_it = is_record(f, x, record)
     return is_it, x if is_it == FALSE else as_record(f, x, record)
-
-
-def part_for(shape: SetShape, record: Sort) -> SetPart:
-    for part in shape.parts:
-        if part.element.sort == record:
-            return part
-    raise InternalError(f"{record} is never in {shape.sort}")
 
 
 def masks_for(f: Writer, part: SetPart, x: Val, when: Term) -> tuple[list[tuple[int, Term]], Term]:

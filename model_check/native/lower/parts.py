@@ -17,7 +17,6 @@ from ...ir.sorts import (
     RecordSort,
     Sort,
     TupleSort,
-    UnionSort,
 )
 from . import terms as t
 from .shapes import (
@@ -47,7 +46,6 @@ __all__ = [
     "option_of",
     "parts_of",
     "pieces_of",
-    "records_of",
     "slice_bits",
     "tabulated",
     "term_of",
@@ -277,14 +275,3 @@ def part_at(v: Known, i: int, places: dict[Scan, int]) -> Value:
     """Part i of what a known value is, for these places of the scans."""
     found: tuple[Value, ...] = v.at(places)
     return found[i]
-
-
-def records_of(sort: Sort) -> tuple[RecordSort, ...]:
-    match sort:
-        case RecordSort():
-            return (sort,)
-        case UnionSort():
-            return sort.records
-        case _:
-            pass
-    raise InternalError(f"{sort} is no record")

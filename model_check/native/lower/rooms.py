@@ -14,8 +14,9 @@ from ...ir.sorts import (
     Sort,
     TupleSort,
     UnionSort,
+    records_of,
 )
-from .parts import records_of, unlaned
+from .parts import unlaned
 from .shapes import (
     IntShape,
     ListShape,

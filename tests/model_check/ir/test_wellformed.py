@@ -13,8 +13,9 @@ from ballotproof.model_check.ir.sorts import (
     SeqSort,
     SetSort,
     UnionSort,
+    subsort,
 )
-from ballotproof.model_check.ir.wellformed import Stage, subsort, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, wellformed
 from ballotproof.spec.lang.errors import InternalError, Span
 from ballotproof.spec.lang.model import Model
 
