@@ -19,6 +19,7 @@ from .workload import Asked, Wrong
 __all__ = ["Nearby"]
 
 KEYS = "hq"
+ORDERS = [x for x in get_args(Consistency) if x not in ("linearizable", "eventual")]
 
 
 class Nearby:
@@ -51,6 +52,7 @@ class Nearby:
 
     def judge(self, copies: Iterable[Any], *, moved: bool) -> Counter[str]:
         """With each server's copy of all keys, at rest. **Errors** Wrong, also if undecided."""
+        rest = len(self.events)
         for copy in copies:
             found = {b64decode(kv["key"]).decode(): {"kvs": [kv]} for kv in copy.get("kvs", ())}
             client = len(self.events) + 1
@@ -58,9 +60,13 @@ class Nearby:
                 last = Asked("kv/range", {}, {"process": client, "f": "read", "key": key})
                 self.events.append(last.event | {"type": "invoke"})
                 self.answered(last, 200, found.get(key, {}))
+        # The last read of a client that has left may be old, and says nothing of the end.
+        ending = [x for n, x in enumerate(self.events) if n >= rest or x["f"] == "write"]
+        if not (result := check_history(ending, consistency="eventual")):
+            raise Wrong(str(result))
         for keys in KEYS if moved else [KEYS]:
             history = check_history(x for x in self.events if x["key"] in keys).history
-            for model in reversed(get_args(Consistency)[1:]):
+            for model in reversed(ORDERS):
                 if not (result := check_history(history, consistency=model)):
                     raise Wrong(str(result))
         return Counter(

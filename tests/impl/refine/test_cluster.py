@@ -17,6 +17,7 @@ from ballotproof.impl.cluster.watches import Watch
 from ballotproof.impl.host.simulator.cluster import World
 from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
+from ballotproof.impl.refine.cluster.nearby import Nearby
 from ballotproof.impl.refine.cluster.soak import Run
 from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
 from ballotproof.impl.refine.cluster.workload import Wrong
@@ -193,3 +194,20 @@ def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
     world.leader()
     with pytest.raises(Nonconforming, match=r"timeout.*self\.promised"):
         explained(logs_of(list(world.pages.values())))
+
+
+def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
+    def judged(reads, at_rest):
+        nearby = Nearby(None)
+        calls = [(-1, "write", 1), *((-2, "read", x) for x in reads)]
+        for process, f, value in calls:
+            event = {"process": process, "f": f, "key": "h", "value": value}
+            nearby.events += [event | {"type": "invoke"}, event | {"type": "ok"}]
+        return nearby.judge([at_rest], moved=False)
+
+    written = {"kvs": [{"key": "aA==", "value": "MQ=="}]}
+    assert judged([None], written)["runs with old reads"] == 1
+    with pytest.raises(Wrong, match="eventual consistency is violated"):
+        judged([None], {})
+    with pytest.raises(Wrong, match="reads consistency is violated"):
+        judged([1, None], written)
