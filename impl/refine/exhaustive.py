@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from itertools import chain, count
 from typing import Any, Protocol, runtime_checkable
 
@@ -200,10 +201,13 @@ class _Search:
         self.fine: set[int] = set()  # moves that are allowed everywhere
         self.not_local: set[int] = set()
         self.fine_then: dict[tuple[int, tuple[int, ...]], bool] = {}  # with these clocks
+        self.explained: dict[Hashable, list[str] | None] = {}
+        self.without_messages = lru_cache(4096)(self._without_messages)
         self.states: Table[Snapshot] = Table()
         self.abstracts: dict[tuple[tuple[int, ...], int, int], int] = {}
         self.locals: Table[Any] = Table()
         self.local_of: dict[int, int] = {}
+        self.locals_of: dict[World, tuple[int, ...]] = {}
         self.known: Table[Any] = Table()  # messages
         self.message_of: list[int] = []  # the bits of each packet's message and signs
         self.messages_of: dict[int, int] = {}
@@ -275,6 +279,7 @@ class _Search:
                     self.result.deviation = self.deviation(world, position, move, new)
                     return
                 if fresh:
+                    self.grown(world[-3] | world[-2], new[-3] | new[-2])
                     known.add(self.key(new, number))
                     yield number
             if self.full():
@@ -314,9 +319,19 @@ class _Search:
     def allowed(self, move: Move, world: World | None = None) -> bool:
         """Whether the server may do this whatever the others are at; if a world is given, with
         whatever but their clocks. False also if that cannot be told from the server alone."""
+        old, new = self.local(move.before), self.local(move.after)
+        clocks = self.worlds.clocks(world) if world else None
+        key = (move.event, old, new, self.messages(move.packets), clocks)
+        if key not in self.explained:  # many cores look the same to the specification
+            self.explained[key] = self.explanation(move, old, new, world)
+        names = self.explained[key]
+        for name in names or ():
+            self.result.taken[name] += 1
+        return names is not None
+
+    def explanation(self, move: Move, old: int, new: int, world: World | None) -> list[str] | None:
         steps, event = self.local_steps, move.event
         given = event.given
-        old, new = self.local(move.before), self.local(move.after)
         sent = frozenset(self.known[i] for i in bits_of(self.messages(move.packets)))
         with self.spec.execution.universe:
             heard: tuple[Any, ...] = ()
@@ -324,24 +339,26 @@ class _Search:
                 packet = Packet(given.sender, event.node, given.message)
                 heard = tuple(seen_from(self.refinement, packet))
             if old == new and not sent and event.crash is None:
-                return True
+                return []
             server, shown = self.local_steps.servers[move.place], self.clocks if world else ""
             everybody = [self.local(x) for x in world[: self.worlds.size]] if world else [old]
-            there = [self.locals[x] for x in everybody * (self.worlds.size // len(everybody))]
-            before = self.refinement.abstract(there, ())
-            there[move.place] = self.locals[new]
-            after = self.refinement.abstract(there, ())
+            there = everybody * (self.worlds.size // len(everybody))
+            before = self.without_messages(tuple(there))
+            there[move.place] = new
+            after = self.without_messages(tuple(there))
             start = steps.part(server, before, heard, shown)
             end = steps.part(server, after, heard, shown)
             try:
                 for actions in self.refinement.explanations(event, start, end, sent):
                     if steps.leads(start, server, actions, end, sent):
-                        self.result.taken.update(name for name, _ in actions)
-                        return True
+                        return [name for name, _ in actions]
                     start = steps.part(server, before, heard, shown)
             except (OutsideError, LookupError, SpecError):
                 pass
-        return False
+        return None
+
+    def _without_messages(self, servers: tuple[int, ...]) -> Mapping[str, Any]:
+        return self.refinement.abstract([self.locals[x] for x in servers], ())
 
     def key(self, world: World, packed: int) -> int:
         """What the specification sees of a world, as one number."""
@@ -354,7 +371,10 @@ class _Search:
 
     def seen(self, world: World) -> tuple[tuple[int, ...], int, int]:
         """What the specification sees of a world."""
-        servers = tuple([self.local(core) for core in world[: self.worlds.size]])
+        cores = world[: self.worlds.size]
+        servers = self.locals_of.get(cores)
+        if servers is None:
+            servers = self.locals_of[cores] = tuple(map(self.local, cores))
         restarts = world[-1] if self.restarts else 0
         return servers, self.messages(world[-3] | world[-2]), restarts
 
@@ -378,6 +398,11 @@ class _Search:
             local = self.refinement.local(self.worlds.cores[core])
             found = self.local_of[core] = self.locals.number(local)
         return found
+
+    def grown(self, old: int, new: int) -> None:
+        """Find the messages of these packets from those of fewer."""
+        if new not in self.messages_of:
+            self.messages_of[new] = self.messages(old) | self.messages(new ^ old)
 
     def messages(self, packets: int) -> int:
         """The messages that packets are, as bits, too."""

@@ -139,6 +139,7 @@ class LocalSteps:
         self.sets: list[str] = []
         self.servers: tuple[Any, ...] = ()
         self.maps: dict[str, list[Any]] = {}
+        self._own: dict[tuple[Any, str], dict[str, list[Any]]] = {}
         self.usable = (
             isinstance(model.network or SetNetwork(), SetNetwork)
             and model.lengths is None
@@ -166,11 +167,18 @@ class LocalSteps:
     ) -> Any:
         """The state of one server, of these fields, as an object of the specification's class. Of
         the map ``shown``, if there is one, the entries of others are there too."""
-        protocol, owner = self.execution.protocol, self.owner
+        protocol = self.execution.protocol
+        if (server, shown) not in self._own:
+            self._own[server, shown] = {
+                name: [k for k in keys if name == shown or self.owner(k) is server]
+                for name, keys in self.maps.items()
+            }
         state = protocol.__new__(protocol)
-        for name, keys in self.maps.items():
-            mine = {k: fields[name][k] for k in keys if name == shown or owner(k) is server}
-            state.__dict__[name] = Part(mine)
+        for name, keys in self._own[server, shown].items():
+            part = state.__dict__[name] = Part.__new__(Part)
+            whole, part._entries = fields[name]._entries, {}
+            for k in keys:
+                part._entries[k] = whole[k]
         state.__dict__.update(self.constants)
         for name in self.networks:
             state.__dict__[name] = Mailbox(given)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any, Generic, Protocol, TypeVar, runtime_checkable
 
 from ..core import Deliver, NodeId, Persist, Receive, Send, SetTimer
@@ -164,6 +165,11 @@ class Move:
     packets: int
 
 
+Row = tuple[list[Outcome], dict[int, tuple[int, Outcome]]]
+"""Of one server in one state: the outcomes of its inputs, and of each packet that it was given.
+With the latter, the packets that it sends if that is all it does, and else -1."""
+
+
 @dataclass
 class Worlds:
     """The transition system of a cluster. Each core's step is run once for each state and input."""
@@ -178,14 +184,16 @@ class Worlds:
     _inputs: dict[int, tuple[Any, ...]] = field(default_factory=dict)
     _recovered: dict[tuple[int, int], int] = field(default_factory=dict)
     _arrivals: list[tuple[int, Hashable]] = field(default_factory=list)
-    _receipts: dict[tuple[int, int, int, int], Outcome] = field(default_factory=dict)
+    _rows: dict[tuple[int, int, int], Row] = field(default_factory=dict)
     _clocks: dict[int, int] = field(default_factory=dict)
+    _near: dict[World, bool] = field(default_factory=dict)
     _places: Table[World] = field(default_factory=Table)
     _losses: Table[int] = field(default_factory=Table)
 
     def __post_init__(self) -> None:
         if self.cluster.crashes > MOST_CRASHES:
             raise ValueError(f"at most {MOST_CRASHES} crashes are explored")
+        self.arriving = lru_cache(1 << 16)(self._arriving)
         self.size = len(self.cluster.nodes)
         self.timed = self.cluster if isinstance(self.cluster, Timed) else None
 
@@ -220,10 +228,15 @@ class Worlds:
         found: list[tuple[int, World]] = []
         size, after = self.size, self.after
         may_crash = world[-1] < self.cluster.crashes
+        receipts = []
         for place in range(size):
             core, disk = world[place], world[size + place]
-            for given in self.inputs(core):
-                out = self.outcome(place, core, disk, given)
+            row = self._rows.get((place, core, disk))
+            if row is None:
+                own = [self.outcome(place, core, disk, given) for given in self.inputs(core)]
+                row = self._rows[place, core, disk] = own, {}
+            receipts.append(row[1])
+            for out in row[0]:
                 if self.timed is None or self.together(world, place, out.core):
                     after(world, place, out, found)
             if may_crash:
@@ -231,22 +244,25 @@ class Worlds:
                 found.append(
                     (move, self.restarted(world, place, fresh, disk, world[-3], world[-2]))
                 )
-        receipts, receipt = self._receipts, self.receipt
-        mask = world[-3]
-        while mask:  # as in `bits_of`, for it is done for every world
-            low = mask & -mask
-            mask ^= low
-            i = low.bit_length() - 1
-            place, given = receipt(i)
-            if place == CLIENTS:
-                continue
-            core, disk = world[place], world[size + place]
-            key = (place, core, disk, i)
-            outcome = receipts.get(key)
-            if outcome is None:
-                outcome = receipts[key] = self.outcome(place, core, disk, given)
-            after(world, place, outcome, found)
+        unsent = ~world[-3]
+        for i, place in self.arriving(world[-3]):
+            known = receipts[place].get(i)
+            if known is None:
+                core, disk = world[place], world[size + place]
+                out = self._run(place, core, disk, self.receipt(i)[1])
+                idle = out.core == core and out.disks[-1] == disk
+                known = receipts[place][i] = out.sent[-1] if idle else -1, out
+            if may_crash or known[0] & unsent:
+                after(world, place, known[1], found)
         return found
+
+    def _arriving(self, sent: int) -> tuple[tuple[int, int], ...]:
+        """The packets that go to a server, with its place. Halves recur more than wholes."""
+        if sent.bit_count() > 4:
+            cut = (sent.bit_length() + (sent & -sent).bit_length()) // 2
+            high = sent >> cut << cut
+            return self.arriving(sent ^ high) + self.arriving(high)
+        return tuple((i, to) for i in bits_of(sent) if (to := self.receipt(i)[0]) != CLIENTS)
 
     def clocks(self, world: World) -> tuple[int, ...]:
         """What the clocks show; nothing if there are none."""
@@ -261,8 +277,12 @@ class Worlds:
     def together(self, world: World, place: int, core: int) -> bool:
         """Whether the clocks are near each other if this core is at this place."""
         assert self.timed is not None
-        shown = self.clocks((*world[:place], core, *world[place + 1 :]))
-        return max(shown) - min(shown) <= self.timed.skew
+        cores = (*world[:place], core, *world[place + 1 : self.size])
+        near = self._near.get(cores)
+        if near is None:
+            shown = self.clocks(cores)
+            near = self._near[cores] = max(shown) - min(shown) <= self.timed.skew
+        return near
 
     def receipt(self, packet: int) -> tuple[int, Hashable]:
         """Where a packet goes, and as which input; to clients, the place is ``CLIENTS``."""
@@ -339,7 +359,7 @@ class Worlds:
                     pass
                 case _:
                     raise TypeError(f"{effect!r} is no effect")
-            disks.append(self.disks.number(on_disk))
+            disks.append(disks[-1] if age == ages[-1] else self.disks.number(on_disk))
             sent.append(sent[-1] | bits)
             ages.append(age)
         # What follows the last record persisted, up to the next, was ordered and not sent.
@@ -348,9 +368,10 @@ class Worlds:
             last_of[age] & ~bits if age else 0 for age, bits in zip(ages, sent, strict=True)
         )
         done = self.cores.number(after)
+        cut_short = disks[:-1] if self.cluster.crashes else []
         moves = [
             self.move(Move(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k]))
-            for k, fresh in enumerate(self.start(place, disk) for disk in disks[:-1])
+            for k, fresh in enumerate(self.start(place, disk) for disk in cut_short)
         ]
         moves.append(self.move(Move(Event(node, given), place, core, done, sent[-1])))
         return Outcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))

@@ -202,7 +202,8 @@ def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
         calls = [(-1, "write", 1), *((-2, "read", x) for x in reads)]
         for process, f, value in calls:
             event = {"process": process, "f": f, "key": "h", "value": value}
-            nearby.events += [event | {"type": "invoke"}, event | {"type": "ok"}]
+            nearby.events += [event | {"type": "invoke", "value": 1 if f == "write" else None}]
+            nearby.events += [event | {"type": "ok"}]
         return nearby.judge([at_rest], moved=False)
 
     written = {"kvs": [{"key": "aA==", "value": "MQ=="}]}
