@@ -14,7 +14,7 @@ from ..method import Method
 from ..scope import Scope
 from .names import field_of
 
-__all__ = ["deliverable", "empty", "network_field", "receivable", "send", "take"]
+__all__ = ["MAY_FAIL", "deliverable", "empty", "network_field", "receivable", "send", "take"]
 
 MAY_FAIL = (n.At, n.Slice, n.Div, n.Mod, n.Unwrap, n.Fold, n.Call)
 

@@ -13,6 +13,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, ordered, subsort
+from ...ir.walk import everything_in
 from ..coercion import (
     coerced,
     element_of,
@@ -29,7 +30,7 @@ from ..method import Method
 from ..reading import boolean, expr, expression, stored
 from ..scope import Scope
 from .displays import domain_of, set_of
-from .networks import network_field, receivable
+from .networks import MAY_FAIL, network_field, receivable
 
 __all__ = ["SIGNS", "equal", "is_none"]
 
@@ -190,15 +191,22 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
     if is_open(element):
         return n.Literal(False, ir.BOOL, span=span)  # `in ()`
     taken = (None, e) if ir.records_of(e.sort) and ir.records_of(element) else taken_for(e, element)
-    if taken is None:  # no value is of both sorts, or only an empty one
-        each = n.Var(f"each {element}", element, span=span)
-        generator = n.Generator(each.name, element, collection, None, span=span)
-        return n.Fold(n.Op.ANY, equal(m, e, each, node), (generator,), ir.BOOL, span=span)
+    each = n.Var(f"each {element}", element, span=span)
+    among = (n.Generator(each.name, element, collection, None, span=span),)
+    if taken is None:  # no value is of both sorts
+        return n.Fold(n.Op.ANY, equal(m, e, each, node), among, ir.BOOL, span=span)
     test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
     if network is not None:
         here = receivable(m, network[0], inside, right, span, after=network[1])
-    return here if test is None else n.And((test, here), span=span)
+    if test is None:
+        return here
+    if network is None and any(isinstance(x, MAY_FAIL) for x in everything_in(collection)):
+        evaluated = n.Fold(
+            n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
+        )
+        return n.If(test, here, evaluated, ir.BOOL, span=span)  # a mistake in it is one anyway
+    return n.And((test, here), span=span)
 
 
 # --------------------------------------------------------------------------------- arithmetic
