@@ -11,7 +11,8 @@ from __future__ import annotations
 import struct
 import zlib
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from .failures import StorageFailure
 
@@ -26,8 +27,7 @@ LENGTH = struct.Struct(">I")
 MOST_BYTES = (1 << 32) - 1
 
 
-@dataclass(frozen=True, slots=True)
-class Frame:
+class Frame(Struct, frozen=True):
     """``number`` and ``count`` are of the records in it, ``end`` is the offset behind it."""
 
     kind: bytes

@@ -50,15 +50,15 @@ def number_of(name: str) -> int:
 def own(names: Iterable[str]) -> list[str]:
     """Those that have the form of a store's names, in order."""
     fixed = ("synced", "identity", DRAFT_IDENTITY)
-    return sorted(x for x in names if x in fixed or NUMBERED.fullmatch(x))
+    return sorted([x for x in names if x in fixed or NUMBERED.fullmatch(x)])
 
 
 def segments(names: Iterable[str]) -> list[str]:
-    return [x for x in own(names) if x.endswith(".log")]
+    return own([x for x in names if x.endswith(".log")])
 
 
 def snapshots(names: Iterable[str]) -> list[str]:
-    return [x for x in own(names) if x.endswith(".snapshot")]
+    return own([x for x in names if x.endswith(".snapshot")])
 
 
 def left_of(name: str, data: bytes) -> bool:

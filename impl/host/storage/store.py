@@ -347,7 +347,7 @@ class Store:
         needed = max(x for x in segments(names) if number_of(x) <= number + 1)
         superfluous = [x for x in segments(names) if x < needed]
         superfluous += [x for x in snapshots(names) if number_of(x) < number]
-        superfluous += [x for x in own(names) if x.endswith((".draft", ".copy", ".new"))]
+        superfluous += own([x for x in names if x.endswith((".draft", ".copy", ".new"))])
         for name in superfluous:
             self._remove_own(name)
 

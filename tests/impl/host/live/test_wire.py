@@ -52,7 +52,7 @@ MESSAGE = st.one_of(
     ),
     st.builds(AppendReply, NATURAL, st.booleans(), NATURAL, st.none(), NATURAL),
 )
-TEXT = st.text(max_size=50)
+TEXT = st.text(st.characters(exclude_categories=["Cs"]), max_size=50)
 FRAME: st.SearchStrategy[Frame] = st.one_of(
     st.builds(Hello, NATURAL, NATURAL, st.none() | TEXT),
     st.builds(Welcome, NATURAL, st.none() | TEXT),
