@@ -11,7 +11,7 @@ and an answer leaves out what is zero or empty.
 from __future__ import annotations
 
 import re
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any, TypeVar, cast
 
 import msgspec
 from msgspec import Meta, Struct
@@ -142,8 +142,8 @@ def parsed(body: bytes, kind: type[T]) -> T:
     >>> parsed(b'{"key": "YQ==", "sortOrder": "DESCEND", "limit": "2"}', Range).sort_order
     2
     """
-    if kind is Put and isinstance(put := plain_put(body), kind):
-        return put
+    if kind is Put and (put := plain_put(body)) is not None:
+        return cast("T", put)
     try:
         said = msgspec.json.decode(body.removeprefix(b"\xef\xbb\xbf").strip() or b"{}")
         return msgspec.convert(_normal("", said), kind, strict=False)

@@ -153,7 +153,7 @@ def test_a_failing_run_becomes_small() -> None:
     seeds = range(180, 480)  # few fail, and this one does
     failing = next(run for seed in seeds if judged(run := run_of(seed, kind))[1] is not None)
     whole = len(failing.plan) + len(failing.noted().decisions or ())
-    small, wrong = smallest(failing, most_tries=300)
+    small, wrong = smallest(failing, most_tries=90)
     kept = len(small.plan) + len(small.decisions or ())
     assert 10 * kept < whole
     assert judged(small)[1] == wrong
