@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-__all__ = ["Failed", "Took", "ours", "run"]
+__all__ = ["BYTECODE", "Failed", "Took", "ours", "run"]
 
 ROOT = Path(__file__).resolve().parents[1]
 BYTECODE = "PYTHONDONTWRITEBYTECODE"

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
+from functools import cache
 
 from ...spec.lang.classes import dataclass
 from ..answers.bounds import Bounds
@@ -232,13 +233,15 @@ class _Examination:
             report=self.report,
         )
 
-    def shortcut(self, graph: Search, fairness: list[Fairness]) -> Callable[[frozenset[Ltl]], bool]:
-        """What says quickly, if it can, that no fair behaviour meets some formulas."""
+    def suspects(
+        self, graph: Search, fairness: list[Fairness]
+    ) -> Callable[[frozenset[Ltl]], Iterable[Found]]:
+        """What says in which graphs to look for a fair behaviour that meets some formulas."""
         if graph.found.engine != "native":
-            return lambda _: False
+            return lambda _: [graph.found]
         from .native.liveness import Cycles  # noqa: PLC0415  # brings LLVM
 
-        return Cycles(graph, self.reader, fairness).rule_out
+        return Cycles(graph, self.reader, fairness).suspects
 
     def long_run(self, search: Search) -> bool:
         """Judge what is claimed of initial states and of the long run; whether it was."""
@@ -265,17 +268,18 @@ class _Examination:
         fairness, assumed = self.reader.fairness(
             [*((f, scope) for f, scope in self.model.behaviours), *self.fair()]
         )
-        rules_out, judge = self.shortcut(graph, fairness), None
+        from .liveness import LongRun  # noqa: PLC0415  # most checks never need it
+
+        def judge(part: Found) -> LongRun:
+            return LongRun(self.machine, self.reader, part, fairness, assumed, graph.look)
+
+        suspects, of_all = self.suspects(graph, fairness), cache(lambda: judge(graph.found))
         for claim in self.claimed:
             for promise in self.parts[claim.name].long_run:
-                if rules_out(together((negated(promise), *assumed))):
-                    continue
-                from .liveness import LongRun  # noqa: PLC0415  # most checks never need it
-
-                judge = judge or LongRun(
-                    self.machine, self.reader, graph.found, fairness, assumed, graph.look
-                )
-                broken = judge.broken(promise)
+                broken = None
+                for part in suspects(together((negated(promise), *assumed))):
+                    if broken := (of_all() if part is graph.found else judge(part)).broken(promise):
+                        break
                 if broken is not None:
                     path, loop = broken
                     found.broken.append(Broken(Kind.LIVENESS, claim, path, loop))

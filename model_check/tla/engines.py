@@ -73,7 +73,7 @@ class Engine:
 
     def holds(self, machine: Machine, assumption: Callable[[], object]) -> bool:
         """Machine code confirms an assumption that takes long; the evaluator has the last word."""
-        if self.name != "interpret":
+        if self.name != "interpret" and not machine.x.asks_level:
             registers = dict(REGISTERS)
             with suppress(Outgrown), hastily():
                 return assumption() is True

@@ -15,7 +15,7 @@ from . import syntax as s
 from .config import Configuration, Given, read_configuration
 from .errors import TlaError, out_of_reach
 from .evaluate.expressions import Expressions
-from .evaluate.levels import NEXT, TEMPORAL, children
+from .evaluate.levels import NEXT, TEMPORAL, Levels, children
 from .evaluate.strict import set_of
 from .evaluate.values import ModelValue, Value
 from .modules import Root, read_file
@@ -66,6 +66,7 @@ class Model:
     view: Claim | None = None
     alias: Claim | None = None
     postcondition: Claim | None = None
+    levels: Levels | None = None  # what is known of them so far
     configured: bool = True  # by a file that says something
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
@@ -253,7 +254,7 @@ class Reader:
         self.root = root
         self.config = configuration
         self.model = Model(root, configuration)
-        self.levels = Expressions(root).levels
+        self.levels = self.model.levels = Levels(root)
 
     def read(self) -> Model:
         config, model = self.config, self.model

@@ -11,6 +11,7 @@ import math
 from collections.abc import Mapping
 from difflib import get_close_matches
 from pathlib import Path
+from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
 from ..files import text_of
@@ -48,13 +49,13 @@ def natives(name: str) -> dict[str, Meaning]:
 _NATIVES: dict[str, dict[str, Meaning]] = {}
 
 
-def arity_of(function: object) -> int:
-    assert callable(function)
+def arity_of(function: Any) -> int:
+    """Without asking for the signature where that is slow."""
     if inspect.isfunction(function):
         return function.__code__.co_argcount - len(function.__defaults__ or ())
     if inspect.isclass(function) and not inspect.isfunction(function.__init__):
         return 0
-    if inspect.isbuiltin(function) and function in (sum, math.prod):  # the signature is parsed
+    if function in (sum, math.prod):
         return 1
     try:
         parameters = inspect.signature(function).parameters.values()

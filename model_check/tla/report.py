@@ -12,7 +12,7 @@ from ..answers.paint import PLAIN, Paint
 from .evaluate.machine import Machine, State
 from .evaluate.natives import REGISTERS
 from .evaluate.sets import LazySet
-from .evaluate.values import Function, LazyFunction, Value, in_order, show
+from .evaluate.values import Function, LazyFunction, Value, in_order, same, show
 
 __all__ = ["Step", "Trace", "changes", "itf", "trace_of"]
 
@@ -65,10 +65,11 @@ class Trace:
 
 def trace_of(machine: Machine, path: Sequence[State], loop: int | None = None) -> Trace:
     """A path of states with the names of its steps."""
-    steps = []
+    steps: list[Step] = []
     shown = [named(machine, *pair) for pair in enumerate(itertools.pairwise([*path, path[-1]]), 1)]
     for (state, target), after in zip(itertools.pairwise(path), shown[1:], strict=True):
-        found = next((s for s in machine.detailed(state) if s[2] == target), None)
+        REGISTERS["level"] = len(steps) + 1
+        found = next((s for s in machine.detailed(state) if same(s[2], target)), None)
         if found is None:
             steps.append(Step("(a step of the same states under SYMMETRY or VIEW)", None, after))
             continue
@@ -97,7 +98,7 @@ def named(machine: Machine, level: int, states: tuple[State, State]) -> dict[str
 def changes(place: str, old: Value, new: Value) -> Iterator[str]:
     """What changed at one place, down to the argument or element that differs."""
     old, new = forced(old), forced(new)
-    if type(old) is type(new) and old == new:
+    if same(old, new):
         return
     match old, new:
         case frozenset(), frozenset():

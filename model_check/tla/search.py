@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from array import array
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field
 
 from ...spec.lang.classes import dataclass
@@ -21,7 +21,7 @@ from .model import Claim
 
 __all__ = ["Broken", "Enough", "Found", "NO_PARENT", "Search"]
 
-BRIEF_STATES, BRIEF_S = 64, 0.03
+BRIEF_STATES, BRIEF_S = 64, 0.02
 """A brief search ends after so many states, or so much processor time."""
 
 LOOK_EVERY = 8
@@ -69,6 +69,22 @@ class Found:
         """Begin to count how often each action is taken."""
         self.labels = labels
         self.taken, self.enabled, self.discovered = ([0] * len(labels) for _ in range(3))
+
+    def part(self, numbers: Iterable[int]) -> Found:
+        """The graph of some states, with the shortest paths to them."""
+        assert self.edges is not None
+        kept = {NO_PARENT}
+        for number in numbers:
+            v = number
+            while v not in kept:
+                kept.add(v)
+                v = self.parents[v]
+        new = {v: i for i, v in enumerate(sorted(kept)[1:])}
+        return Found(
+            [self.states[v] for v in new],
+            initial=sum(v < self.initial for v in new),
+            edges=[[new[w] for w in self.edges[v] if w in new] for v in new],
+        )
 
     def path(self, number: int) -> tuple[State, ...]:
         """The states of a shortest path from an initial state."""
@@ -185,8 +201,6 @@ class Search:
 
     def meet(self, state: State, parent: int) -> int | None:
         """Judge a state; its number, if it is new and within the constraints."""
-        if parent != NO_PARENT:
-            REGISTERS["level"] = len(self.found.levels) + 1
         key = self.seen(state)
         if self.was_met(key):
             return None
@@ -301,7 +315,9 @@ class Search:
         """Judge one step, and where it leads."""
         self.place = number, target
         self.judge_step(number, state, target)
-        if self.allowed is not None and self.allowed(state, target) is not True:
+        allowed = self.allowed is None or self.allowed(state, target) is True
+        REGISTERS["level"] = len(self.found.levels) + 1
+        if not allowed:
             self.found.cut |= target != state
             self.judge(target, number)
             return

@@ -33,16 +33,16 @@ TRANSLATOR = ("emit.py", "assembly.py", Path(__file__).name)
 """The modules that decide what code a program becomes."""
 
 
-def machine_code(assembly: str, *, quick: bool = False) -> tuple[Any, bytes]:
+def machine_code(assembly: str, *, quick: bool = False, inlined: bool = False) -> tuple[Any, bytes]:
     """Code for this machine: the engine that holds it, and the object file for the cache. What is
-    made ``quick`` is not optimised."""
+    made ``quick`` is not optimised; with ``inlined`` it still has its calls written out."""
     target = target_machine(0 if quick else 2)
     module = llvm.parse_assembly(assembly)
     module.verify()
-    if not quick:
+    if inlined or not quick:
         options = llvm.create_pipeline_tuning_options(speed_level=2)
         passes = llvm.create_new_module_pass_manager()
-        for add in PASSES:
+        for add in PASSES[:4] if quick else PASSES:
             add(passes)
         passes.run(module, llvm.create_pass_builder(target, options))
     code: bytes = target.emit_object(module)

@@ -33,7 +33,19 @@ from .choices import IN_ORDER, Choices
 from .code import FILENAME, Code
 from .frames import CLOSED, Frame, Whole
 from .haste import Outgrown, hastily
-from .levels import ENABLES, IMPURE, LOCAL, NEXT, NOW, PRIMED, TEMPORAL, Levels, mentions, strict
+from .levels import (
+    DRAWN,
+    ENABLES,
+    IMPURE,
+    LOCAL,
+    NEXT,
+    NOW,
+    PRIMED,
+    TEMPORAL,
+    Levels,
+    mentions,
+    strict,
+)
 from .memory import costly, counted, kept, postponed, remembered
 from .operators import ANY, BUILT_IN, HELPERS
 from .values import Missing, Value, in_order
@@ -52,9 +64,11 @@ class Expressions:
     """Reads expressions of one module and all that it is made of. ``choices`` is told
     wherever the order of values decides."""
 
-    def __init__(self, root: Root, choices: Choices | None = None) -> None:
+    def __init__(
+        self, root: Root, choices: Choices | None = None, levels: Levels | None = None
+    ) -> None:
         self.root, self.choices = root, choices
-        self.levels = Levels(root)
+        self.levels = levels or Levels(root)
         self.code = Code()
         self.globals: dict[str, Any] = dict(HELPERS)
         self.globals["unset"] = Missing(
@@ -71,6 +85,7 @@ class Expressions:
         self.kept: list[object] = []
         self.sources: dict[str, ast.FunctionDef] = {}
         self.recursive: set[str] = set()  # each circle of calls goes through one of these
+        self.asks_level = False
         self.impure = ""  # an operator in use whose value its arguments do not determine
         self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
 
@@ -284,6 +299,9 @@ class Expressions:
                     return code.name(self.values[id(meaning)])
                 if arity != len(args):
                     raise self.arity(name, arity, len(args), e)
+                if name == "TLCGet" and args[0][0] == s.String("level"):
+                    self.asks_level = True
+                    return code.call("level")
                 if name in IMPURE:
                     self.impure = name
                 key = id(meaning)
@@ -402,6 +420,8 @@ class Expressions:
         level = self.levels.of_definition(defined)
         if level & TEMPORAL:
             raise self.temporal(e)
+        if level & DRAWN:
+            self.impure = self.impure or "random values"
         if not level and not args:
             return self.once(defined)
         # ENABLED may prime an argument, or take it for an action.
@@ -417,7 +437,12 @@ class Expressions:
         """A constant definition: a value that is computed when it is first asked for."""
         if id(defined) not in self.values:
             self.kept.append(defined)
+            impure, body = self.impure, defined.definition.body
             code = self.body(defined, CLOSED)
+            assert not isinstance(body, s.Instance)
+            if self.levels.of(body, defined.scope) & DRAWN:
+                with hastily(False):
+                    code, self.impure = self.code.name(self.hold(self.run(code), "drawn")), impure
             self.values[id(defined)] = self.computed(code, defined.definition.name)
         return self.held(self.values[id(defined)])
 
@@ -503,7 +528,7 @@ class Expressions:
         if made.calls:
             self.globals[made.name] = counted(self.globals[made.name])
         if here is None and costly(definition.body):
-            if not locals_ and level & (NOW | NEXT) == NOW:
+            if not locals_ and level & (NOW | NEXT | DRAWN) == NOW:
                 self.globals[made.name] = remembered(self.globals[made.name])
             elif not level and not any(p.arity for p in definition.parameters):
                 self.globals[made.name] = kept(self.globals[made.name])

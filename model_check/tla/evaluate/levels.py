@@ -26,12 +26,12 @@ from ..names import (
 
 __all__ = [
     "ENABLES", "IMPURE", "LOCAL", "NEXT", "NOW", "PARAMETER", "PRIMED", "TEMPORAL", "Levels",
-    "children", "mentions", "strict",
+    "DRAWN", "children", "mentions", "strict",
 ]  # fmt: skip
 
-NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES = 1, 2, 4, 8, 16, 32, 64
+NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
 """Reads a state; reads the next one; speaks of behaviours; depends on a parameter, on a primed one;
-or on a name of the Python code around; has ENABLED in it. They are added up."""
+or on a name of the Python code around; has ENABLED in it; is random. They are added up."""
 
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
@@ -141,6 +141,8 @@ class Levels:
                 return NOW
             case Constant():
                 return 0
+            case Native(name) if name in RANDOM:
+                return DRAWN
             case Native():
                 return LOCAL if meaning.name in IMPURE else 0
             case Substituted(expression, scope):
@@ -187,7 +189,9 @@ class Levels:
         if definition.function:
             names[definition.name] = Parameterised(-1)
         scope = defined.scope.inside(names) if names else defined.scope
-        return self.of(definition.body, scope) & ~PARAMETER
+        level = self.of(definition.body, scope) & ~PARAMETER
+        # As in TLC, a constant of a module is drawn once.
+        return 0 if level == DRAWN and not names and scope.module is not None else level
 
     # --------------------------------------------------------------------------- finding
     def find(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
@@ -263,7 +267,8 @@ class Levels:
         raise TlaError(f"there is no {e.whole.name}", "name a definition", e.at, "TLA104")
 
 
-IMPURE = ("RandomElement", "RandomSubset", "RandomSetOfSubsets", "JavaTime", "TLCGet", "TLCSet")
+RANDOM = ("RandomElement", "RandomSubset", "RandomSetOfSubsets")
+IMPURE = (*RANDOM, "JavaTime", "TLCGet", "TLCSet")
 
 
 def bound_names(e: s.Expr) -> tuple[str, ...]:

@@ -31,7 +31,7 @@ class Machine:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.x = Expressions(model.root, Choices() if model.symmetry else None)
+        self.x = Expressions(model.root, Choices() if model.symmetry else None, model.levels)
         self.steps_of = Steps(self.x)
         self.names = tuple(v.name for v in model.root.variables)
         self._detailed: Callable[[State], list[Step]] | None = None

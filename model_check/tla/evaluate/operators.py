@@ -14,7 +14,7 @@ from ..names import Defined, Local, Scope
 from . import strict
 from .frames import Frame, early
 from .haste import work
-from .natives import choose
+from .natives import REGISTERS, choose
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .values import (
     Function,
@@ -159,6 +159,7 @@ HELPERS: dict[str, Any] = {
     "no_case": no_case, "power": power, "put": put, "range": range, "recursive": recursive,
     "remainder": remainder, "spread": spread, "tuple": tuple, "union": union,
     "between": between, "listing": listing, "too_early": too_early,
+    "level": lambda: REGISTERS["level"],
     **{name: getattr(strict, name) for name in strict.__all__},
 }  # fmt: skip
 

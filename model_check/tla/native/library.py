@@ -1,10 +1,14 @@
-"""The kernel as machine code. It is the same for all models: compiled once, then in the cache."""
+"""The kernel as machine code. It is the same for all models: compiled once, then in the cache.
+
+Optimising it takes a second, which a small model need not wait for: until some search turns out
+long, it is compiled without that.
+"""
 
 from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from ctypes import CFUNCTYPE, c_int64
 from functools import cache
 from pathlib import Path
@@ -14,10 +18,13 @@ from ...native.machine import objects
 from ...native.machine.cache import Cache, folder, key
 from .kernel import layout
 
-__all__ = ["address", "function"]
+__all__ = ["address", "function", "optimise"]
 
 KERNEL = Path(__file__).with_name("kernel")
-FILES = ("values", "operators", "control", "loops", "recall", "states", "cycles")
+FILES = [
+    KERNEL / f"{name}.py"
+    for name in ("values", "operators", "control", "loops", "recall", "states", "cycles")
+]
 OTHERS = (__file__, KERNEL / "layout.py", KERNEL / "words.py", KERNEL.with_name("instructions.py"))
 CALLED = {
     "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
@@ -33,6 +40,9 @@ APART = (
 )  # fmt: skip
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 
+_LOADED: dict[bool, Any] = {}
+"""By whether it was compiled quickly."""
+
 
 @cache
 def address(name: str) -> int:
@@ -46,22 +56,46 @@ def function(name: str) -> Callable[..., int]:
     return CFUNCTYPE(c_int64, *[c_int64] * CALLED[name])(address(name))
 
 
-@cache
 def engine() -> Any:
-    source = "\n".join((KERNEL / f"{name}.py").read_text(encoding="utf-8") for name in FILES)
-    others = [Path(file).read_text(encoding="utf-8") for file in OTHERS]
-    kept, name = Cache(folder()), key([*objects.identity(), source, *others])
+    """The best code that there is without waiting long."""
+    if not _LOADED:
+        code = Cache(folder()).get(name_of(quick=False))
+        _LOADED[code is None] = loaded(quick=True) if code is None else objects.loaded(code)
+    return _LOADED[min(_LOADED)]
+
+
+def optimise() -> None:
+    """From now on, addresses are those of optimised code. The others stay valid."""
+    if False not in _LOADED:
+        _LOADED[False] = loaded(quick=False)
+        address.cache_clear()
+        function.cache_clear()
+
+
+def text_of(files: Iterable[str | Path]) -> str:
+    return "\n".join(Path(file).read_text(encoding="utf-8") for file in files)
+
+
+def name_of(*, quick: bool) -> str:
+    return key([*objects.identity(), text_of([*FILES, *OTHERS]), str(quick)])
+
+
+def loaded(*, quick: bool) -> Any:
+    kept, name = Cache(folder()), name_of(quick=quick)
     if (code := kept.get(name)) is not None:
         return objects.loaded(code)
     from ...native.machine.emit import to_llvm  # noqa: PLC0415  # only the first time
     from .instructions import INSTRUCTIONS  # noqa: PLC0415  # likewise
 
+    source = text_of(FILES)
     source += "".join(node_of(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source))
     functions = [d for d in ast.parse(source).body if isinstance(d, ast.FunctionDef)]
     text = "\n".join(ast.unparse(_Plain().visit(d)) for d in functions)
     exported = (*CALLED, *APART, *re.findall(r"def (do_\w+)", source))
     made, code = objects.machine_code(
-        to_llvm(text, exported, inlined=tuple(d.name for d in functions), given=INSTRUCTIONS)
+        to_llvm(text, exported, inlined=tuple(d.name for d in functions), given=INSTRUCTIONS),
+        quick=quick,
+        inlined=True,
     )
     kept.put(name, code)
     return made

@@ -15,7 +15,7 @@ from ..evaluate.values import Value, in_order
 from .heap import Heap, Unfit
 from .kernel import layout as at
 from .kernel.words import ld32, sto
-from .library import address
+from .library import address, optimise
 from .operators import opened
 from .terms import LOOPS, Procedure, Term, Terms, slots_of
 
@@ -55,6 +55,7 @@ class Program:
         self.constants: dict[int, int] = {}
         self.procedures: dict[Procedure, int] = {}
         self.paths: dict[Term, frozenset[Term]] = {}
+        self.nodes: list[tuple[int, str]] = []
         self.python: list[Term] = []
         self.watched: dict[int, int] = {}
         self.chunk, self.used = 0, CHUNK
@@ -68,6 +69,7 @@ class Program:
         for i in range(2 * width):
             words[at.SLOTS + i] = columns + i * at.COLUMN
         self.constant(at.BAD)
+        words[at.LEVELS] = self.reserved(2 * at.COLUMN // 8)
 
     def reserved(self, words: int) -> int:
         """The address of so many words, all 0."""
@@ -89,7 +91,16 @@ class Program:
         if len(operands) > at.MOST_OPERANDS:
             raise Unfit(f"an expression of more than {at.MOST_OPERANDS:,} parts")
         head = address(f"do_{op}"), len(operands), WORK.get(op, 1)
-        return self.written([*head, *(*data, 0, 0, 0)[:3], *operands])
+        node = self.written([*head, *(*data, 0, 0, 0)[:3], *operands])
+        self.nodes.append((node, op))
+        return node
+
+    def optimise(self) -> None:
+        """Let optimised code compute the nodes. The kernel may be in the middle of one."""
+        optimise()
+        while self.nodes:
+            node, op = self.nodes.pop()
+            sto(node, 0, address(f"do_{op}"))
 
     # ------------------------------------------------------------------------------ values
     def operand(self, term: Term, around: Keys | None = None) -> int:

@@ -15,6 +15,8 @@ from .specialise import Specialiser
 
 __all__ = ["Runner"]
 
+WORTH_OPTIMISING = 3 * at.BETWEEN_LOOKS
+
 
 class Runner:
     """``look`` is called some thirty times a second, and stops the kernel by raising.
@@ -72,6 +74,8 @@ class Runner:
                 heap.release(of)
             case at.LOOK:
                 self.look()
+                if heap.words[at.WORK] > WORTH_OPTIMISING:
+                    self.program.optimise()
             case _:
                 assert self.of_search is not None
                 return self.of_search(what, of)

@@ -6,8 +6,10 @@ claim that seems broken. So every error and every counterexample is the evaluato
 
 from __future__ import annotations
 
+from array import array
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from ctypes import memmove
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -15,6 +17,7 @@ from ....spec.lang.errors import InternalError
 from ...explore.claims import Kind
 from ...explore.search import Why
 from ..evaluate.machine import State
+from ..evaluate.natives import REGISTERS
 from ..evaluate.values import function as function_of
 from ..evaluate.values import same
 from ..search import NO_PARENT, Broken, Enough, Search
@@ -141,6 +144,7 @@ class NativeSearch(Search):
     # ------------------------------------------------------------------------------ search
     def begin(self) -> None:
         words = self.heap.words
+        self.set_levels(1, 1)
         if not self.runner.call("acted", self.action(self.machine.starts()), 0, 1):
             self.asked += 1
             steps: list[tuple[int, State]] = []
@@ -159,7 +163,15 @@ class NativeSearch(Search):
         if self.heap.words[at.WORK] > LONG_WORK and self.specialiser.unroll_more():
             with suppress(Unfit):  # the terms so far will do
                 self.lay_out_terms()
+        self.set_levels(len(self.found.levels), len(self.found.levels) + 1)
         self.through("expand", first, end)
+
+    def set_levels(self, of_parents: int, of_steps: int) -> None:
+        """What ``TLCGet("level")`` says."""
+        REGISTERS["level"] = of_parents
+        for i, level in enumerate((of_parents, of_steps) if self.machine.x.asks_level else ()):
+            column = array("i", [self.heap.number(level)]).tobytes() * at.LANES
+            memmove(self.heap.words[at.LEVELS] + i * at.COLUMN, column, len(column))
 
     def through(self, name: str, *args: int) -> None:
         try:
@@ -190,6 +202,7 @@ class NativeSearch(Search):
     # --------------------------------------------------------------- what the kernel asks
     def answer(self, what: int, of: int) -> int:
         heap = self.heap
+        REGISTERS["level"] = len(self.found.levels) + (what in (at.WITHIN, at.KEYS, at.HOLDS))
         match what:
             case at.NEXT | at.DEADLOCK:
                 self.place = of, None
@@ -239,12 +252,15 @@ class NativeSearch(Search):
     def breaks(self, broken: Broken) -> None:
         """The evaluator takes the steps again; the kernel goes on with the other claims."""
         path = [broken.path[0]]
+        level = REGISTERS["level"]
         for wanted in broken.path[1:]:
+            REGISTERS["level"] = len(path)
             steps = self.machine.successors()[0](path[-1])
             found = [target for _, target in steps if same(target, wanted)]
             if not found:
                 raise disagreement("a step of a counterexample")
             path.append(found[0])
+        REGISTERS["level"] = level
         super().breaks(replace(broken, path=tuple(path)))
         if broken.kind is Kind.INVARIANT:
             self.heap.words[at.HOLDS] = self.truth(self.holds)

@@ -66,15 +66,11 @@ class _NoTerm(Exception):
     """The expression around this is for Python."""
 
 
-class _Drawn(Unfit):
-    """A random value."""
-
-
 class Specialiser:
     def __init__(self, x: Expressions) -> None:
         self.x = x
         self.width = width = len(x.root.variables)
-        self.t = t = Terms(2 * width + 1)
+        self.t = t = Terms(2 * width + 2)
         self.now = tuple(map(t.slot, range(width)))
         self.then = tuple(map(t.slot, range(width, 2 * width)))
         self.copies, self.budget, self.enough = 1, FEW_TERMS, 0
@@ -221,11 +217,11 @@ class Specialiser:
         if name in names:
             return self.enter(names[name], args, names)
         if name in self.x.sources:
-            return self.defined(self.x.sources[name], args, names) if args else self.closed(name)
+            return self.defined(self.x.sources[name], args, names)
         if name in USUAL:
             return self.apply(self.x.globals[name], args, names)
         if impure := IMPURE_NAMES.get(self.x.globals.get(name)):
-            raise _Drawn(impure) if impure.startswith("Random") else Unfit(impure)
+            raise Unfit(impure)
         found = self.collected(name, args, names) or self.special(name, args, names)
         if found is not None:
             return found
@@ -236,6 +232,8 @@ class Specialiser:
     def special(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
+            case "level", []:
+                return t.slot(2 * self.width + 1)
             case "add", [state]:
                 return self.step(state, names)
             case "apply", [of, key] if (rule := self.closure(of, names)) is not None:
@@ -460,19 +458,10 @@ class Specialiser:
                 self.known[key] = self.block(code.body, names)
         return self.known[key]
 
-    def closed(self, name: str) -> Term:
-        """A definition that reads nothing. If it draws random values, Python computes it, once."""
-        if name not in self.known:
-            try:
-                return self.defined(self.x.sources[name], [], {})
-            except _Drawn:
-                self.known[name] = self.t.constant(self.x.globals[name]())
-        return self.known[name]
-
     def defined(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
-            lowest = max([2 * self.width + 1, *map(depth_of, things)])
+            lowest = max([2 * self.width + 2, *map(depth_of, things)])
             with self.at_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
                     return self.recursive(code, things, lambda xs: self.body(None, code, xs))
@@ -590,6 +579,8 @@ class Specialiser:
             match node:
                 case ast.Subscript(ast.Name(name), ast.Constant(i)) if name in self.x.code.states:
                     found.add(i)
+                case ast.Name("level"):
+                    raise Unfit("TLCGet")
                 case ast.Name(name) if name in self.x.sources and name not in seen:
                     seen.add(name)
                     nodes += ast.walk(self.x.sources[name])

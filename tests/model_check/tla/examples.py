@@ -29,7 +29,7 @@ from pathlib import Path
 from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.command import Order, examine
-from ballotproof.model_check.tla.native.library import engine
+from ballotproof.model_check.tla.native.library import optimise
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
 from benchmarks.tla import by_tlc
 
@@ -173,7 +173,7 @@ def main() -> int:
     parser.add_argument("--page", type=Path)
     given = parser.parse_args()
     given.folder = given.folder.resolve()
-    engine()  # once for all processes
+    optimise()  # once for all processes
     gc.freeze()
     gc.set_threshold(100_000)
     known: dict[str, Row] = {}

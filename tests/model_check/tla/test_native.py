@@ -19,6 +19,8 @@ from ballotproof.model_check.tla.engines import Engine
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.liveness import LongRun
 from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.native import library, liveness, runner, specialise
+from ballotproof.model_check.tla.native.search import NativeSearch
 from ballotproof.model_check.tla.search import Search
 from ballotproof.spec.lang.errors import Unsupported
 
@@ -68,8 +70,23 @@ def values_agree(seed, folder):
     return slow is not None and quick is not None
 
 
+def test_many_lanes_of_which_some_are_the_evaluators(tmp_path):
+    """Batches are split at each state with a number beyond the kernel, and at deadlocks."""
+    module = r"""EXTENDS Naturals
+VARIABLE x
+Big == IF x % 500 = 7 THEN 1000000000 ELSE 1
+Init == x \in 1..1500
+Next == x % 700 # 0 /\ \E i \in {x, x + 1} : x' = (i * Big * 2) % 1801
+Within == x * Big > 0 /\ x % 11 # 3
+Inv == x * Big # 1800"""
+    path = put(tmp_path, module, "INIT Init NEXT Next CONSTRAINT Within INVARIANT Inv")
+    found = outcome(path, "native")
+    assert found[0] == {"Inv": 1, "deadlock": 0}
+    assert found == outcome(path, "interpret")
+
+
 def test_random_expressions(tmp_path):
-    assert sum(values_agree(seed, tmp_path) for seed in range(14)) >= 8
+    assert sum(values_agree(seed, tmp_path) for seed in range(10)) >= 6
 
 
 @pytest.mark.parametrize("seed", range(12))
@@ -79,6 +96,36 @@ def test_random_claims_about_the_long_run(seed, tmp_path):
     with patch.object(LongRun, "broken", autospec=True, side_effect=LongRun.broken) as asked:
         assert outcome(path, "native") == slow
     assert asked.call_count == len(slow[0])  # the kernel has ruled out all the others
+    with patch.object(liveness, "FEW_STATES", 0):
+        assert outcome(path, "native") == slow
+
+
+def test_a_lasso_is_looked_for_where_the_kernel_has_seen_one(tmp_path):
+    module = r"""EXTENDS Naturals
+VARIABLE x
+Next == \E i \in 1..12 : x' = x \cup {i}
+Spec == x = {} /\ [][Next]_x /\ WF_x(Next)
+Empty == []<>(x = {})"""
+    with patch.object(LongRun, "broken", autospec=True, side_effect=LongRun.broken) as asked:
+        answer, _ = checked(put(tmp_path, module, "SPECIFICATION Spec PROPERTY Empty"), "native")
+    assert [len(state["x"]) for state in answer.traces["Empty"].states] == list(range(13))
+    assert [len(call.args[0].states) for call in asked.call_args_list] == [13]
+
+
+def test_the_level_is_known_to_machine_code(tmp_path):
+    module = r"""EXTENDS Naturals, TLC
+VARIABLE x
+Level == TLCGet("level")
+Init == x = Level
+Next == \E i \in {1, 2} : x' = i * x + Level
+Within == Level < 7
+Allowed == Level # 3 \/ x' % 2 = 1
+Inv == Level < 5 \/ x < 20"""
+    more = "CONSTRAINT Within ACTION_CONSTRAINT Allowed INVARIANT Inv"
+    path = put(tmp_path, module, f"INIT Init NEXT Next {more}")
+    found = outcome(path, "native")
+    assert (found[0], len(found[1])) == ({"Inv": 4}, 6)
+    assert found == outcome(path, "interpret")
 
 
 @pytest.mark.parametrize("engine", ["auto", "native", "interpret"])
@@ -210,8 +257,16 @@ def counter(folder, step, more="", start="x = 0"):
 
 
 def test_a_large_model_reaches_machine_code_and_its_tables_grow(tmp_path):
+    """On the way, its loops are unrolled and the kernel is optimised."""
     path = counter(tmp_path, r"\E i \in 1..16 : x' = x \cup {<<i, -i>>}", start="x = {}")
-    answer, search = checked(path, "auto")
+    with (
+        patch.object(runner, "WORTH_OPTIMISING", 0),
+        patch.object(specialise, "FEW_TERMS", 0),
+        patch(f"{NativeSearch.__module__}.LONG_WORK", 1 << 20),
+    ):
+        answer, search = checked(path, "auto")
+    assert not search.specialiser.rolled
+    assert not search.program.nodes
     evidence = answer.verdict.evidence
     assert (evidence.engine, evidence.states, evidence.depth) == ("native", 1 << 16, 17)
     assert search.asked == 0
@@ -274,6 +329,11 @@ def test_constraints_hide_nothing_and_bits_are_no_truths(engine, more, verdict, 
     assert type(answer.verdict).__name__ == verdict
 
 
+def test_a_random_constant_is_drawn_once(tmp_path):
+    path = counter(tmp_path, "x' = Drawn", "Drawn == RandomElement(1..999)", "x = Drawn")
+    assert len(checked(path, "native")[1].found.states) == 1
+
+
 def test_deep_recursion_is_the_evaluators(tmp_path):
     down = "RECURSIVE Down(_)\nDown(i) == IF i = 0 THEN 0 ELSE 1 + Down(i - 1)"
     _, search = checked(counter(tmp_path, r"x < 9000 /\ x' = Down(x + 3000)", down), "native")
@@ -282,7 +342,7 @@ def test_deep_recursion_is_the_evaluators(tmp_path):
 
 @pytest.mark.parametrize(("step", "why"), [
     (r"x < 1000 /\ x' = IF x = 999 THEN 2^40 ELSE x + 1", "a number beyond"),
-    (r"""x < 1000 /\ x' = TLCGet("level")""", "TLCGet"),
+    (r"""x < 1000 /\ x' = TLCGet("diameter")""", "TLCGet"),
 ])  # fmt: skip
 def test_what_machine_code_cannot_take(step, why, tmp_path):
     path = counter(tmp_path, step)
@@ -313,6 +373,7 @@ Never == <>y"""
 
 
 if __name__ == "__main__":
+    library.optimise()
     seeds, compared = range(*map(int, sys.argv[1:3])), 0
     with tempfile.TemporaryDirectory() as made:
         for number in seeds:

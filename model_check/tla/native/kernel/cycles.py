@@ -3,7 +3,7 @@
 A node is a state with a state of the automaton, in its low SHIFT bits. Every state has an edge to
 itself. ENABLED has the fair actions of each state as bits; TAKEN those of each edge, and TRUTHS its
 atoms. A move is four words: the atoms that it looks at, what they must be, where it leads, and what
-it puts off.
+it puts off. States from the HORIZON on are left out.
 
 Components are found by Tarjan's algorithm. One that fails by strong fairness alone is searched
 again in the next round, without the states that enable what is never taken.
@@ -87,6 +87,8 @@ def follower(m: int, e: int, move: int) -> int:
     words = ld(m, at.MOVES) + 32 * move
     if ld(ld(m, at.TRUTHS), e) & ld(words, 0) != ld(words, 1):
         return -1
+    if ld32(ld(m, at.EDGES), e) >= ld(m, at.HORIZON):
+        return -1
     return ld32(ld(m, at.EDGES), e) << ld(m, at.SHIFT) | ld(words, 2)
 
 
@@ -118,8 +120,9 @@ def is_fair(m: int, first: int, end: int) -> int:
 
 
 def descend(m: int, to: int) -> int:
-    """Depth first from a node; whether a fair component is met. The rank of an open node is its
-    place in OPEN, from 1. PATH has for each node: itself, the least rank reached, edge, move."""
+    """Depth first from a node. If a fair component is met, how many nodes are OPEN: it, and a way
+    there. The rank of an open node is its place in OPEN, from 1. PATH has for each node: itself,
+    the least rank reached, edge, move."""
     ranks = ld(m, at.RANKS)
     frame = ld(m, at.PATH)
     opened = 0
@@ -149,19 +152,20 @@ def descend(m: int, to: int) -> int:
             low = ld32(frame, 1)
             if low == ld32(ranks, node):
                 if is_fair(m, low - 1, opened):
-                    return 1
+                    return opened
                 opened = low - 1
             frame -= 16
             sto32(frame, 1, min(ld32(frame, 1), low))
 
 
 def accepts(m: int, initial: int) -> int:
-    """Whether a fair behaviour from one of the first states is accepted."""
+    """Whether a fair behaviour from one of the first states is accepted, as ``descend`` says."""
     for v in range(initial):
-        if descend(m, v << ld(m, at.SHIFT)):
-            return 1
+        found = descend(m, v << ld(m, at.SHIFT))
+        if found:
+            return found
     ranks = ld(m, at.RANKS)
-    nodes = ld(m, at.STATES) << ld(m, at.SHIFT)
+    nodes = ld(m, at.HORIZON) << ld(m, at.SHIFT)
     again = 1
     while again:
         again = 0
@@ -170,6 +174,7 @@ def accepts(m: int, initial: int) -> int:
         for node in range(nodes):
             if not ld32(ranks, node):
                 again = 1
-                if descend(m, node):
-                    return 1
+                found = descend(m, node)
+                if found:
+                    return found
     return 0

@@ -38,11 +38,12 @@ VALUES, KNOWN = 0, 3
     WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, STATES, OUTSIDE, MOST_STATES,
     PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, COUNTS, TARGET, CUT,
     NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
-    EDGES, EDGES_USED, EDGES_ROOM, FIRST_EDGE, LINKED,
+    EDGES, EDGES_USED, EDGES_ROOM, FIRST_EDGE, LINKED, LEVELS, HORIZON,
     ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN,
-) = range(6, 64)  # fmt: skip
+) = range(6, 66)  # fmt: skip
 
-# Slots: the variables, the primed variables, the origin of a lane, bound names; then constants.
+# Slots: the variables, the primed variables, the origin of a lane, the level of the search, bound
+# names; then constants. LEVELS has two columns: the level of the parents, and that of their steps.
 SLOTS, CONSTANTS, SLOTS_END = 80, 1 << 12, 1 << 15
 HEAP = 2 * SLOTS_END
 

@@ -40,12 +40,16 @@ def seat(m: int, primed: int, rows: int, head: int, numbers: int, lanes: int, co
     sto(m, at.CALLS, 0)
 
 
+def set_level(m: int, deeper: int) -> None:
+    sto(m, SLOTS + 2 * ld(m, WIDTH) + 1, ld(m, at.LEVELS) + deeper * COLUMN)
+
+
 def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Note a step of the action X. The first operand says which of the PARENTS it leaves; the
     others are for the variables that Y lists."""
     used = ld(m, at.STEPS_USED)
     if used + count > ld(m, at.STEPS_ROOM):
-        sto(m, at.FAILED, 1)
+        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 else at.FULL, 1)
         return
     sto(m, at.STEPS_USED, used + count)
     origins = operand(m, n, 0, lanes, count, free)
@@ -88,6 +92,7 @@ def acted(m: int, action: int, first: int, count: int) -> int:
     sto(m, at.PARENTS, stored(m, first))
     sto(m, at.STEPS_USED, 0)
     sto(m, at.FAILED, 0)
+    set_level(m, 0)
     seat(m, 0, stored(m, first), 1, every, every, count)
     computed(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
     return not ld(m, at.FAILED) | ld(m, at.FULL)
@@ -118,6 +123,7 @@ def screened(m: int, steps: int, count: int, first: int, c: int) -> int:
     fill(c + at.IS_ALLOWED, TRUE, count)
     fill(c + at.HAS_KEY, TRUE, count)
     if first >= 0 and ld(m, at.STEP_HOLDS):
+        set_level(m, 0)
         seat(m, 0, stored(m, 0), 1, c + at.PARENT, lanes, moving)
         seat(m, 1, buffered(m, 0), STEP_HEAD, steps, lanes, moving)
         into(m, ld(m, at.STEP_HOLDS), lanes, moving, c + at.IS_SOUND, free)
@@ -126,6 +132,7 @@ def screened(m: int, steps: int, count: int, first: int, c: int) -> int:
             lane = ld32(free, i)
             sto32(c + at.IS_ALLOWED, lane, asked(m, at.ALLOWED, steps, lane, c))
         moving = having(c + at.IS_ALLOWED, TRUE, lanes, moving, lanes)
+    set_level(m, 1)
     if ld(m, at.KEYS):
         seat(m, 0, buffered(m, 0), STEP_HEAD, steps, lanes, moving)
         sto(m, at.TARGET, steps)
