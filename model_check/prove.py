@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from ..spec.lang.classes import dataclass
@@ -12,7 +13,6 @@ from ..spec.lang.errors import Unsupported
 from ..spec.lang.proof import Proof
 from .answers.verdict import ExitCode
 from .backends.fol.fragment import Fragment, fragment_of
-from .backends.fol.signature import Style
 from .backends.fol.terms import Term
 from .induction.cache import Known, memory_of
 from .induction.conditions import Cell, Conditions, conditions_of
@@ -21,6 +21,7 @@ from .induction.minimise import Minimal, minimise
 from .induction.prover import CellResult, Prover, Settings, Status
 from .induction.question import unchanged
 from .induction.scope import Scope, scope_of
+from .induction.strategies import first_style, other_styles
 from .induction.witnesses import Witnesses, witnesses
 
 __all__ = ["Proved", "prove"]
@@ -128,17 +129,16 @@ def prove(
     prover = Prover(conditions, settings, store.read(), cores)
     results: dict[str, CellResult] = {}
     if not (found.broken or found.false):
-        done = 0
         wanted = {c.name for c in cells}
         written_s = start_s
 
         unwritten: dict[str, Known] = {}
 
         def note(result: CellResult) -> None:
-            nonlocal done, written_s
-            done += result.name in wanted  # claims that follow from others come beside
+            nonlocal written_s
+            wanted.discard(result.name)  # claims that follow from others come beside
             if report is not None:
-                report(done, len(cells), result.name)
+                report(len(cells) - len(wanted), len(cells), result.name)
             if result.known is not None and result.status is Status.PROVED:
                 unwritten[result.name] = result.known
                 if time.monotonic() > written_s + KEEP_S:  # what is done survives an interruption
@@ -151,7 +151,7 @@ def prove(
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
-    fragment = _fragment(prover, _asked(conditions, cells, results))
+    fragment = _fragment(prover, _asked(conditions, cells, results), results.values())
     return Proved(
         conditions,
         results,
@@ -183,9 +183,13 @@ def _asked(
             yield cell
 
 
-def _fragment(prover: Prover, cells: Iterable[Cell]) -> Fragment | None:
+def _fragment(
+    prover: Prover, cells: Iterable[Cell], results: Iterable[CellResult]
+) -> Fragment | None:
     """The fragment of the conditions together; None where one has no first-order form."""
-    lowering = prover.lowering(Style(order=prover.conditions.proof.order))
+    sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
+    style = other_styles(first_style(prover.conditions))["all unfolded"]
+    lowering = prover.lowering(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:
         for cell in cells:

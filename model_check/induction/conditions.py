@@ -37,6 +37,7 @@ from ..ir import nodes as n
 from ..ir.wellformed import Stage, wellformed
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
+from ..passes.seal import Seal, sealable
 from .ghosts import check_ghosts
 
 __all__ = ["Cell", "Conditions", "Part", "conditions_of", "specification"]
@@ -159,6 +160,12 @@ class Conditions:
     def implication(self, p: n.Property) -> Cell:
         """That an invariant follows from others."""
         return Cell(Part.IMPLIED, None, p)
+
+    @cached_property
+    def seal(self) -> Seal:
+        """What makes elements of the records into which no condition looks."""
+        spec, claims = self.spec, (*self.invariants, *self.steps, *self.assumptions)
+        return Seal(sealable(spec.records, (*spec.fields, spec.init, *spec.actions, *claims)))
 
     @cached_property
     def by_name(self) -> dict[str, n.Property]:

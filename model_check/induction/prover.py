@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 import re
 import time
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from concurrent.futures import as_completed
 from dataclasses import field, replace
 from enum import Enum
-from itertools import islice
+from itertools import chain, islice
 from pathlib import Path
 
 from ...spec.lang.classes import dataclass
@@ -21,15 +21,27 @@ from ..backends.fol.terms import Term, negate, parts
 from .cache import Known, Memory, digest
 from .conditions import Cell, Conditions, Part
 from .cores import NotInductive, OnDemand
-from .processes import can_copy, copies
 from .question import Lowering, Question, unchanged
-from .strategies import FIRST, Hint, Strategy, attempts, guesses, keeps, light, main_style
+from .strategies import (
+    FIRST,
+    Hint,
+    Strategy,
+    attempts,
+    first_style,
+    guesses,
+    keeps,
+    light,
+    main_style,
+    other_styles,
+)
 
 __all__ = ["RESOURCES", "CellResult", "Prover", "Settings", "Status"]
 
 
 RESOURCES = 10_000_000
 """The most work for one question, in Z3's measure: some ten seconds."""
+
+ALONE_S = 1.0
 
 
 class Status(Enum):
@@ -92,6 +104,7 @@ class Prover:
     cores: OnDemand | None = None
     _lowerings: dict[Style, Lowering] = field(default_factory=dict)
     _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    _in_haste: bool = False
 
     def lowering(self, style: Style) -> Lowering:
         """The proof in a style, made once; what is closed is closed in its formulas later."""
@@ -103,37 +116,57 @@ class Prover:
     def prove(
         self, cells: Sequence[Cell], report: Callable[[CellResult], None] | None = None
     ) -> dict[str, CellResult]:
-        """All of these conditions, in their order; ``report`` is told of each as it is done."""
+        """All of these conditions, in their order; ``report`` is told of each as it is done.
+
+        A first round tries only what is likely. A claim that it leaves open may yet follow from
+        others; then all strategies are tried on what is left.
+        """
         found: dict[str, CellResult] = {}
-        implied = {r.name.partition("/")[2]: r for r in self.implications(cells)}
-
-        def note(result: CellResult) -> None:
-            found[result.name] = result
-            if report is not None:
-                report(result)
-
-        for result in implied.values():
-            note(result)
-        waiting = []
-        for cell in cells:
-            if cell.claim in implied and cell.part in (Part.INITIATION, Part.CONSECUTION):
-                lemmas = implied[cell.claim].lemmas
-                note(CellResult(cell.name, Status.IMPLIED, lemmas=lemmas))
-                continue
-            quick = self.without_asking(cell)
-            if quick is None:
-                waiting.append(cell)
-            else:
-                note(quick)
-        jobs = min(self.settings.jobs, len(waiting))
-        if jobs <= 1 or not can_copy():
-            for cell in waiting:
-                note(self.cell(cell))
-        else:
-            for result in self._in_processes(waiting, jobs):
-                note(result)
+        implied: dict[str, CellResult] = {}
+        left = cells
+        for in_haste in (True, False):
+            self._in_haste = in_haste
+            new = self.implications(left)
+            implied |= {r.name.partition("/")[2]: r for r in new}
+            waiting = []
+            for cell in cells:
+                before = found.get(cell.name)
+                if cell.claim in implied and cell.part in (Part.INITIATION, Part.CONSECUTION):
+                    if before is None or before.status is not Status.IMPLIED:
+                        lemmas = implied[cell.claim].lemmas
+                        new.append(CellResult(cell.name, Status.IMPLIED, lemmas=lemmas))
+                elif before is None or not self.may_assume(cell, before.lemmas):
+                    waiting.append(cell)
+            for result in chain(new, self._judged(waiting)):
+                if result.status.holds or not self._in_haste:
+                    found[result.name] = result
+                    if report is not None:
+                        report(result)
+            left = [cell for cell in cells if cell.name not in found]
         order = [*(r.name for r in implied.values()), *(cell.name for cell in cells)]
         return {name: found[name] for name in order}
+
+    def may_assume(self, cell: Cell, lemmas: Iterable[str]) -> bool:
+        """Whether a proof from these lemmas has no circle, with what now follows from others."""
+        primed = set(lemmas) - self.conditions.by_name.keys()
+        return not primed or primed.issubset(self.kept(cell))
+
+    def _judged(self, cells: Sequence[Cell]) -> Iterator[CellResult]:
+        """Each condition, in any order. Likely strategies get further processes only once they have
+        taken longer than to start these, and to make the formulas in each."""
+        waiting: deque[Cell] = deque()
+        for cell in cells:
+            if (quick := self.without_asking(cell)) is None:
+                waiting.append(cell)
+            else:
+                yield quick
+        until_s = time.process_time() + ALONE_S * self._in_haste
+        while waiting:
+            jobs = min(self.settings.jobs, len(waiting))
+            if jobs > 1 and time.process_time() >= until_s and hasattr(os, "fork"):
+                yield from self._in_processes(waiting, jobs)
+                return
+            yield self.cell(waiting.popleft())
 
     def implications(self, cells: Sequence[Cell]) -> list[CellResult]:
         """The claims that follow, in any state, from the other invariants.
@@ -141,10 +174,12 @@ class Prover:
         A lemma is tried if its text says what it may follow from, and with no more than that. What
         one follows from may follow from others itself, but not from that one: there is no circle.
         """
-        wanted = [c.goal for c in cells if c.part is Part.CONSECUTION and c.goal is not None]
+        wanted = {
+            c.claim: c.goal for c in cells if c.part is Part.CONSECUTION and c.goal is not None
+        }
         found = []
         order = self.conditions.order
-        for p in sorted(dict.fromkeys(wanted), key=lambda p: -order[p.name]):  # the last ones first
+        for p in sorted(wanted.values(), key=lambda p: -order[p.name]):  # the last ones first
             among = [x for x in self.conditions.by_name if not self.rests_on(x, p.name)]
             if p.name not in self.conditions.goals:
                 reasons = self.conditions.reasons(p.name)
@@ -186,6 +221,10 @@ class Prover:
 
     def _in_processes(self, cells: Sequence[Cell], jobs: int) -> Iterator[CellResult]:
         """The same in processes that are copies of this one; an action stays with one of them."""
+        from concurrent.futures import as_completed  # noqa: PLC0415  # slow to load
+
+        from .processes import copies  # noqa: PLC0415  # slow to load
+
         global _prover  # noqa: PLW0603  # what the copies start from
         _prover = self
         with copies(jobs) as pool:
@@ -202,11 +241,10 @@ class Prover:
             return CellResult(cell.name, Status.UNCHANGED, lemmas=lemmas)
         if self.settings.seeds or self.settings.smtlib is not None:
             return None
-        allowed = {*self.conditions.by_name, *self.kept(cell)}
         for known in self.memory.get(cell.name, ()):
             if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):
                 continue
-            if not set(known.lemmas) <= allowed:
+            if not self.may_assume(cell, known.lemmas):
                 continue
             how = (known.style, known.split)
             if digest(self.conditions, cell, known.lemmas, how) == known.digest:
@@ -243,7 +281,7 @@ class Prover:
 
     def says_the_same(self, cell: Cell) -> bool:
         """Whether the claim says in the same words after the step what it said before."""
-        return not self.lowering(main_style(self.conditions)).questions(cell, ())
+        return not self.lowering(first_style(self.conditions)).questions(cell, ())
 
     def strategies(self, cell: Cell, among: Sequence[str] | None = None) -> Iterator[Strategy]:
         """The ladder: what sufficed before, the reasons of the text, the core of an instance, and
@@ -256,18 +294,18 @@ class Prover:
         named = self.named(cell, among)
         for h in self.remembered(cell, among):
             yield Strategy(h.name, h.lemmas, h.style or main, min(most, 10 * FIRST), h.split)
-        if among is not None:
-            little = min(most, FIRST)
-            yield from light(main, self.exactly(cell, among), most)
-            yield from attempts(main, named, [little], styles=2)
-            yield from attempts(main, self.guessed(cell, among), [little], styles=0)
-            return
         small, little, more = (min(most, x) for x in (FIRST // 4, FIRST, 3 * FIRST))
+        if among is not None:
+            yield from self.likely_implied(cell, among)
+            if not self._in_haste:
+                yield from light(main, self.exactly(cell, among), most)
+                yield from attempts(main, named, [little], styles=2)
+                yield from attempts(main, self.guessed(cell, among), [little], styles=0)
+            return
+        yield from self.likely(cell, named)
         yield from attempts(main, named, [small], styles=0)
-        # What an author has named for the condition is likelier to do than any guess.
-        yield from islice(light(main, self.exactly(cell)[:1], small), 1)
-        written = [h for h in named if h.name == "lemmas of the text"]
-        yield from attempts(main, written, [min(most, 3 * FIRST // 2)], styles=0)
+        if self._in_haste:
+            return
         yield from attempts(main, named, [little], styles=0)
         yield from light(main, self.exactly(cell), most)
         yield from attempts(main, named, [little], styles=2)
@@ -277,6 +315,31 @@ class Prover:
         found = [*named, *cores]
         yield from attempts(main, found, [little, min(most, 8 * FIRST)])
         yield from attempts(main, [*found, *self.guessed(cell)], [most])
+
+    def likely(self, cell: Cell, named: Sequence[Hint]) -> Iterator[Strategy]:
+        """What closes nearly every condition: what its author has named, before any guess."""
+        first, most = first_style(self.conditions), self.settings.resources
+        small, ample = min(most, FIRST // 4), min(most, 3 * FIRST // 2)
+        written = [h for h in named if h.name == "lemmas of the text"]
+        yield from attempts(first, written or named[:1], [small], styles=0)
+        for h in self.exactly(cell):
+            if written and h.name == written[0].name:
+                yield from islice(light(first, [h], small), 1)
+        reasons = [h for h in named if h.name == "reasons of the text"]
+        yield from attempts(first, written or reasons, [ample], styles=0)
+
+    def likely_implied(self, cell: Cell, among: Sequence[str]) -> Iterator[Strategy]:
+        """The same for a claim that may follow from others. Most do not."""
+        first, most = first_style(self.conditions), self.settings.resources
+        small = min(most, FIRST // 4)
+        hints = [h for h in self.exactly(cell, among) if h.lemmas]
+        yield from attempts(first, hints, [small], styles=0)
+        for h in hints:
+            yield from islice(light(first, [h], most), 2)
+            yield Strategy(
+                f"{h.name}, all unfolded", h.lemmas, other_styles(first)["all unfolded"], small
+            )
+        yield Strategy("all lemmas", tuple(among), first, min(most, FIRST // 8))
 
     # -------------------------------------------------------------------------- what may suffice
     def hint(self, cell: Cell, name: str, lemmas: Iterable[str], among: Iterable[str]) -> Hint:
@@ -322,13 +385,16 @@ class Prover:
         return found
 
     def exactly(self, cell: Cell, among: Sequence[str] | None = None) -> list[Hint]:
-        """What the proof names for this condition, or the reasons of its claim, and no more."""
+        """What the proof names for this condition, or the reasons of its claim, and no more; then
+        the same with the claim itself, which an author need not name."""
         written = self.conditions.proof.lemmas
         here = next((written[x] for x in (cell.name, cell.claim) if x in written), ())
         reasons = self.conditions.reasons(cell.claim)
         sets = {"lemmas of the text": here, "reasons of the text": reasons}
         usable = self.conditions.by_name if among is None else among
-        return [Hint(x, tuple(y for y in usable if y in ls)) for x, ls in sets.items()]
+        bare = [Hint(x, tuple(y for y in usable if y in ls)) for x, ls in sets.items()]
+        own = [self.hint(cell, h.name, h.lemmas, usable) for h in bare if h.lemmas]
+        return list(dict.fromkeys([*bare, *own]))
 
     def from_core(self, cell: Cell) -> list[Hint]:
         """What sufficed on an instance; with the reasons of the text.

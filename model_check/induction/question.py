@@ -21,6 +21,7 @@ from ..backends.fol.signature import Signature, Style, plain
 from ..backends.fol.terms import Term
 from ..ir import nodes as n
 from ..ir import walk
+from ..passes.seal import Seal
 from .conditions import Cell, Conditions, Part
 
 __all__ = ["Lowering", "Question", "unchanged"]
@@ -57,7 +58,9 @@ class Lowering:
         self.conditions = conditions
         self.style = style
         self.signature = Signature(style)
-        self.evaluator = Evaluator(conditions.spec, self.signature)
+        self._seal = conditions.seal if style.sealed else Seal(frozenset())
+        fields = tuple(map(self._seal, conditions.spec.fields))
+        self.evaluator = Evaluator(replace(conditions.spec, fields=fields), self.signature)
         self.before: Fields = self.evaluator.state()
         self.definitions: Definitions | None = None
         if style.named and style.tags:
@@ -77,24 +80,33 @@ class Lowering:
         made: R = self._made[key]
         return made
 
+    def _body(self, p: n.Property) -> n.Expr:
+        """A claim as one expression."""
+        (returned,) = self._seal(p).body
+        assert isinstance(returned, n.Return)
+        assert returned.value is not None
+        return returned.value
+
     @cached_property
     def assumptions(self) -> tuple[Term, ...]:
         """What the protocol assumes of its constants and quorums; nothing if the style says so."""
         if not self.style.laws:
             return ()
         env = Env({}, {})
-        return tuple(self.evaluator.formula(_body(p), env) for p in self.conditions.assumptions)
+        return tuple(
+            self.evaluator.formula(self._body(p), env) for p in self.conditions.assumptions
+        )
 
     def hypothesis(self, name: str) -> Term:
         """An invariant in the state before."""
         if name not in self._hypotheses:
             p = self.conditions.by_name[name]
-            self._hypotheses[name] = self.evaluator.formula(_body(p), Env({}, self.before))
+            self._hypotheses[name] = self.evaluator.formula(self._body(p), Env({}, self.before))
         return self._hypotheses[name]
 
     def cases(self, action: n.Action) -> list[Case]:
         if action.name not in self._cases:
-            self._cases[action.name] = cases(self.evaluator, action, self.before)
+            self._cases[action.name] = cases(self.evaluator, self._seal(action), self.before)
         return self._cases[action.name]
 
     def questions(self, cell: Cell, lemmas: Iterable[str] | None = None) -> list[Question]:
@@ -132,14 +144,16 @@ class Lowering:
 
     def _after(self, name: str, case: Case) -> Term:
         """An invariant in the state after."""
-        return self.evaluator.formula(_body(self.conditions.by_name[name]), Env({}, case.fields))
+        return self.evaluator.formula(
+            self._body(self.conditions.by_name[name]), Env({}, case.fields)
+        )
 
     def _goal(self, cell: Cell, goal: n.Property, case: Case) -> Term:
         """The claim after the step; a step invariant has to be defined as well."""
         if cell.part is not Part.STEP:
-            return self.evaluator.formula(_body(goal), Env({}, case.fields))
+            return self.evaluator.formula(self._body(goal), Env({}, case.fields))
         env = Env({}, self.before, case.fields)
-        held, obligations = self._collected(lambda: self.evaluator.formula(_body(goal), env))
+        held, obligations = self._collected(lambda: self.evaluator.formula(self._body(goal), env))
         return t.both((*obligations, held))
 
     def _changed(self, cell: Cell, goal: Term) -> Term:
@@ -165,11 +179,13 @@ class Lowering:
         facts = list(self.assumptions)
         if cell.action is not None:
             action = cell.action
-            found, obligations = self._collected(lambda: cases(self.evaluator, action, self.before))
+            found, obligations = self._collected(
+                lambda: cases(self.evaluator, self._seal(action), self.before)
+            )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = _body(cell.goal)
+            body = self._body(cell.goal)
             _, obligations = self._collected(
                 lambda: self.evaluator.formula(body, Env({}, self.before))
             )
@@ -206,11 +222,3 @@ class Lowering:
         laws = self.signature.relevant(formulas)
         made += [(f"axiom.{i}", f) for i, f in enumerate(laws)]
         return [(name, f) for name, f in made if f is not t.TRUE]
-
-
-def _body(p: n.Property) -> n.Expr:
-    """The claim as one expression."""
-    (returned,) = p.body
-    assert isinstance(returned, n.Return)
-    assert returned.value is not None
-    return returned.value

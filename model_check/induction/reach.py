@@ -37,7 +37,6 @@ from ..explore.claims import Claims
 from ..explore.search import Exploration, Finding, Limits, MistakeFound, Path
 from ..ir import nodes as n
 from ..ir.sorts import SetSort
-from ..native.search.search import native
 from .conditions import Conditions
 from .finite import instance_of
 from .growth import growing
@@ -208,6 +207,8 @@ class Reaching:
         found = self._breadth_first(system, min(self.effort.states, self.effort.more))
         if not (found.findings or found.complete) and self.effort.more > self.effort.states:
             with suppress(Unsupported):  # then the interpreter has seen what it has
+                from ..native.search.search import native  # noqa: PLC0415  # brings the compiler
+
                 found = native(system, Claims(system), limits)
         if found.findings:
             return self._reached(system, found.findings[0].path, state, found.states, apart=True)

@@ -16,7 +16,18 @@ from ..backends.fol.signature import Style
 from ..ir import walk
 from .conditions import Cell, Conditions, Part
 
-__all__ = ["FIRST", "Hint", "Strategy", "attempts", "guesses", "keeps", "light", "main_style"]
+__all__ = [
+    "FIRST",
+    "Hint",
+    "Strategy",
+    "attempts",
+    "first_style",
+    "guesses",
+    "keeps",
+    "light",
+    "main_style",
+    "other_styles",
+]
 
 FIRST = 200_000
 """Z3's work for a first try: a tenth of a second or two."""
@@ -47,6 +58,11 @@ class Strategy:
 def main_style(conditions: Conditions) -> Style:
     """The style that does best on the whole."""
     return Style(order=conditions.proof.order, integers="looked up", named=True)
+
+
+def first_style(conditions: Conditions) -> Style:
+    """The main style with records sealed, if any can be: it is quicker, and proves less."""
+    return replace(main_style(conditions), sealed=bool(conditions.seal.records))
 
 
 def other_styles(main: Style) -> dict[str, Style]:

@@ -23,11 +23,12 @@ from .conditions import Conditions
 __all__ = ["Broken", "Witnesses", "witnesses"]
 
 STATES = 3_000
-"""So many states are looked at breadth first, before walks go deeper."""
+"""So many states are looked at breadth first, unless a few walks take every action."""
 
 LEAST = 300
 """So many are looked at in any case: a claim that is false is often false soon."""
 
+FEW_WALKS = 20
 WALKS = 400
 STEPS = 60
 
@@ -111,24 +112,30 @@ class _Walker:
         return self.wanted <= self.found.fired.keys() or bool(self.found.broken)
 
     def walk(self) -> None:
-        self.breadth_first()
         chance = random.Random(0)
-        for _ in range(WALKS):
+        for states, walks in ((LEAST, FEW_WALKS), (STATES, WALKS)):
+            self.breadth_first(states)
+            for _ in range(walks):
+                if not self.done:
+                    self.random_walk(chance)
+            if self.found.broken and states < STATES:  # there may be a shorter way
+                anew = _Walker(self.system, self.model, self.wanted, self.claims, Witnesses())
+                anew.breadth_first(STATES, every=True)
+                self.found.broken = anew.found.broken or self.found.broken
             if self.done:
                 return
-            self.random_walk(chance)
 
-    def breadth_first(self) -> None:
+    def breadth_first(self, most: int, *, every: bool = False) -> None:
         paths = {s: Path(s) for s in self.system.initial()}
         states = list(paths)
         for number, state in enumerate(states):  # grows while it is read
-            if self.done and number >= LEAST:
+            if self.done and number >= LEAST and not every:
                 return
             if self.judged(paths[state]):
                 return
             for step in self.system.successors(state):
                 self.note(step)
-                if step.target not in paths and len(states) < STATES:
+                if step.target not in paths and len(states) < most:
                     paths[step.target] = paths[state].then(step)
                     states.append(step.target)
 

@@ -401,7 +401,7 @@ class Evaluator:
                 return SetValue(
                     Root(
                         lambda v: contains(collection, v),
-                        lambda: list(of_class(families(collection), (record,))),
+                        lambda: list(of_class(families(collection, record), (record,))),
                     )
                 )
             case n.All():

@@ -89,7 +89,8 @@ class Style:
     (:mod:`.opaque`): nothing, ``all`` that can be, or what is said of ``quorums``. ``laws`` is
     whether anything is said of quorums: that they meet, and what the protocol assumes. A step that
     needs none of it is proved much sooner without, because each two quorums that the solver hears
-    of would give it a node to think about.
+    of would give it a node to think about. ``sealed`` takes records that nobody looks into for
+    elements (:mod:`...passes.seal`).
     """
 
     order: str = "axioms"
@@ -98,6 +99,7 @@ class Style:
     named: bool = False
     closed: str = ""
     laws: bool = True
+    sealed: bool = False
 
     @property
     def by_place(self) -> bool:
@@ -504,7 +506,7 @@ class Signature:
             for _, root in roots:
                 yield from root.families()
 
-        return Root(contained, all_families)
+        return Root(contained, all_families, dict(roots))
 
     def _flat_set(self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]) -> Root:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
@@ -606,7 +608,7 @@ def _marked(sort: Sort) -> str:
 
 def plain(name: str) -> str:
     """A name without marks, for those who read it."""
-    return name.replace("%", "").replace("$", "")
+    return name.replace("%", "").replace("$", "").removesuffix("/whole")
 
 
 # ------------------------------------------------------------------------------------- shapes

@@ -61,6 +61,9 @@ def ask_z3(
     return reply
 
 
+BY_RELEVANCE = {"auto_config": False, "case_split": 5}
+"""Cases are split by the structure of the relevant formulas, not by activity."""
+
 MOST_ANSWERS = 10_000
 NO_INSTANCE = "no contradiction found, and no further instance to try: a lemma may be missing"
 
@@ -87,9 +90,7 @@ def _by_z3(text: str, problem: Problem, resources: int, seed: int, models: bool)
     _keep_freed_memory()
     context = z3.Context()
     solver = z3.SimpleSolver(ctx=context)
-    solver.set("mbqi", models)
-    solver.set("random_seed", seed)
-    solver.set("rlimit", resources)
+    solver.set(mbqi=models, random_seed=seed, rlimit=resources, **({} if models else BY_RELEVANCE))
     names: dict[str, str] = {}
     parsed: Any = z3.parse_smt2_string(text, ctx=context)
     for (name, _), formula in zip(problem, parsed, strict=True):

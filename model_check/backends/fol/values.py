@@ -17,7 +17,7 @@ mentions them. The elements of ``{m.vote for m in sent.of(Promise)}`` are one fa
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
@@ -82,10 +82,12 @@ class Family:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Root:
-    """A set as such: membership, and the families of its elements with variables of their own."""
+    """A set as such: membership, and the families of its elements with variables of their own.
+    ``classes`` are the same for each class of records, where they are kept apart."""
 
     contains: Callable[[Value], Term]
     families: Callable[[], Iterable[Family]]
+    classes: Mapping[Sort, Root] | None = None
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -198,9 +200,13 @@ def contains(s: SetValue, v: Value) -> Term:
     return t.either((s.root.contains(v), *added))
 
 
-def families(s: SetValue) -> Iterator[Family]:
-    """The elements of a set; every call makes variables of its own."""
-    yield from s.root.families()
+def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
+    """The elements of a set; every call makes variables of its own. Those of another class than
+    the one ``wanted`` may be left out."""
+    root = s.root
+    if wanted is not None and root.classes is not None:
+        root = root.classes.get(wanted, root)
+    yield from root.families()
     for when, v in s.added:
         yield Family((), when, v)
 
@@ -283,6 +289,9 @@ def filtered(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
 def of_class(found: Iterable[Family], records: tuple[RecordSort, ...]) -> Iterator[Family]:
     """Those elements that are records of these classes."""
     for f in found:
+        if isinstance(f.value, Rec) and f.value.sort in records:
+            yield f
+            continue
         cases = [(when, r) for when, r in fields_of(f.value) if r.sort in records]
         if cases:
             there = t.either(when for when, _ in cases)

@@ -7,13 +7,13 @@ the state of the interpreter gives it, and formulas are evaluated by trying all 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cache
+from functools import cache, reduce
 from typing import Any
 
 from ballotproof.model_check.backends.codec import Codec
-from ballotproof.model_check.backends.fol.terms import BOOL, INT, Function, Term, subterms
+from ballotproof.model_check.backends.fol.terms import BOOL, INT, Function, Term
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import (
     BoolSort,
@@ -45,7 +45,8 @@ class Structure:
     reach: int = 6
     named: Mapping[Function, tuple[tuple[Term, ...], Term]] = field(default_factory=dict)
     enums: Mapping[str, Sequence[Any]] = field(default_factory=dict)
-    known: dict[Any, bool] = field(default_factory=dict)
+    known: dict[Any, Any] = field(default_factory=dict)
+    _parameters: dict[Term, set[str]] = field(default_factory=dict)
 
     def elements(self, sort: str) -> Sequence[Any]:
         if sort == BOOL:
@@ -56,39 +57,10 @@ class Structure:
 
     def value(self, t: Term, names: Mapping[Term, Any]) -> Any:
         """The value of a term or formula."""
-        match t.op:
-            case "true":
-                return True
-            case "false":
-                return False
-            case "number":
-                return t.value
-            case "member":
-                return t.name
-            case "var":
-                return names[t]
-            case "app":
-                return self.applied(t, tuple(self.value(a, names) for a in t.args))
-            case "not":
-                return not self.value(t.args[0], names)
-            case "and":
-                return all(self.value(a, names) for a in t.args)
-            case "or":
-                return any(self.value(a, names) for a in t.args)
-            case "implies":
-                return not self.value(t.args[0], names) or self.value(t.args[1], names)
-            case "ite":
-                return self.value(t.args[1 if self.value(t.args[0], names) else 2], names)
-            case "forall" | "exists":
-                return self.quantified(t, names)
-            case _:
-                left, right = (self.value(a, names) for a in t.args)
-                return OPERATIONS[t.op](left, right)
+        return evaluator(t)(self, names)
 
     def applied(self, t: Term, args: tuple[Any, ...]) -> Any:
         assert t.function is not None
-        if t.name.startswith(("tag.", "looked.", "mentioned.")):
-            return True
         if t.function in self.named:
             variables, said = self.named[t.function]
             return self.value(said, dict(zip(variables, args, strict=True)))
@@ -105,31 +77,103 @@ class Structure:
 
     def quantified(self, t: Term, names: Mapping[Term, Any]) -> bool:
         """Tried once for the same variables and parameters: all else is fixed by the state."""
-        key = (t, *(names[x] for x in t.free), *self.parameters(t))
+        chosen = [self.functions[x]() for x in self.parameters(t)]
+        key = (t, *map(names.get, t.free), *chosen)
         if key not in self.known:
             self.known[key] = self.tried(t, names)
         return self.known[key]
 
-    def parameters(self, t: Term) -> Iterator[Any]:
-        """The values of the action's parameters in a formula, and in those that it names."""
-        for f in numbered(t):
-            if f in self.named:
-                yield from self.parameters(self.named[f][1])
-            elif f.name in self.functions:
-                yield self.functions[f.name]()
+    def parameters(self, t: Term) -> set[str]:
+        """The action's parameters in a formula, and in those that it names."""
+        if t not in self._parameters:
+            inner = [self.parameters(self.named[f][1]) for f in numbered(t) if f in self.named]
+            own = {f.name for f in numbered(t) if f.name in self.functions}
+            self._parameters[t] = own.union(*inner)
+        return self._parameters[t]
 
     def tried(self, t: Term, names: Mapping[Term, Any]) -> bool:
-        choices = itertools.product(*(self.elements(x.sort) for x in t.binders))
-        found = (
-            self.value(t.args[0], {**names, **dict(zip(t.binders, c, strict=True))})
-            for c in choices
-        )
-        return all(found) if t.op == "forall" else any(found)
+        body, inner, every = evaluator(t.args[0]), dict(names), t.op == "forall"
+        for choice in self.choices(t, names):
+            inner.update(choice)
+            if bool(body(self, inner)) is not every:
+                return not every
+        return every
+
+    def choices(self, t: Term, names: Mapping[Term, Any]) -> list[dict[Term, Any]]:
+        """All values of the variables, but those for which a relation of the state in the guard is
+        false. Many quantifiers go through the same messages."""
+        guard = relation_of(t)
+        if guard is None:
+            key: Any = tuple(x.sort for x in t.binders)
+        else:
+            places = [
+                (t.binders.index(x), "bound") if x in t.binders else names[x] for x in guard.args
+            ]
+            key = (guard.function, *(x.sort for x in t.binders), *places)
+        if key not in self.known:
+            self.known[key] = [
+                c
+                for c in itertools.product(*(self.elements(x.sort) for x in t.binders))
+                if guard is None
+                or self.value(guard, {**names, **dict(zip(t.binders, c, strict=True))})
+            ]
+        return [dict(zip(t.binders, c, strict=True)) for c in self.known[key]]
+
+
+@cache
+def relation_of(t: Term) -> Term | None:
+    """A relation of the state over variables, where the quantifier says nothing unless it holds."""
+    guard = t.args[0]
+    if t.op == "forall":
+        if guard.op not in ("implies", "not"):
+            return None
+        guard = guard.args[0]
+    for x in guard.args if guard.op == "and" else [guard]:
+        if x.op == "app" and x.name.startswith("$") and all(a.op == "var" for a in x.args):
+            return x
+    return None
+
+
+@cache
+def evaluator(t: Term) -> Callable[[Structure, Mapping[Term, Any]], Any]:
+    """What gives the value of a term, in a structure and for values of its variables."""
+    if t.op in ("forall", "exists"):
+        return lambda s, names: s.quantified(t, names)
+    parts = [*map(evaluator, t.args)]
+    a, b, c = [*parts, None, None, None][:3]
+    match t.op:
+        case "true" | "false":
+            return lambda s, names: t.op == "true"
+        case "number":
+            return lambda s, names: t.value
+        case "member":
+            return lambda s, names: t.name
+        case "var":
+            return lambda s, names: names[t]
+        case "app" if t.name.startswith(("tag.", "looked.", "mentioned.")):
+            return lambda s, names: True
+        case "app" if t.name.startswith(("$", "%")):  # of the state, or of a sort
+            return lambda s, names: s.functions[t.name](*[x(s, names) for x in parts])
+        case "app":
+            return lambda s, names: s.applied(t, [x(s, names) for x in parts])
+        case "not":
+            return lambda s, names: not a(s, names)
+        case "and":
+            return reduce(lambda y, x: lambda s, names: x(s, names) and y(s, names), parts[::-1])
+        case "or":
+            return reduce(lambda y, x: lambda s, names: x(s, names) or y(s, names), parts[::-1])
+        case "implies":
+            return lambda s, names: not a(s, names) or b(s, names)
+        case "ite":
+            return lambda s, names: (b if a(s, names) else c)(s, names)
+        case _:
+            return lambda s, names: OPERATIONS[t.op](a(s, names), b(s, names))
 
 
 @cache
 def numbered(t: Term) -> set[Function]:
-    return {x.function for x in subterms(t) if x.op == "app" and "!" in x.name}
+    own = {t.function} if t.op == "app" and "!" in t.name else set()
+    return own.union(*map(numbered, t.args))
 
 
 OPERATIONS: dict[str, Callable[[Any, Any], Any]] = {
@@ -164,6 +208,7 @@ def structure_of(
         filler.define(f"${f.name}", f.sort, (), lambda value=value: value)
     for name, declared in spec.constants:
         filler.define(f"const.${name}", declared, (), lambda name=name: constants[name])
+    made.functions.update({name: cache(f) for name, f in made.functions.items()})
     return made
 
 

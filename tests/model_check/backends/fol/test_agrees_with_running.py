@@ -15,6 +15,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import cache
 from typing import Any
 
 import pytest
@@ -116,6 +117,18 @@ class Comparison:
         if style.named:
             self.evaluator.before, self.evaluator.definitions = self.before, self.names
         self.constants = {x: self.codec.constant(x, s) for x, s in self.spec.constants}
+        self.made: dict[object, Any] = {}
+        self.forms = cache(self.forms)
+
+    def once(self, key: object, make: Any, *given: object) -> Any:
+        """Formulas speak of any state, so that they are made once for all."""
+        if key not in self.made:
+            self.made[key] = make(*given)
+        return self.made[key]
+
+    def formula(self, p: n.Property, *fields: Mapping[str, Value]) -> Term:
+        key = (p.name, *map(id, fields))
+        return self.once(key, self.evaluator.formula, body_of(p), Env({}, *fields))
 
     def structure(self, state: Any) -> Structure:
         values = self.codec.encode_state(self.system.decode(state))
@@ -134,7 +147,7 @@ class Comparison:
     def claims(self, state: Any, structure: Structure) -> None:
         broken = set(self.system.broken_invariants(state))
         for p in self.spec.of_kind(n.PropertyKind.INVARIANT):
-            formula = self.evaluator.formula(body_of(p), Env({}, self.before))
+            formula = self.formula(p, self.before)
             for form in self.forms(formula):
                 assert structure.value(form, {}) == (p.name not in broken), p.name
 
@@ -144,7 +157,7 @@ class Comparison:
             s.arguments: s.target for s in self.system.successors(state) if s.action == action.name
         }
         found: dict[tuple[Any, ...], Any] = {}
-        for case in cases(self.evaluator, action, self.before):
+        for case in self.once(action.name, cases, self.evaluator, action, self.before):
             constants = constants_in(case.facts, case.guard, case.parameters.values())
             for choice in choices(constants, structure):
                 for c, v in zip(constants, choice, strict=True):
@@ -154,9 +167,7 @@ class Comparison:
                 arguments = tuple(
                     self.read(case.parameters[p.name], p.sort, structure) for p in action.parameters
                 )
-                after = tuple(
-                    self.read(case.fields[f.name], f.sort, structure) for f in self.spec.fields
-                )
+                after = tuple(self.field(f, case.fields, structure) for f in self.spec.fields)
                 assert found.setdefault(arguments, after) == after
                 self.step_claims(action, state, wanted[arguments], case.fields, structure)
         expected = {
@@ -176,14 +187,22 @@ class Comparison:
     ) -> None:
         broken = set(self.system.broken_step_invariants(state, target))
         for p in self.spec.of_kind(n.PropertyKind.STEP_INVARIANT):
-            formula = self.evaluator.formula(body_of(p), Env({}, self.before, fields))
+            formula = self.formula(p, self.before, fields)
             assert structure.value(formula, {}) == (p.name not in broken), (action.name, p.name)
         broken = set(self.system.broken_invariants(target))
         for p in self.spec.of_kind(n.PropertyKind.INVARIANT):
-            formula = self.evaluator.formula(body_of(p), Env({}, fields))
+            formula = self.formula(p, fields)
             assert structure.value(formula, {}) == (p.name not in broken), (action.name, p.name)
 
     # ------------------------------------------------------------------------- reading values
+    def field(self, f: n.FieldDecl, fields: Mapping[str, Value], s: Structure) -> Any:
+        """A field after a step; one that the step leaves alone is read once in each state."""
+        if fields[f.name] is not self.before[f.name]:
+            return self.read(fields[f.name], f.sort, s)
+        if f.name not in s.known:
+            s.known[f.name] = self.read(fields[f.name], f.sort, s)
+        return s.known[f.name]
+
     def read(self, v: Value, sort: Sort, s: Structure, names: Mapping[Term, Any] = {}) -> Any:
         """A symbolic value as the interpreter has it."""
         match v:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from functools import cache
 
 import pytest
 
@@ -17,6 +18,7 @@ from ballotproof.model_check.induction.question import Lowering
 from ballotproof.model_check.induction.strategies import main_style
 
 
+@cache
 def conditions(target: str) -> Conditions:
     (found,) = find_proofs(target)
     return conditions_of(found.proof)

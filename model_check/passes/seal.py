@@ -1,0 +1,112 @@
+"""Records that nobody looks into, as elements of a sort of their own.
+
+``Entry(command: Command | None)`` has two shapes, so each relation of messages with an entry is two
+relations, and a formula about two messages is four. If entries are only made, passed on and
+compared, a proof does not depend on what they are. Models written by hand in relations have one
+uninterpreted sort ``value`` there.
+
+**In** declarations after :func:`.inline.inline`. **Out** the record sort is an element sort, and to
+make a record is to look its parts up in a constant map of which nothing is known. **Keeps** every
+behaviour: the original is the instance in which the elements are the records and the maps make
+them. So what is proved of all instances holds of it. The converse fails, because a map may give one
+element for different parts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import fields, replace
+from operator import is_
+from typing import Any, TypeVar
+
+from ..ir import nodes as n
+from ..ir.sorts import ElementSort, MapSort, OptionSort, RecordSort, Sort, TupleSort, UnionSort
+
+__all__ = ["Seal", "sealable"]
+
+N = TypeVar("N", bound=n.Node)
+
+
+def sealable(records: Iterable[RecordSort], texts: Iterable[n.Node]) -> frozenset[RecordSort]:
+    """The records of elements, some of them optional, of which the texts ask for no part and never
+    for the class."""
+    found = {r for r in records if _has_shapes(r)}
+    work: list[Any] = list(texts)
+    seen: set[int] = set()
+    while work and found:
+        x = work.pop()
+        if id(x) in seen:
+            continue
+        seen.add(id(x))
+        if isinstance(x, UnionSort):
+            found.difference_update(x.records)
+        elif isinstance(x, n.Attr | n.IsRecord):
+            found.difference_update([x.of.sort])
+        elif isinstance(x, n.As):
+            found.difference_update([x.of.sort, x.sort])
+        elif isinstance(x, n.Of):
+            found.difference_update([x.record, getattr(x.collection.sort, "of", None)])
+        work += x if isinstance(x, tuple) else [getattr(x, name) for name in _names(x)]
+    return frozenset(found)
+
+
+def _has_shapes(record: RecordSort) -> bool:
+    sorts = [sort for _, sort in record.fields]
+    inner = [sort.of if isinstance(sort, OptionSort) else sort for sort in sorts]
+    return inner != sorts and all(isinstance(sort, ElementSort) for sort in inner)
+
+
+_NAMES: dict[type, tuple[str, ...]] = {}
+
+
+def _names(x: Any) -> tuple[str, ...]:
+    """The attributes of a node or sort; nothing else has any."""
+    if type(x) not in _NAMES:
+        every = fields(x) if isinstance(x, n.Node | Sort) else ()
+        _NAMES[type(x)] = tuple(f.name for f in every if f.name != "span")
+    return _NAMES[type(x)]
+
+
+class Seal:
+    """Rewrites the texts for which ``records`` are :func:`sealable`, each node once."""
+
+    def __init__(self, records: frozenset[RecordSort]) -> None:
+        self.records = records
+        self._made: dict[int, tuple[Any, Any]] = {}
+
+    def __call__(self, node: N) -> N:
+        made: N = self._sealed(node) if self.records else node
+        return made
+
+    def _sealed(self, x: Any) -> Any:
+        if id(x) in self._made:
+            return self._made[id(x)][1]
+        made: Any
+        if isinstance(x, RecordSort) and x in self.records:
+            made = ElementSort(f"{x.name}/whole")
+        elif isinstance(x, n.Record) and x.sort in self.records:
+            made = _looked_up(f"{x.sort.name}/", self._sealed(x.sort), (), self._sealed(x.args))
+        else:
+            old = x if isinstance(x, tuple) else [getattr(x, name) for name in _names(x)]
+            made = tuple(map(self._sealed, old))
+            if all(map(is_, made, old)):
+                made = x
+            elif not isinstance(x, tuple):
+                made = replace(x, **dict(zip(_names(x), made, strict=True)))
+        self._made[id(x)] = x, made
+        return made
+
+
+def _looked_up(name: str, sort: Sort, keys: tuple[n.Expr, ...], rest: Sequence[n.Expr]) -> n.Expr:
+    """The element for some parts: there is one map for each choice of the parts that are there."""
+    if not rest:
+        if not keys:
+            return n.Constant(name, sort)
+        key = n.Tuple(keys, TupleSort(tuple(k.sort for k in keys)))
+        return n.Get(n.Constant(name, MapSort(key.sort, sort)), key, sort)
+    part, *others = rest
+    if not isinstance(part.sort, OptionSort):
+        return _looked_up(f"{name}+", sort, (*keys, part), others)
+    absent = _looked_up(f"{name}-", sort, keys, others)
+    present = _looked_up(f"{name}+", sort, (*keys, n.Unwrap(part, part.sort.of)), others)
+    return n.If(n.IsNone(part), absent, present, sort)

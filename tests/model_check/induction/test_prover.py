@@ -1,0 +1,35 @@
+"""The ladder of strategies, and its two rounds."""
+
+from ballotproof.model_check.frontend.discover import find_proofs
+from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.prover import Prover, Settings, Status
+
+
+def paxos():
+    (found,) = find_proofs("paxos.single_decree")
+    return Prover(conditions_of(found.proof), Settings())
+
+
+def test_the_lemmas_of_the_text_are_tried_with_their_claim_where_it_is_a_hypothesis():
+    prover = paxos()
+    (cell,) = prover.conditions.selected(["accept/promises_truthful"])
+    assert {cell.claim in h.lemmas for h in prover.exactly(cell)} == {False, True}
+    others = [x for x in prover.conditions.by_name if x != cell.claim]
+    hints = prover.exactly(prover.conditions.implication(cell.goal), others)
+    assert not any(cell.claim in h.lemmas for h in hints)
+
+
+def test_what_the_first_round_leaves_open_may_still_follow_from_others(monkeypatch):
+    prover = paxos()
+    ladder = prover.strategies
+
+    def strategies(cell, among):
+        missed = cell.claim == "agreement" and prover._in_haste
+        return () if missed else ladder(cell, among)
+
+    monkeypatch.setattr(prover, "strategies", strategies)
+    cells = prover.conditions.cells
+    results = prover.prove(cells)
+    assert all(r.status.holds for r in results.values())
+    assert results["accept/agreement"].status is results["init/agreement"].status is Status.IMPLIED
+    assert all(prover.may_assume(c, results[c.name].lemmas) for c in cells)
