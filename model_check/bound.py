@@ -6,6 +6,7 @@ what must be reachable, is not among the properties that it names.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -15,6 +16,7 @@ from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
+from .answers.words import count
 from .backends.interpret import Interpreter
 from .backends.z3.bounded import BoundedResult, bounded
 from .check import Examination, versions
@@ -24,6 +26,7 @@ from .explore.claims import Claims
 from .explore.search import Exploration, Limits, MistakeFound, Why
 from .explore.system import Form, System
 from .frontend.read import read
+from .native.search.memory import machine_bytes, process_bytes
 
 __all__ = ["bound", "expected_within", "only_for_check"]
 
@@ -37,13 +40,15 @@ def bound(
     solver: str = "z3",
     resources: int | None = None,
     seconds: float | None = None,
+    memory_bytes: int | None = None,
     report: Report | None = None,
 ) -> Verdict:
     """Judge the invariants and step invariants in every behaviour of at most ``steps`` steps.
 
     ``solver`` is z3 or cadical. ``resources`` bounds Z3's work for each question, in its own unit;
     CaDiCaL knows no such bound. Past ``seconds``, no further
-    question is asked, and the verdict speaks of the steps that were looked at.
+    question is asked, and the verdict speaks of the steps that were looked at. Likewise when the
+    process has ``memory_bytes``, by default three quarters of what the machine has.
 
     **Errors** SpecError when the specification cannot be read, or makes a mistake at run time;
     Unsupported when no formula stands for it.
@@ -57,22 +62,39 @@ def bound(
     spec = read(model.protocol, model)
     system = Interpreter(spec, model)
     made: list[BoundedResult] = []
+    most = machine_bytes() * 3 // 4 if memory_bytes is None else memory_bytes
+
+    def tell(result: BoundedResult) -> None:
+        made[0] = result
+        if report is not None:
+            report(Exploration(depth=result.steps + 1, seconds=result.seconds))
 
     def explore(_: System, claims: Claims) -> Exploration:
         names = {*claims.invariants, *claims.step_invariants}
         exploration = Exploration()
-        result = bounded(
-            spec,
-            model,
-            system,
-            steps,
-            properties=names,
-            using=using,
-            resources=resources,
-            seconds=seconds,
-            report=lambda r: _tell(r, report),
-        )
-        made.append(result)
+        made.append(BoundedResult(claims=list(names)))
+        start_s = time.monotonic()
+        try:
+            result = made[0] = bounded(
+                spec,
+                model,
+                system,
+                steps,
+                properties=names,
+                using=using,
+                resources=resources,
+                seconds=seconds,
+                spare=lambda: most - process_bytes(),
+                report=tell,
+            )
+        except MemoryError:
+            by = (
+                f"the formula of {count(made[0].steps + 1, 'step')} needs more than "
+                f"{most >> 20:,} MiB; give more --memory, or ask for less --depth"
+            )
+            return Exploration(
+                stopped=Why.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
+            )
         exploration.seconds = result.seconds
         if result.finding is not None:
             exploration.findings.append(result.finding)
@@ -115,11 +137,6 @@ def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict
     evidence = verdict.evidence
     evidence = replace(evidence, warnings=(*evidence.warnings, *examination.cut_off(first)))
     return Holds(evidence) if first.initial else Unknown(evidence, Why.NOTHING)
-
-
-def _tell(result: BoundedResult, report: Report | None) -> None:
-    if report is not None:
-        report(Exploration(depth=result.steps + 1, seconds=result.seconds))
 
 
 def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:

@@ -247,6 +247,7 @@ def bounding(options: Options) -> Run:
             solver=options.solver,
             resources=options.resources,
             seconds=options.time_s,
+            memory_bytes=options.memory_bytes,
             report=progress.report,
         )
 

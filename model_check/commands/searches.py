@@ -25,6 +25,7 @@ from .arguments import (
     SOLVER,
     TARGETS,
     Duration,
+    Memory,
 )
 from .options import Options
 from .shell import EXIT_CODES, main
@@ -180,6 +181,14 @@ def check(context: click.Context, /, **given: Any) -> None:
     type=Duration(),
     metavar="TIME",
     help="Ask no further question about a model after 90, 90s, 5m or 1h (exit code 20).",
+)
+@click.option(
+    "--memory",
+    "memory_bytes",
+    type=Memory(),
+    metavar="SIZE",
+    help="Stop when the process has taken 500MiB or 4GiB (exit code 20). "
+    "[default: three quarters of what the machine has]",
 )
 @click.option(
     "--itf",

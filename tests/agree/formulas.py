@@ -6,7 +6,6 @@ is taken away, and so on: most random claims are false at once, and the others w
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from contextlib import suppress
 from unittest.mock import patch
 
@@ -98,10 +97,10 @@ def _asked(spec: n.Spec, model: Model, system: Interpreter, left: set[str]) -> B
     done = -1
 
     class Limited(Circuit):
-        def all(self, parts: Iterable[Literal]) -> Literal:
+        def gate(self, parts: tuple[Literal, ...]) -> Literal:
             if len(self) > 15 * GATES:
                 raise _Enough(done)
-            return super().all(parts)
+            return super().gate(parts)
 
     def watch(result: BoundedResult) -> None:
         nonlocal done

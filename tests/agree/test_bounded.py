@@ -77,6 +77,8 @@ class OfStates(Circuit):
     def all(self, parts: Iterable[Literal]) -> Literal:
         return self.literal(reduce(and_, map(self.states, parts), self.whole))
 
+    gate = all
+
 
 class InGivenStates:
     """One model, evaluated by both engines in given states: by formulas in all of them at once."""
@@ -108,9 +110,13 @@ class InGivenStates:
         circuit, evaluator = self.evaluator(len(states))
         guarded = self.guarded(states, evaluator)
         mine: list[Counter[object]] = [Counter() for _ in states]
+        before = [by_state(f, guarded, evaluator) for f in self.plain.fields]
         for a in self.plain.actions:
             for o in evaluator.outcomes(a, guarded):
-                after = self.by_state(o.state, circuit, evaluator)
+                after = [
+                    old if o.state[f.name] is guarded[f.name] else by_state(f, o.state, evaluator)
+                    for f, old in zip(self.plain.fields, before, strict=True)
+                ]
                 for i in circuit.numbers(o.enabled):
                     mine[i][a.name, o.arguments, tuple(column[i] for column in after)] += 1
         steps = [self.system.successors(s) for s in states]
@@ -141,21 +147,14 @@ class InGivenStates:
                 broken = [p.name in self.system.broken_step_invariants(*step) for step in steps]
                 assert [i for i, b in enumerate(broken) if not b] == list(circuit.numbers(held))
 
-    def by_state(
-        self, state: dict[str, object], circuit: OfStates, evaluator: Evaluator
-    ) -> list[dict[int, object]]:
-        """For each field, its value in each of the states."""
-        return [
-            {
-                i: value
-                for value, c in evaluator.values.cases(f.sort, state[f.name]).items()
-                for i in circuit.numbers(c)
-            }
-            for f in self.plain.fields
-        ]
-
     def claims(self, kind: PropertyKind) -> tuple[Property, ...]:
         return self.plain.of_kind(kind)
+
+
+def by_state(f: Any, state: dict[str, object], evaluator: Any) -> dict[int, object]:
+    """The value of a field in each of the states."""
+    cases = evaluator.values.cases(f.sort, state[f.name])
+    return {i: value for value, c in cases.items() for i in evaluator.circuit.numbers(c)}
 
 
 def cells_of(state: State) -> tuple[Any, ...]:

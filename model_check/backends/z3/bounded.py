@@ -60,22 +60,23 @@ def bounded(
     using: Name = Name.Z3,
     resources: int | None = None,
     seconds: float | None = None,
+    spare: Callable[[], int] | None = None,
     after: Path | None = None,
     report: Callable[[BoundedResult], None] | None = None,
 ) -> BoundedResult:
     """Check invariants and step invariants of every behaviour of at most ``depth`` steps, or of
     what follows ``after`` a path, in so many.
 
-    Past ``seconds`` no further question is asked.
+    Past ``seconds`` no further question is asked. ``spare`` tells how many bytes are left.
 
     **Errors** Unsupported when the specification cannot be made a formula; SpecError when a
-    behaviour within the bound makes a mistake at run time.
+    behaviour within the bound makes a mistake at run time; MemoryError when no bytes are left.
     """
     start_s = time.monotonic()
     plain = inline(inline_effects(spec))
     codec = Codec(plain, model)
     bounds = Bounds(plain, Cells(plain, codec), model)
-    solver = solver_of(Circuit(), using, resources)
+    solver = solver_of(Circuit(spare), using, resources)
     start = None if after is None else codec.encode_state(system.decode(after.last))
     unrolling = Unrolling(plain, codec, solver, start)
     claims = [

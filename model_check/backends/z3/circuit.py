@@ -6,7 +6,7 @@ the next odd number is its negation.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 __all__ = ["FALSE", "TRUE", "Circuit", "Literal", "at_most_one"]
 
@@ -14,6 +14,8 @@ Literal = int
 
 FALSE: Literal = 0
 TRUE: Literal = 1
+
+GATES_A_LOOK = 4096
 
 
 class Circuit:
@@ -27,7 +29,9 @@ class Circuit:
     True
     """
 
-    def __init__(self) -> None:
+    def __init__(self, spare: Callable[[], int] | None = None) -> None:
+        """``spare`` tells how many bytes the circuit and its solver may still take."""
+        self._spare = spare
         self._gates: list[tuple[Literal, ...] | None] = [None]
         self._shared: dict[tuple[Literal, ...], Literal] = {}
 
@@ -53,27 +57,41 @@ class Circuit:
             return TRUE
         if len(chosen) == 1:
             return chosen.pop()
-        if any(a ^ 1 in chosen for a in chosen):
-            return FALSE
-        key = tuple(sorted(chosen))
-        found = self._shared.get(key)
+        for a in chosen:
+            if a ^ 1 in chosen:
+                return FALSE
+        return self.gate(tuple(sorted(chosen)))
+
+    def gate(self, parts: tuple[Literal, ...]) -> Literal:
+        """The conjunction of several literals, in ascending order, that cannot be simplified."""
+        found = self._shared.get(parts)
         if found is None:
-            self._gates.append(key)
-            found = self._shared[key] = 2 * (len(self._gates) - 1)
+            found = self._shared[parts] = 2 * len(self._gates)
+            self._gates.append(parts)
+            if not len(self._shared) % GATES_A_LOOK:
+                self.room()
         return found
+
+    def room(self) -> int | None:
+        """The bytes that are left, if there is a limit. **Errors** MemoryError when none are."""
+        left = None if self._spare is None else self._spare()
+        if left is not None and left <= 0:
+            raise MemoryError
+        return left
 
     def any(self, parts: Iterable[Literal]) -> Literal:
         """The disjunction; FALSE of nothing."""
+        if type(parts) is list and len(parts) == 1:
+            only: Literal = parts[0]
+            return only
         return self.all([a ^ 1 for a in parts]) ^ 1
 
     def both(self, a: Literal, b: Literal) -> Literal:
-        if a == TRUE:
-            return b
-        if b in (TRUE, a):
-            return a
-        if FALSE in (a, b) or a ^ 1 == b:
-            return FALSE
-        return self.all((a, b))
+        if a > b:
+            a, b = b, a
+        if a <= TRUE or a == b:
+            return a and b
+        return FALSE if a ^ 1 == b else self.gate((a, b))
 
     def either(self, a: Literal, b: Literal) -> Literal:
         return self.both(a ^ 1, b ^ 1) ^ 1
@@ -110,7 +128,7 @@ class Circuit:
             assert parts is not None
             for part in parts:
                 yield (gate ^ 1, part)
-            yield (gate, *(part ^ 1 for part in parts))
+            yield (gate, *[part ^ 1 for part in parts])
 
 
 def at_most_one(circuit: Circuit, literals: Sequence[Literal]) -> list[list[Literal]]:

@@ -8,6 +8,7 @@ wrong at run time (an index outside a sequence, None used as a value) is collect
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import field
 from typing import TypeGuard, assert_never, cast
@@ -26,7 +27,7 @@ from ...ir.sorts import (
 from ...ir.walk import loop_of
 from ..codec import Codec, Value
 from .circuit import FALSE, TRUE, Circuit, Literal
-from .reads import Reads, reads_of
+from .reads import Reader
 from .values import Cases, Guarded, Values
 
 __all__ = ["Expressions", "Names", "State"]
@@ -36,7 +37,7 @@ State = dict[str, Guarded]
 
 Names = Mapping[str, Guarded]
 
-SIMPLE = (n.Literal, n.First, n.Var, n.Field, n.After, n.Constant)
+SIMPLE = {n.Literal, n.First, n.Field, n.After}
 """What is found faster than it is remembered."""
 
 
@@ -58,7 +59,11 @@ class Expressions:
 
     def __post_init__(self) -> None:
         self.values = Values(self.circuit)
-        self._reads: dict[int, Reads] = {}
+        self._reads = Reader()
+        self._places: defaultdict[str, dict[int, int]] = defaultdict(dict)
+        for tag, record in enumerate(self.codec.records):
+            for place, (name, _) in enumerate(record.fields, 1):
+                self._places[name][tag] = place
         self._memo: dict[tuple[int, ...], tuple[Guarded, Literal, list[Guarded]]] = {}
 
     def truth(
@@ -92,30 +97,31 @@ class Expressions:
     def expr(self, e: n.Expr, names: Names, state: State) -> Guarded:
         """The guarded value of an expression. What has been computed before, from the very same
         parts, is not computed again; the mistakes it makes count wherever it is reached."""
+        if type(e) is n.Var:
+            return names[e.name]
         if type(e) in SIMPLE:
             return self._expr(e, names, state)
-        reads = self._reads.get(id(e)) or self._note(e)
-        parts: list[Guarded] = [names[x] for x in reads.names]
-        parts += [state[x] for x in reads.fields]
+        reads = self._reads.get(id(e)) or self._reads.of(e)
+        parts: list[Guarded] = [*map(names.__getitem__, reads.names)]
+        if reads.fields:
+            parts += map(state.__getitem__, reads.fields)
         if reads.after:
             assert self._after is not None
             parts += [self._after[x] for x in reads.after]
-        key = (id(e), *[x if type(x) is int else id(x) for x in parts])
+        key = (reads.form, *[x if type(x) is int else id(x) for x in parts])
         known = self._memo.get(key)
         if known is None:
             before, mistakes = self.path, self.mistakes
             self.path, self.mistakes = TRUE, []
             made = self._expr(e, names, state)
-            known = self._memo[key] = (made, self.circuit.any(self.mistakes), parts)
+            if type(made) is dict and len(made) == 1:
+                made = self.values.shared(made)
+            wrong = self.circuit.any(self.mistakes) if self.mistakes else FALSE
+            known = self._memo[key] = (made, wrong, parts)
             self.path, self.mistakes = before, mistakes
         if known[1] != FALSE:
             self.wrong(known[1])
         return known[0]
-
-    def _note(self, e: n.Expr) -> Reads:
-        """Remember what an expression depends on."""
-        made = self._reads[id(e)] = reads_of(e, self._reads)
-        return made
 
     def forget(self) -> None:
         """Drop what was computed, to give back memory; the next questions compute it anew."""
@@ -128,7 +134,7 @@ class Expressions:
             case n.Literal():
                 return values.constant(e.sort, e.value)
             case n.First():
-                return {0: TRUE}
+                return values.constant(e.sort, 0)
             case n.Var():
                 return names[e.name]
             case n.Field():
@@ -136,6 +142,11 @@ class Expressions:
             case n.After():
                 assert self._after is not None
                 return self._after[e.name]
+            case n.Fold():
+                return self._fold(e, names, state)
+            case n.Bind():
+                bound = {**names, e.name: self.expr(e.value, names, state)}
+                return self.expr(e.body, bound, state)
             case n.Constant():
                 return values.constant(e.sort, self.codec.constant(e.name, e.sort))
             case n.Record():
@@ -274,11 +285,6 @@ class Expressions:
                         if x[0] == tag
                     }
                 return {x: c for x, c in held.items() if x[0] == tag}
-            case n.Fold():
-                return self._fold(e, names, state)
-            case n.Bind():
-                bound = {**names, e.name: self.expr(e.value, names, state)}
-                return self.expr(e.body, bound, state)
             case n.Call():
                 raise InternalError("helpers are expanded before a formula is made")
             case _:
@@ -294,11 +300,7 @@ class Expressions:
     def _attr(self, e: n.Attr, names: Names, state: State) -> Guarded:
         """A field of a record. Records of classes without it cannot come here, whatever guarded
         values say: a test was made before."""
-        places = {
-            tag: [f for f, _ in record.fields].index(e.name) + 1
-            for tag, record in enumerate(self.codec.records)
-            if record.field(e.name) is not None
-        }
+        places = self._places[e.name]
         found = self.cases(e.of, names, state)
         known = {v: c for v, c in found.items() if v[0] in places}
         return self.values.of_cases(e.sort, self.values.map(known, lambda v: v[places[v[0]]]))

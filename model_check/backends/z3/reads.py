@@ -2,58 +2,81 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 
-__all__ = ["Reads", "reads_of"]
+__all__ = ["Reader", "Reads"]
 
 
 @dataclass(frozen=True, slots=True)
 class Reads:
     """What the value of an expression depends on. ``of`` keeps it alive, since others know it by
-    its identity."""
+    its identity. Expressions that differ only in the names of variables have the same ``form``:
+    so have the copies of a helper that was inlined in many places."""
 
     of: n.Expr
+    form: int
     names: tuple[str, ...]
     fields: tuple[str, ...]
     after: tuple[str, ...]
 
 
-def reads_of(e: n.Expr, known: dict[int, Reads]) -> Reads:
-    """The free variables and the fields of an expression, and of all expressions inside it.
+class Reader(dict[int, Reads]):
+    """What each expression reads, by its identity."""
 
-    One pass, which notes every part in ``known``.
-    """
-    found = known.get(id(e))
-    if found is not None:
-        return found
-    names: dict[str, None] = {}
-    fields: dict[str, None] = {}
-    after: dict[str, None] = {}
-    match e:
-        case n.Var():
-            names[e.name] = None
-        case n.Field():
-            fields[e.name] = None
-        case n.After():
-            after[e.name] = None
-        case _:
-            pass
-    for part in walk.children(e):
-        inner = reads_of(part, known)
-        names.update(dict.fromkeys(inner.names))
-        fields.update(dict.fromkeys(inner.fields))
-        after.update(dict.fromkeys(inner.after))
+    def __init__(self) -> None:
+        super().__init__()
+        self._forms: dict[object, int] = {}
+
+    def of(self, e: n.Expr) -> Reads:
+        """Of an expression; all inside it are noted on the way."""
+        found = self.get(id(e))
+        if found is not None:
+            return found
+        bound = _bound(e)
+        names = [*bound, e.name] if isinstance(e, n.Var) else [*bound]
+        fields = [e.name] if isinstance(e, n.Field) else []
+        after = [e.name] if isinstance(e, n.After) else []
+        form = _own(e)
+        for part in walk.children(e):
+            inner = self.of(part)
+            names += [x for x in inner.names if x not in names]
+            fields += [x for x in inner.fields if x not in fields]
+            after += [x for x in inner.after if x not in after]
+            form.append((inner.form, *map(names.index, inner.names)))
+        number = self._forms.setdefault(tuple(form), len(self._forms))
+        made = self[id(e)] = Reads(e, number, (*names[len(bound) :],), (*fields,), (*after,))
+        return made
+
+
+def _bound(e: n.Expr) -> Sequence[str]:
     match e:
         case n.Fold():
-            bound = {g.name for g in e.generators}
+            return [g.name for g in e.generators]
         case n.MapOf():
-            bound = set(e.names)
+            return e.names
         case n.Bind():
-            bound = {e.name}
+            return [e.name]
         case _:
-            bound = set()
-    free = tuple(x for x in names if x not in bound)
-    made = known[id(e)] = Reads(e, free, tuple(fields), tuple(after))
-    return made
+            return ()
+
+
+def _own(e: n.Expr) -> list[object]:
+    """All that a node says but its parts, the names of variables, and its place in the text."""
+    match e:
+        case n.Var() | n.Bind():
+            return [type(e), e.sort]
+        case n.MapOf():
+            return [type(e), e.sort, len(e.names)]
+        case n.Fold():
+            return [type(e), e.sort, e.op, tuple((g.sort, g.where is None) for g in e.generators)]
+        case _:
+            names: Sequence[str] = e.__match_args__
+            values = [getattr(e, name) for name in names]
+            return [type(e), *[... if isinstance(x, _PARTS) else x for x in values]]
+
+
+_PARTS = (n.Node, tuple)

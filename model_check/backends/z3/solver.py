@@ -10,8 +10,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from enum import Enum
 from importlib import import_module
-from importlib.metadata import version as installed
 from importlib.util import find_spec
+from itertools import chain, islice
 from typing import Any
 
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
@@ -20,6 +20,9 @@ from ....spec.lang.errors import UsageError
 from .circuit import TRUE, Circuit, Literal
 
 __all__ = ["Answer", "Cadical", "Name", "Solver", "Z3", "solver_of"]
+
+CLAUSES_AT_ONCE = 50_000
+CONFLICTS_A_LOOK = 100_000
 
 
 class Answer(Enum):
@@ -60,9 +63,10 @@ class Solver(ABC):
     def _tell(self, mentioned: Iterable[Literal], given: Sequence[Sequence[Literal]] = ()) -> None:
         lines: list[Sequence[Literal]] = [] if self._told else [(TRUE,)]
         self._told.add(TRUE >> 1)
-        lines += self.circuit.clauses(mentioned, self._told)
-        if lines or given:
-            self._add([*lines, *given])
+        every = chain(lines, self.circuit.clauses(mentioned, self._told), given)
+        while some := list(islice(every, CLAUSES_AT_ONCE)):
+            self.circuit.room()
+            self._add(some)
 
     def ask(self, *assumptions: Literal) -> Answer:
         """Whether all that was required can hold together with the assumptions."""
@@ -110,17 +114,35 @@ class Z3(Solver):
             self._solver.set("rlimit", resources)
         self._assumed: Sequence[Literal] = ()
         self._symbols: dict[Literal, Any] = {}
+        self._numbers: list[str] = []  # each literal as DIMACS has it
 
     def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
-        text = "\n".join(" ".join(map(_number, clause)) + " 0" for clause in clauses)
-        self._solver.from_string(f"p cnf {len(self.circuit)} {len(clauses)}\n{text}\n")
+        numbers = self._numbers
+        for variable in range(len(numbers) // 2 + 1, len(self.circuit) + 1):
+            numbers += f"{variable} ", f"-{variable} "
+        text = "".join([numbers[x] if x >= 0 else "0\n" for c in clauses for x in (*c, -1)])
+        self._solver.from_string(f"p cnf {len(self.circuit)} {len(clauses)}\n{text}")
 
     def _check(self, assumptions: Sequence[Literal]) -> Answer:
         self._assumed = assumptions
-        answer = self._solver.check(*map(self._symbol, assumptions))
+        if (room := self.circuit.room()) is not None:
+            megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
+            self._solver.set("max_memory", min(megabytes, 1 << 31))
+        # `check` of the wrapper casts each assumption, which takes longer than most questions.
+        given = (z3.Ast * len(assumptions))(*[self._symbol(x).ast for x in assumptions])
+        context, solver = self._solver.ctx.ref(), self._solver.solver
+        try:
+            found = z3.Z3_solver_check_assumptions(context, solver, len(given), given)
+        except z3.Z3Exception as error:
+            if room is not None and "memory" in str(error):
+                raise MemoryError from error
+            raise
+        answer = z3.CheckSatResult(found)
         self._model = self._solver.model() if answer == z3.sat else None
         if answer == z3.unknown:
             self.reason = str(self._solver.reason_unknown())
+            if room is not None and "memory" in self.reason:
+                raise MemoryError
         return Answer(str(answer))
 
     _model: Any = None
@@ -157,7 +179,12 @@ class Cadical(Solver):
             add([-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in clause])
 
     def _check(self, assumptions: Sequence[Literal]) -> Answer:
-        found = self._solver.solve([-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions])
+        given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
+        found = self._solver.solve(given) if self.circuit.room() is None else None
+        while found is None:  # it has no limit of its own, and keeps what it has learnt
+            self.circuit.room()
+            self._solver.conf_budget(CONFLICTS_A_LOOK)
+            found = self._solver.solve_limited(given)
         self._model = self._solver.get_model() if found else []
         return Answer.SATISFIABLE if found else Answer.UNSATISFIABLE
 
@@ -171,12 +198,6 @@ class Cadical(Solver):
         return frozenset(2 * (abs(x) - 1) + (x < 0) for x in found)
 
 
-def _number(literal: Literal) -> str:
-    """A literal as DIMACS has it: variables count from 1, and a minus negates."""
-    variable = literal // 2 + 1
-    return str(-variable if literal & 1 else variable)
-
-
 def _variable(literal: Literal) -> Any:
     """The constant that Z3 makes of a DIMACS variable: its name is a number, not a text."""
     context = z3.main_ctx()
@@ -188,4 +209,6 @@ def version(name: Name = Name.Z3) -> str:
     """The version of a solver in use."""
     if name is Name.Z3:
         return str(z3.get_version_string())
+    from importlib.metadata import version as installed  # noqa: PLC0415  # slow to load
+
     return f"1.9.5 (python-sat {installed('python-sat')})"

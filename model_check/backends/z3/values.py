@@ -24,6 +24,8 @@ Guarded = Any
 
 What cannot be has no case at all: an empty dict, or an empty tuple for a map."""
 
+NOT_BY_CASES = {BoolSort, SetSort, BagSort, MapSort}
+
 
 class Values:
     """Operations on guarded values over one circuit."""
@@ -50,8 +52,17 @@ class Values:
                     found = self._single[value] = {value: TRUE}
                 return found
 
+    def shared(self, x: Cases) -> Cases:
+        """A value of one case; if that always holds, the object that :meth:`constant` gives."""
+        ((value, when),) = x.items()
+        plain = when == TRUE and type(value) is not bool  # True is the same key as 1
+        return self._single.setdefault(value, x) if plain else x
+
     def cases(self, sort: Sort, x: Guarded) -> Cases:
         """A guarded value of any sort as one literal for each value that is possible."""
+        if type(sort) not in NOT_BY_CASES:
+            found: Cases = x
+            return found
         both, no = self.circuit.both, self.circuit.no
         match sort:
             case BoolSort():
@@ -75,19 +86,18 @@ class Values:
                         if (lit := both(c, d)) != FALSE
                     }
                 return made
-            case MapSort():
+            case _:
+                assert isinstance(sort, MapSort)
                 made = {(): TRUE}
                 for entry in x:
+                    its = self.cases(sort.value, entry)
                     made = {
                         (*s, v): lit
                         for s, d in made.items()
-                        for v, c in self.cases(sort.value, entry).items()
+                        for v, c in its.items()
                         if (lit := both(c, d)) != FALSE
                     }
                 return made
-            case _:
-                found: Cases = x
-                return found
 
     def of_cases(self, sort: Sort, cases: Cases) -> Guarded:
         """The inverse of :meth:`cases`."""
@@ -214,7 +224,9 @@ class Values:
 
     def test(self, x: Cases, y: Cases, holds: Callable[[Value, Value], bool]) -> Literal:
         """Whether a relation holds between two guarded values."""
-        return self.circuit.any(lit for v, w, lit in self.pairs(x, y) if holds(v, w))
+        both = self.circuit.both
+        pairs = [both(c, d) for v, c in x.items() for w, d in y.items() if holds(v, w)]
+        return self.circuit.any(pairs)
 
     def equal(self, x: Guarded, y: Guarded, sort: Sort) -> Literal:
         circuit = self.circuit

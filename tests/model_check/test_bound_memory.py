@@ -1,0 +1,39 @@
+"""`bound` stops at its limit of memory, and says how far it has come."""
+
+import itertools
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.backends.z3.circuit import GATES_A_LOOK, Circuit, at_most_one
+from ballotproof.model_check.backends.z3.solver import Z3
+from ballotproof.model_check.commands.group import main
+
+
+@pytest.mark.parametrize("solver", ["z3", "cadical"])
+def test_the_verdict_names_the_steps_that_were_judged(solver, monkeypatch):
+    grown = itertools.count(0, 100 << 20)
+    monkeypatch.setattr("ballotproof.model_check.bound.process_bytes", lambda: next(grown))
+    model = "paxos.single_decree/3-acceptors-2-ballots"
+    result = CliRunner().invoke(main, ["bound", model, "--memory", "1GiB", "--solver", solver])
+    assert result.exit_code == 20
+    steps = int(result.output.partition("out of memory (the formula of ")[2].split()[0])
+    assert "needs more than 1,024 MiB; give more --memory" in result.output
+    assert f"at most {steps - 1} step" in result.output
+
+
+def test_a_formula_stops_growing():
+    circuit = Circuit(lambda: 0)
+    with pytest.raises(MemoryError):
+        [circuit.both(circuit.input(), circuit.input()) for _ in range(GATES_A_LOOK)]
+
+
+def test_z3_stops_within_a_question():
+    """Thirty pigeons and twenty-nine holes."""
+    solver = Z3(circuit := Circuit(lambda: 1), resources=50_000_000)
+    pigeons = [[circuit.input() for _ in range(29)] for _ in range(30)]
+    solver.require(pigeons)
+    for hole in zip(*pigeons, strict=True):
+        solver.require(at_most_one(circuit, hole))
+    with pytest.raises(MemoryError):
+        solver.ask()
