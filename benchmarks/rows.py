@@ -179,37 +179,33 @@ def symmetry(settings: Settings) -> list[Row]:
 
 def first_verdict(settings: Settings) -> list[Row]:
     """From the shell: Python, its imports, reading, compiling, searching, printing."""
-    command = (
-        "check",
-        "paxos.single_decree/3-acceptors-2-ballots",
-        "--engine",
-        "native",
-        "--quiet",
+    paxos = "paxos.single_decree/3-acceptors-2-ballots"
+    larger = (paxos, "--size", "Ballot=3", "--no-symmetry")
+    native = ("--engine", "native")
+    asked = (
+        ("two-phase commit, 288 states", ("commit.two_phase/3-resource-managers",), "0.25 s"),
+        ("Paxos, 3,921 states", (paxos,), "0.25 s"),
+        ("Paxos, 3,921 states, --engine native", (paxos, *native), ""),
+        ("Paxos, 185,369 states, taken over by native", larger, ""),
+        ("Paxos, 185,369 states, --engine native", (*larger, *native), ""),
     )
-    ours(*command, variables={"BALLOTPROOF_CACHE": "off"})  # so that Python has compiled modules
-    cold: list[float] = []
-    cached: list[float] = []
-    cold_cpu: list[float] = []
-    cached_cpu: list[float] = []
+    rows = []
+    with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as kept:
+        for name, arguments, least in asked:
+            ours("check", *arguments, variables={"BALLOTPROOF_CACHE": kept})  # for bytecode too
+            what = f"first verdict from the shell, nothing cached: {name}"
+            rows.append(Row(what, _until_verdict(settings, arguments), least))
+        again = _until_verdict(settings, (paxos, *native), kept)
+    return [*rows, Row("Paxos, 3,921 states, --engine native, cached", again, "0.7 s", "0.4 s")]
+
+
+def _until_verdict(settings: Settings, arguments: tuple[str, ...], kept: str = "") -> str:
+    took = []
     for _ in range(max(3, settings.repeats)):
-        with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as folder:
-            for wall, cpu in ((cold, cold_cpu), (cached, cached_cpu)):
-                took = ours(*command, variables={"BALLOTPROOF_CACHE": folder})
-                wall.append(took.wall_s)
-                cpu.append(took.cpu_s)
-    return [
-        Row(
-            "first verdict from the shell, Paxos with 2 ballots, nothing cached",
-            f"{Spread(tuple(cold)).shown(2, 's')}; CPU {Spread(tuple(cold_cpu)).shown(2, 's')}",
-            "0.25 s",
-        ),
-        Row(
-            "the same, program and machine code cached",
-            f"{Spread(tuple(cached)).shown(2, 's')}; CPU {Spread(tuple(cached_cpu)).shown(2, 's')}",
-            "0.7 s",
-            "0.4 s",
-        ),
-    ]
+        with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as empty:
+            took.append(ours("check", *arguments, variables={"BALLOTPROOF_CACHE": kept or empty}))
+    wall, cpu = Spread(tuple(x.wall_s for x in took)), Spread(tuple(x.cpu_s for x in took))
+    return f"{wall.shown(2, 's')}; CPU {cpu.shown(2, 's')}"
 
 
 def compiling(settings: Settings) -> list[Row]:

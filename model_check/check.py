@@ -234,6 +234,7 @@ def check(
             other,
             limits,
             expected_states=expected,
+            to_the_end=model.expect is None or isinstance(model.expect, ExpectHolds),
             keep_going=keep_going,
             report=report,
             orbit=None if symmetry is None else symmetry.orbit,

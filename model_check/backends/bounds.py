@@ -7,6 +7,7 @@ question whether there was one, quick enough to be asked of every step.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cached_property
 
 from ...spec.lang.model import Model
 from ..ir import nodes as n
@@ -46,7 +47,7 @@ class Bounds:
             if test is not None and f.name != "restarts":
                 self._tests.append((cell.number, _remembering(test)))
 
-    @property
+    @cached_property
     def any(self) -> bool:
         """Whether there is anything to ask."""
         return bool(self._tests)

@@ -8,6 +8,7 @@ steps are far slower than usual does the clock decide.
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable
 
@@ -21,13 +22,16 @@ __all__ = ["FIRST_LOOK_STEPS", "WORTH_STEPS", "Outcome", "TakenOver", "steps_lef
 
 WORTH_STEPS = 200_000
 """How many steps must be left for the faster engine to be worth its start: the interpreter takes
-about a second for them."""
+one or two seconds for them."""
 
 WORTH_S = 1.0
 """How many seconds of this processor must be left, once as many were used."""
 
 FIRST_LOOK_STEPS = 1_000
 """After so many steps the first look; then after twice as many, and so on."""
+
+FORESEE_STEPS = 10_000
+CAUTION = 2 / 3
 
 Other = Callable[[Limits], Exploration]
 """The other engine: it begins anew, within these limits. **Errors** Unsupported."""
@@ -50,6 +54,22 @@ def steps_left(found: Exploration, expected_states: int | None = None) -> float:
     levels = found.levels[:-1]  # the last one is not complete
     grows = len(levels) < 2 or levels[-1] >= levels[-2]
     return 2 * each * found.frontier + (found.transitions if grows else 0)
+
+
+def steps_foreseen(found: Exploration) -> float:
+    """The same from how fast the levels grow, which shows a large model far sooner.
+
+    The sizes of levels mostly follow a bell. It is taken that growth ends after half as many levels
+    again. On the shipped models that tends to be too much while they are small, hence ``CAUTION``.
+    """
+    levels, expanded = found.levels[:-1], found.states - found.frontier
+    depth = len(levels)
+    if depth < 5 or found.transitions < FORESEE_STEPS:
+        return 0.0
+    growth = math.log(levels[-1] / levels[-3]) / 2
+    ahead = min(depth, 30)
+    times = sum(math.exp(growth * k * (1 - k / ahead)) for k in range(1, ahead + 1))
+    return CAUTION * times * levels[-1] * found.transitions / expanded
 
 
 class TakenOver(Exception):
@@ -76,17 +96,22 @@ def with_takeover(
     limits: Limits = NO_LIMITS,
     *,
     expected_states: int | None = None,
+    to_the_end: bool = False,
     keep_going: bool = False,
     report: Report | None = None,
     orbit: Orbit | None = None,
 ) -> Outcome:
     """Explore breadth first, as :func:`.breadth_first.breadth_first` does, or begin and be taken
-    over. ``expected_states`` decides nothing but who does the work.
+    over. ``expected_states`` decides nothing but who does the work; so does ``to_the_end``, that no
+    violation is expected to end the search early.
 
     **Errors** MistakeFound when the specification makes a mistake at run time.
     """
     search = _Beginning(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
+    search.foresees = (
+        to_the_end and expected_states is None and limits == Limits(seconds=limits.seconds)
+    )
     try:
         result = search.run()
     except TakenOver as taken:
@@ -98,6 +123,8 @@ class _Beginning(BreadthFirst):
     other: Other
     expected_states: int | None = None
     refused: str | None = None
+    foresees = False
+    _depth = 0
     _next_look_steps = FIRST_LOOK_STEPS
     _next_look_cpu_s = WORTH_S
 
@@ -109,7 +136,11 @@ class _Beginning(BreadthFirst):
         super().beat()
         if self.refused is not None:
             return
-        if self.result.transitions >= self._next_look_steps:
+        if self.foresees and self._depth != len(self.result.levels):
+            self._depth = len(self.result.levels)
+            if steps_foreseen(self.result) >= WORTH_STEPS:
+                self._hand_over()
+        elif self.result.transitions >= self._next_look_steps:
             self._next_look_steps = 2 * self.result.transitions
             self._look(WORTH_STEPS)
         elif (used_s := time.process_time() - self._start_cpu_s) >= self._next_look_cpu_s:
@@ -121,8 +152,11 @@ class _Beginning(BreadthFirst):
         expected, most = self.expected_states, self.limits.states
         if expected is not None and most is not None:
             expected = min(expected, most)
-        if steps_left(self.result, expected) < worth_steps:
-            return
+        if steps_left(self.result, expected) >= worth_steps:
+            self._hand_over()
+
+    def _hand_over(self) -> None:
+        """**Errors** TakenOver."""
         elapsed = self.elapsed_s()
         limits = self.limits
         if limits.seconds is not None:

@@ -291,8 +291,14 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
     wrong = Mistakes() if mistakes is None else mistakes
     found: dict[type[Sort], None] = {}
     opened: list[type[Any]] = []
+    done: dict[int, Any] = {}  # by identity: a wrong annotation may have no hash
 
     def visit(annotation: Any) -> None:
+        if id(annotation) not in done:
+            look_into(annotation)
+            done[id(annotation)] = annotation
+
+    def look_into(annotation: Any) -> None:
         annotation, _ = persistence(annotation)
         for part in get_args(annotation):
             visit(part)

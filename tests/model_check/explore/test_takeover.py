@@ -90,7 +90,9 @@ def begin(model: Model, limits: Limits, found: list[Limits], expected: int | Non
         found.append(rest)
         return Exploration(states=42, seconds=1.0)
 
-    return with_takeover(system, Claims(system), other, limits, expected_states=expected)
+    return with_takeover(
+        system, Claims(system), other, limits, expected_states=expected, to_the_end=True
+    )
 
 
 def test_a_small_model_is_left_to_the_interpreter() -> None:
@@ -108,6 +110,18 @@ def test_who_expects_much_is_taken_over_at_the_first_look() -> None:
     assert outcome.result.states == 42
     assert taken == [Limits(depth=9)]
     assert outcome.result.seconds > 1.0  # the time of both
+
+
+def test_a_large_model_is_known_by_how_its_levels_grow() -> None:
+    """It has 296,448 states."""
+    model = Model(name="7", protocol=TwoPhase, sizes={ResourceManager: 7})
+    system = system_of(model, Engine.INTERPRET)
+    seen: list[Exploration] = []
+    outcome = with_takeover(
+        system, Claims(system), lambda _: Exploration(), to_the_end=True, report=seen.append
+    )
+    assert outcome.taken_over
+    assert seen[0].states < 6_000
 
 
 def test_what_a_limit_cuts_off_is_not_expected() -> None:
