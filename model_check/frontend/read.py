@@ -43,12 +43,28 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
         shown = getattr(protocol, "__name__", repr(protocol))
         raise Diagnostic.NOT_A_PROTOCOL.error(model.at("protocol"), name=shown)
     try:
-        return _spec(Declared(protocol, model))
+        return _once(protocol, model)
     except RecursionError:
         if sys.getrecursionlimit() < FRAMES:
             sys.setrecursionlimit(FRAMES)  # and left so: what works on the IR goes as deep
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
+
+
+_SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")
+_read: dict[tuple[type[Protocol], str], tuple[list[object], n.Spec]] = {}
+
+
+def _once(protocol: type[Protocol], model: Model) -> n.Spec:
+    """A shipped protocol is read once for each network and number of restarts, which is all that
+    the IR has of a model. A user's is read each time: a global that it names may have changed."""
+    if not protocol.__module__.startswith(_SHIPPED):
+        return _spec(Declared(protocol, model))
+    key = protocol, repr((model.network, model.restarts))
+    members = [x for cls in protocol.__mro__ for x in vars(cls).values()]
+    if key not in _read or _read[key][0] != members:
+        _read[key] = members, _spec(Declared(protocol, model))
+    return _read[key][1]
 
 
 def _spec(d: Declared) -> n.Spec:
