@@ -681,4 +681,4 @@ def test_each_command_has_its_own_resources() -> None:
         assert "--resources" not in text
     text = run("bound", "--help").output
     assert "--resources N" in text
-    assert "--memory" not in text
+    assert "--disk" not in text
