@@ -22,7 +22,7 @@ from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
-from ...ir.sorts import RecordSort
+from ...ir.sorts import RecordSort, Sort
 from . import terms as t
 from .terms import Term
 
