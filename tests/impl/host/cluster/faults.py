@@ -136,6 +136,7 @@ class Run(Ours):
             with suppress(OSError):
                 ballast.write_bytes(bytes(1 << 20))
             mend.callback(ballast.unlink)
+            mend.callback(process.join, 1.0)  # its last page has room for some more entries
         else:
             with self.files[n].with_suffix(".jumps").open("a") as file:
                 file.write("1")
