@@ -27,6 +27,7 @@ PEERS = Path(__file__).with_name("peers")
 
 OURS = {
     "filter": ("benchmarks/filter_lock.py", "Id", "exclusion"),
+    "philosophers": ("benchmarks/philosophers.py", "Seat", "no_fork_shared"),
     "two_phase": ("commit.two_phase/3-resource-managers", "ResourceManager", "agreement"),
     "paxos": ("paxos.single_decree/3-acceptors-2-ballots", "Ballot", "agreement"),
 }
@@ -128,7 +129,10 @@ def beside_spin(settings: Settings) -> list[Row]:
 def beside_rumur(settings: Settings) -> list[Row]:
     if not (shutil.which("rumur") and shutil.which("gcc")):
         return [Row("beside Rumur", "not measured: needs rumur and gcc")]
-    return [race("Rumur", by_rumur, *x, settings) for x in (("filter", 4), ("two_phase", 8))]
+    return [
+        race("Rumur", by_rumur, *x, settings)
+        for x in (("philosophers", 8), ("filter", 4), ("two_phase", 8))
+    ]
 
 
 def beside_stateright(settings: Settings) -> list[Row]:

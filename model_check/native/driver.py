@@ -48,9 +48,7 @@ if TYPE_CHECKING:
         SHARDS,
         SIZE,
         SOURCE,
-        SPARE_TAGS,
         STRIDE,
-        SUCCESSORS,
         SYMMETRIC,
         TARGET,
         WITNESS,
@@ -87,8 +85,7 @@ class Search:
         self.acts: list[bytes] = []  # those of the levels before
         self.meta = words(WITNESS + 64)
         self.cnt = words(5 * NA)
-        self.out = words(SUCCESSORS * W)
-        self.tag = halves(SUCCESSORS + SPARE_TAGS)
+        self.out = words(W)
         self.rec = words(MOST * R)
         self.tmp = words(SCRATCH)
         self.starts = [0]  # for each level the number of its first state
@@ -149,8 +146,8 @@ class Search:
         while meta[NEXT] < meta[END]:
             self.make_room()
             status = run(
-                self.st, self.par, self.st, self.par, self.act, self.tab, meta, self.cnt, self.out,
-                self.tag, self.rec, words(1), words(1), words(2), self.tmp,
+                self.st, self.par, self.st, self.par, self.act, self.tab, meta, self.cnt,
+                self.rec, words(1), words(1), words(2), self.tmp,
             )  # fmt: skip
             meta[SEEN] = 0
             if status not in (IS_EDGE, IS_GROW):

@@ -216,6 +216,8 @@ def _memories(functions: dict[str, ast.FunctionDef]) -> dict[str, set[str]]:
             own = {a.arg for a in functions[name].args.args}
             if called in MEMORY_CALLS:
                 found[name] |= own & set(given[:1])
+            elif called in ("equal", "transfer"):
+                found[name] |= own & {given[0], given[2]}
             elif called in functions:
                 wanted = [a.arg in found[called] for a in functions[called].args.args]
                 used = {x for x, memory in zip(given, wanted, strict=True) if memory}
@@ -232,7 +234,6 @@ def _figures(
 ) -> Iterable[str]:
     """What the search has to know besides."""
     yield "SCRATCH = " + str(source.scratch)
-    yield "SUCCESSORS = " + str(source.successors)
     yield "DEADLOCK_IS_WRONG = " + str(int(model.deadlock))
     yield "ACTIONS: tuple[str, ...] = " + _tuple(repr(a.name) for a in spec.actions)
     yield "AWAITED: tuple[str, ...] = " + _tuple(map(repr, source.pending))

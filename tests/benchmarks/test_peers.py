@@ -70,6 +70,7 @@ def test_the_filter_lock_is_the_same_for_three_tools() -> None:
     assert others.by_rumur("filter", 3).states == states
     assert others.by_spin("filter", 3, reduced=False).states == states
     assert others.by_rumur("two_phase", 3).states == 288
+    assert others.by_rumur("philosophers", 4).states == others.by_ours("philosophers", 4).states
 
 
 def test_the_measure_of_reduction_sees_a_gain_only_where_steps_are_hidden() -> None:

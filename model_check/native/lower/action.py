@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from typing import assert_never
@@ -68,41 +67,56 @@ class Action(Body):
 
     def write(self) -> None:
         """All instances, one after the other, each beginning at the same state."""
-        start = self.loaded_fields = dict(self.fields)
+        self.loaded_fields = dict(self.fields)
         parameters = [p for p in self.action.parameters if not p.drawn]
         if self.program.compact:
             self.write_compact(parameters)
-            return
-        domains = [self.codec.values(p.sort) for p in parameters]
-        for given in itertools.product(*domains):
-            self.fields = dict(start)
-            self.env = {p.name: Known(p.sort, (x,)) for p, x in zip(parameters, given, strict=True)}
-            facts = self.facts
-            self.instance()
-            self.facts = facts
+        else:
+            self.instances(parameters, self.action.body)
 
     def write_compact(self, parameters: list[n.Parameter]) -> None:
         room = STEPS * self.program.bounds.length("steps of one action") ** 2
         self.line(f"end = o + {room * self.layout.words}")
-        self.instances(parameters)
+        self.instances(parameters, self.action.body)
         self.successors = min(self.successors, room)
 
-    def instances(self, parameters: list[n.Parameter]) -> None:
-        """A loop for each parameter."""
+    def instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
+        """The body for all values of these parameters, behind the guards that need none of them."""
         if not parameters:
-            self.instance()
+            self.instance(body)
             return
+        domains = [tuple(self.codec.values(p.sort)) for p in parameters]
+        first = self.hoisted(body, {p.name for p in parameters}) if all(domains) else 0
         p, *rest = parameters
 
-        def visit(x: Val) -> None:
-            self.env = {**self.env, p.name: x}
-            self.instances(rest)
+        def each() -> None:
+            env, fields, facts = self.env, self.fields, self.facts
 
-        loop_over(self, Known(SeqSort(p.sort), (tuple(self.codec.values(p.sort)),)), visit)
+            def visit(x: Val) -> None:
+                self.env, self.fields = {**env, p.name: x}, fields
+                self.instances(rest, body[first:])
 
-    def instance(self) -> None:
-        """Write the action for the parameters that are chosen."""
-        self.run(self.action.body, self.emit)
+            if self.program.compact:
+                loop_over(self, Known(SeqSort(p.sort), (domains[0],)), visit)
+                return
+            for x in domains[0]:
+                visit(Known(p.sort, (x,)))
+                self.facts = facts
+
+        self.run(body[:first], each)
+
+    def hoisted(self, body: tuple[n.Stmt, ...], names: set[str]) -> int:
+        """How many statements at the start are guards and locals without any of these names."""
+        for i, s in enumerate(body):
+            plain = isinstance(s, n.Require) or (isinstance(s, n.Let) and s.name not in names)
+            used = (e.name for e in walk.everything_in((s,)) if isinstance(e, n.Var))
+            if not plain or not names.isdisjoint(used):
+                return i
+        return len(body)
+
+    def instance(self, body: tuple[n.Stmt, ...]) -> None:
+        """Write the rest of the action for the parameters that are chosen."""
+        self.run(body, self.emit)
 
     def run(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write the statements; ``done`` writes what comes after them."""
@@ -490,13 +504,16 @@ class Arrival(Action):
         self._set: list[dict[int, int]] = []
 
     def write_compact(self, parameters: list[n.Parameter]) -> None:
-        self.instances(parameters)
+        self.instances(parameters, self.action.body)
 
-    def instance(self) -> None:
+    def hoisted(self, body: tuple[n.Stmt, ...], names: set[str]) -> int:
+        return 0
+
+    def instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words
         self._kept = [(1 << 63) - 1] * words  # bits that no way through the action changes
         self._set = []  # for each way, the bits that become constants
-        lines, _ = self.apart(super().instance)
+        lines, _ = self.apart(partial(super().instance, body))
         if any(x.startswith("return ") and x != "return 1" for x in flat(lines)):
             self.lines += lines
             return

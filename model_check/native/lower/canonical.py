@@ -36,7 +36,7 @@ from .signature import Signer
 from .terms import Name
 from .write import Program, Writer, Written, render
 
-__all__ = ["canonical"]
+__all__ = ["canonical", "is_exact"]
 
 MOST_TRIED = 720
 """Orders of the elements of one level that are tried at most."""
@@ -45,6 +45,11 @@ FEWER_TRIED = 120
 MOST_TIED = 9
 """With more pairs of neighbours than this, no orders are tried."""
 NONE = "def canonical(st, s, tmp):\n    return 0"
+
+
+def is_exact(symmetry: Symmetry | None) -> bool:
+    """Whether all states of an orbit are sure to end in the same one."""
+    return symmetry is None or all(f.order <= FEWER_TRIED for f in symmetry.factors)
 
 
 def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> str:

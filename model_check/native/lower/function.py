@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from abc import ABC, abstractmethod
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from ...ir import nodes as n
 from . import terms as t
@@ -70,8 +70,12 @@ class Function(Writer, ABC):
         self.env = {}
         for let in r.bindings:
             self.env = {**self.env, let.name: self.named_value(self.value(let.value))}
+        return self.words_of(r.mapping, layout)
+
+    def words_of(self, fields: Iterable[tuple[str, n.Expr]], layout: Layout) -> list[Term]:
+        """The words of the state whose fields have these values."""
         words: list[Term] = [Const(0)] * layout.words
-        for name, e in r.mapping:
+        for name, e in fields:
             self.span = e.span
             made = fit(self, self.value(e), layout.fields[name])
             self.span = e.span

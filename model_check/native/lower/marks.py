@@ -109,7 +109,13 @@ def second(st, n):
 def hash_stored(st, n, tmp):
     return blended(ldu(st, MARK * n), second(st, n))
 
+def frozen_states(more):
+    return 0
+
 def known(st, par, more, n, rec, k):
+    return stored_as(st, n, rec, k)
+
+def stored_as(st, n, rec, k):
     return ldu(st, MARK * n) == ld(rec, k + HASH + 2) and second(st, n) == ld(rec, k + HASH + 3)
 
 def store(rec, k, st, n, more, fresh):

@@ -179,8 +179,9 @@ class Packing:
 
     def _agree(self) -> str:
         """``agree(st, b, q, j)``: whether the key stored at byte ``b`` is this one."""
-        tests = [f"{self._stored(k)} == ld(q, j + {k})" for k in range(self.words)]
-        return f"def agree(st, b, q, j):\n    return {' and '.join(tests)}"
+        lines = ["def agree(st, b, q, j):", "    d = 0"]
+        lines += [f"    d = d | {self._stored(k)} ^ ld(q, j + {k})" for k in range(self.words)]
+        return "\n".join([*lines, "    return d == 0"])
 
     def _stored(self, k: int) -> str:
         whole = f"ldu(st, b + {8 * k})"

@@ -6,8 +6,8 @@ states looked at beforehand, which parts are there and how any two parts of one 
 record that compares otherwise gets no bit in what is stored.
 
 That is a guess, and it is never trusted: a program tests every state before it is stored, and stops
-at one that has an element without a bit. Then what occurs there is noted too, and the search starts
-again; a second time, with bits for all elements of the class.
+at one that has an element without a bit. Then what occurs there is noted too, and the search goes
+on; a second time, with bits for all elements of the class.
 
 Elements of a ``Sort`` are only ever equal or not, so what is noted does not tell states of one
 orbit apart.

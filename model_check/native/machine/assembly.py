@@ -20,6 +20,7 @@ class Assembly:
     def __init__(self, parameters: list[str]) -> None:
         self.block = "entry"
         self.open = True  # whether the next instruction can be reached
+        self.called: dict[str, None] = {}  # other functions of the program
         self._lines: list[str | tuple[str, str]] = []  # a pair is an assignment to a local
         self._known: dict[str, str] = {}  # the values of instructions and of locals
         self._learnt: list[str] = []

@@ -32,6 +32,8 @@ INTRINSICS = {
     "ld8": 2,  # the byte number i, from 0 to 255
     "st8": 3,
     "matches": 3,  # a bit for each of the 16 bytes from byte number i on that has this value
+    "equal": 5,  # whether so many words, a constant number, are the same in two memories
+    "transfer": 5,  # make them the same
     "ctz": 1,  # the number of the lowest bit that is set
     "popcount": 1,
     "min": 2,
@@ -41,7 +43,7 @@ INTRINSICS = {
     "lshr": 2,  # shift right of an unsigned number
     "wmul": 2,  # the product modulo 2**64
     "prefetch": 2,
-    "gather": 2,  # the bits of a word that are in a constant mask, side by side
+    "gather": 2,  # the bits of a word that are in a mask, side by side
     "scatter": 2,  # the word that they were gathered from
     "fit": 2,  # nothing; a checked program tests that the first is from 0 to the second
 }
@@ -65,6 +67,24 @@ COMPARISONS: dict[type, tuple[str, str]] = {
 
 MOST_RUNS = 2
 """With more runs of bits, x86's instructions of its own for them are used where it has them."""
+
+MOVES = ("@llvm.x86.bmi.pdep.64", "@llvm.x86.bmi.pext.64")
+BY_RUNS = """
+def gather_by_runs(x, mask):
+    while mask:
+        run = mask & ~(mask + (mask & -mask))
+        made = made | lshr(x & run, ctz(run) - at)
+        at = at + popcount(run)
+        mask = mask ^ run
+    return made
+def scatter_by_runs(x, mask):
+    while mask:
+        run = mask & ~(mask + (mask & -mask))
+        made = made | x << ctz(run) - at & run
+        at = at + popcount(run)
+        mask = mask ^ run
+    return made"""
+"""For masks that are not constant, where these instructions are missing."""
 
 SMALL = 900
 """A function of at most so many characters is written out where it is called."""
@@ -115,9 +135,12 @@ def to_llvm(
     checked: bool = False,
     inlined: tuple[str, ...] = (),
     given: dict[str, str] | None = None,
+    apart: tuple[str, ...] = (),
+    known: dict[str, Assembly] | None = None,
 ) -> str:
-    """The program as LLVM assembly. Functions that are ``inlined`` are so however long they are.
-    It may call those that are ``given`` in assembly.
+    """The program as LLVM assembly. Functions that are ``inlined`` are so however long they are,
+    and those ``apart`` never. It may call those that are ``given`` in assembly. ``known`` keeps
+    what is translated for the next call with the same program.
 
     With ``checked``, every index is tested: into a memory against the number of words that stands
     before it (at index -1), into a table against its size; and so are the distances of shifts, and
@@ -128,13 +151,18 @@ def to_llvm(
     module = _Module(source, checked)
     module.given = given or {}
     module.parts += module.given.values()
-    module.needed += [name for name in exported if name in module.functions]
-    for name in module.needed:  # grows while it is read: what nobody calls is not translated
+    known = {} if known is None else known
+    needed = [name for name in exported if name in module.functions]
+    for name in needed:  # grows while it is read: what nobody calls is not translated
         text, line = module.functions[name]
         linkage = "" if name in exported else "internal"
         size = sum(map(len, text.split('"""')[::2]))
-        attributes = "alwaysinline" if linkage and (size <= SMALL or name in inlined) else ""
-        module.parts.append(_Function(module, text, line).made().text(name, linkage, attributes))
+        small = size <= SMALL and name not in apart
+        attributes = "alwaysinline" if linkage and (small or name in inlined) else ""
+        if name not in known:
+            known[name] = _Function(module, text, line).made()
+        needed += [x for x in known[name].called if x not in needed]
+        module.parts.append(known[name].text(name, linkage, attributes))
     return "\n".join(module.parts) + "\n"
 
 
@@ -146,10 +174,9 @@ class _Module:
         self.constants: dict[str, str] = {}
         self.tables: dict[str, int] = {}  # their sizes
         self.functions: dict[str, tuple[str, int]] = {}  # their texts, and the lines before each
-        self.needed: list[str] = []
         self.given: dict[str, str] = {}
         line = 0
-        for text in STATEMENT.split(source):
+        for text in STATEMENT.split(source + BY_RUNS):
             if text.startswith("def "):
                 self.functions[text[4 : text.index("(")]] = text, line
             elif text.strip() and not text.startswith("#"):
@@ -395,13 +422,18 @@ class _Function:
                 return "0"
             case "matches":
                 return self.matches(self.place(args[0], args[1], 8, 128, e), args[2])
+            case "equal" | "transfer":
+                return self.rows(name == "equal", args, e)
+            case "gather" | "scatter" if args[1][0] == "%":
+                if not self.module.gathers:
+                    return self.call(f"{name}_by_runs", args, e)
+                return pure(f"call i64 {MOVES[name == 'gather']}(i64 {args[0]}, i64 {args[1]})")
             case "gather" | "scatter":
                 return self.moved(name == "gather", args[0], int(args[1]) % (1 << 64))
             case _:
                 if name not in self.module.functions:
                     raise self.fail(e)
-                if name not in self.module.needed:
-                    self.module.needed.append(name)
+                out.called[name] = None
                 return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
 
     def divided(self, rest: bool, x: str, y: str) -> str:
@@ -426,8 +458,7 @@ class _Function:
         pure = self.out.pure
         runs = [found.span() for found in re.finditer("1+", f"{mask:b}"[::-1])]
         if len(runs) > MOST_RUNS and self.module.gathers:
-            name = "pext" if together else "pdep"
-            return pure(f"call i64 @llvm.x86.bmi.{name}.64(i64 {x}, i64 {_signed(mask)})")
+            return pure(f"call i64 {MOVES[together]}(i64 {x}, i64 {_signed(mask)})")
         made, at = "0", 0
         for low, high in runs:
             start, end = (low, at) if together else (at, low)
@@ -458,6 +489,27 @@ class _Function:
         x = anew(f"icmp eq {row} {x}, " + anew(f"load {row}, ptr {place}, align 1"))
         x = anew(f"bitcast <16 x i1> {x} to i16")
         return anew(f"zext i16 {x} to i64")
+
+    def rows(self, compare: bool, args: list[str], e: ast.expr) -> str:
+        """Words compared or copied in vectors of up to four, of which the last two may overlap."""
+        anew, words = self.out.anew, int(args[4])
+        width = min(4, 1 << words.bit_length() - 1)
+        row = f"<{width} x i64>" if width > 1 else "i64"
+        places = [self.place(args[k], args[k + 1], 64, 64 * words, e) for k in (0, 2)]
+        differing = "zeroinitializer"
+        for at in (*range(0, words - width, width), words - width):
+            p, q = (anew(f"getelementptr i64, ptr {place}, i64 {at}") for place in places)
+            x = anew(f"load {row}, ptr {p}, align 8")
+            if compare:
+                x = anew(f"xor {row} {x}, " + anew(f"load {row}, ptr {q}, align 8"))
+                differing = anew(f"or {row} {differing}, {x}")
+            else:
+                self.out.do(f"store {row} {x}, ptr {q}, align 8")
+        if not compare:
+            return "0"
+        x = anew(f"bitcast {row} {differing} to i{64 * width}")
+        x = anew(f"icmp eq i{64 * width} {x}, 0")
+        return anew(f"zext i1 {x} to i64")
 
     def address(self, memory: str, index: str, unit: int) -> str:
         start = self.out.pure(f"inttoptr i64 {memory} to ptr")

@@ -38,9 +38,7 @@ SEEN: int
 SHARDS: int
 SIZE: int
 SOURCE: int
-SPARE_TAGS: int
 STRIDE: int
-SUCCESSORS: int
 SYMMETRIC: int
 TARGET: int
 W: int
@@ -69,8 +67,6 @@ def run(
     tab: Memory[int],
     meta: Memory[int],
     cnt: Memory[int],
-    out: Memory[int],
-    tag: Memory[int],
     rec: Memory[int],
     box: Memory[int],
     sent: Memory[int],

@@ -4,22 +4,42 @@ from __future__ import annotations
 
 from enum import IntEnum
 
-__all__ = ["APART", "BUCKET", "EXPORTED", "NEVER", "SPARE_TAGS", "WALKS_EXPORTED", "Meta", "Status"]
+__all__ = [
+    "APART",
+    "BUCKET",
+    "EXPORTED",
+    "LOOPS",
+    "NEVER",
+    "SORTED_BITS",
+    "FIRST",
+    "SWITCHES",
+    "WALKS_EXPORTED",
+    "Meta",
+    "Status",
+]
 
 WALKS_EXPORTED = ("walks", "rehash")
 """The functions of a program for random walks that are called from outside."""
 
 EXPORTED = (
     "run", "accept", "rehash", "recount", "deal", "canonical", "mark", "sift", "settle",
-    "summed", "hand", "collect", "freeze", "thaw", "home",
+    "summed", "hand", "collect", "freeze", "thaw", "home", "empty", "sort", "widen", "adopt",
 )  # fmt: skip
+
+FIRST = ("run", "rehash", "recount", "canonical")
+"""Those of them that a small search needs."""
+
+LOOPS = ("grouped", "taken", "moving", "ordered", "routed", "expanded", "squeezed", "doubtful")
+"""Functions that are never written out where they are called: each needs the registers."""
+SWITCHES = ("perform", "steps")
+"""And those that always are."""
 
 NEVER = (1 << 62) - 1
 
 BUCKET = 12
 """States in eight words of the table."""
-SPARE_TAGS = 8
-"""So many tags may be written behind those of the successors."""
+SORTED_BITS = 16
+"""By so many bits of its keys a level is sorted."""
 APART = 16
 """Words between what two threads write, so that their processors share no line of a cache."""
 
@@ -59,7 +79,7 @@ class Meta(IntEnum):
     BUDGET = 13  # states to expand before returning
     DEADLOCK = 14  # whether a state without successors is an error
     TARGET = 15  # 1 if what went wrong is at a step to the state saved in scratch memory
-    DONE = 16  # where the records stopped
+    DONE = 16  # whether the state at which a walk has arrived lies within the constraint
     SHARDS = 17  # how many there are
     SHARD = 18  # which this is
     BOX = 19  # records that a box has room for
@@ -69,4 +89,7 @@ class Meta(IntEnum):
     STRUCKS = 23  # candidates that were struck out
     ROW = 24  # whose boxes to fill, of those that shards share
     HOMED = 25  # whether only some bits of a key decide its shard
-    WITNESS = 26  # numbers of states in which something pending was seen
+    RANK = 26  # that of all successors, see .rank; 0 if it may be any; -1 once one had another
+    COMING = 27  # what has stopped a group of states: a status
+    FULLEST = 28  # records in the fullest box
+    WITNESS = 29  # numbers of states in which something pending was seen

@@ -11,8 +11,8 @@ import struct
 from array import array
 
 __all__ = [
-    "ctz", "div", "fit", "gather", "ld", "ld8", "ld32", "ldu", "lshr", "matches", "mod",
-    "popcount", "prefetch", "scatter", "st8", "sto", "sto32", "stu", "wmul",
+    "ctz", "div", "equal", "fit", "gather", "ld", "ld8", "ld32", "ldu", "lshr", "matches", "mod",
+    "popcount", "prefetch", "scatter", "st8", "sto", "sto32", "stu", "transfer", "wmul",
 ]  # fmt: skip
 
 Memory = array  # of signed 64-bit words, or of signed 32-bit half words
@@ -75,6 +75,23 @@ def matches(p: Memory[int], b: int, x: int) -> int:
     """A bit for each of the 16 bytes from byte number b on that has the value x."""
     row: bytes = struct.unpack_from("16s", p, placed(b))[0]
     return sum(1 << i for i, y in enumerate(row) if y == x) if x in row else 0
+
+
+def equal(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
+    """Whether n words from number i on are those from number j on."""
+    return p[span(p, i, n)] == q[span(q, j, n)]
+
+
+def transfer(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
+    """Store n words from number i on as those from number j on."""
+    q[span(q, j, n)] = p[span(p, i, n)]
+    return 0
+
+
+def span(p: Memory[int], i: int, n: int) -> slice:
+    if not 0 <= i <= len(p) - n:
+        raise IndexError(f"index {i:,}")
+    return slice(i, i + n)
 
 
 def ctz(x: int) -> int:

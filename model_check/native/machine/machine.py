@@ -20,9 +20,11 @@ from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
 from . import intrinsics, objects
+from .assembly import Assembly
 from .broken import BoundBroken, Breach
 from .cache import Cache, folder, key
-from .interface import EXPORTED
+from .interface import EXPORTED, FIRST, LOOPS, SWITCHES
+from .shedding import shed
 
 __all__ = ["Code", "Compiled", "Interpreted", "Memory"]
 
@@ -42,7 +44,8 @@ class Code(Protocol):
 
     A memory that has ``grown`` replaces the one that it was made of. ``view`` is a memory as so
     many bytes from one on, to be released before the memory grows. ``release`` says that the bytes
-    from ``first`` to ``end`` are needed no more, as was said of those up to ``before``.
+    from ``first`` to ``end`` are needed no more, as was said of those up to ``before``. ``shed``
+    gives back the memory of the compiler, and says whether that had run since the last time.
     """
 
     def function(self, name: str) -> Function: ...
@@ -50,6 +53,7 @@ class Code(Protocol):
     def grown(self, memory: Any, words: int, *, half: bool = False) -> Any: ...
     def view(self, memory: Any, first: int, size: int) -> memoryview: ...
     def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
+    def shed(self) -> bool: ...
 
 
 # --------------------------------------------------------------------------------- by CPython
@@ -79,6 +83,9 @@ class Interpreted:
     def release(self, memory: Any, first: int, before: int, end: int) -> None:
         first = max(first, before)
         self.view(memory, first, end - first)[:] = bytes(end - first)
+
+    def shed(self) -> bool:
+        return False
 
 
 ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
@@ -196,7 +203,7 @@ class Compiled:
 
     Most searches are over before LLVM could have optimised them. So the first code is made
     ``quick``, and replaced between two calls once it has run for a while; a program keeps nothing
-    but in its memories.
+    but in its memories. Until then, what only large searches need is compiled when it is called.
     """
 
     def __init__(
@@ -216,62 +223,80 @@ class Compiled:
         self._source, self._checked, self._exported = source, checked, exported
         self._cache = Cache(folder() if cache else None)
         self._name = key([*objects.identity(), *exported, str(checked), source])
-        self._assembly = ""
         self._engines: list[Any] = []  # another thread may still be running the one before
-        self._calls: dict[str, Function] = {}
+        self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
+        self._translated: dict[str, Assembly] = {}
+        self._shed_at = 0
         self._lock = threading.Lock()
         self._left_s = PATIENCE_S * len(source)
-        if checked:
-            self._sizes["broken"] = 1
         self.quick = quick and self._cache.get(self._name) is None
-        self._load(quick=self.quick)
+        first = tuple(x for x in FIRST if x in self._sizes)
+        self._load(first if self.quick and "run" in first else exported, quick=self.quick)
 
-    def _load(self, *, quick: bool) -> None:
-        name = key([self._name, "quick"]) if quick else self._name
+    def _load(self, functions: tuple[str, ...], *, quick: bool) -> None:
+        name = key([self._name, "quick", *functions]) if quick else self._name
         kept = self._cache.get(name)
         if kept is None:
             from .emit import to_llvm  # noqa: PLC0415  # only when there is something to translate
 
-            text = self._assembly or to_llvm(self._source, self._exported, checked=self._checked)
+            text = to_llvm(
+                self._source,
+                functions,
+                checked=self._checked,
+                inlined=SWITCHES,
+                apart=LOOPS,
+                known=self._translated,
+            )
             engine, code = objects.machine_code(text, quick=quick)
-            self._assembly = text if quick else ""
             self._cache.put(name, code)
         else:
             engine = objects.loaded(kept)
         self._engines.append(engine)
-        word = ctypes.c_int64
-        self._calls = {
-            x: ctypes.CFUNCTYPE(word, *[word] * size)(engine.get_function_address(x))
-            for x, size in self._sizes.items()
-        }
+
+        def called(x: str, size: int) -> Function:
+            word = ctypes.c_int64
+            return ctypes.CFUNCTYPE(word, *[word] * size)(engine.get_function_address(x))
+
+        broken = called("broken", 1) if self._checked else None
+        self._calls |= {x: (called(x, n), broken) for x, n in self._sizes.items() if x in functions}
         self.quick = quick
+        if not quick:
+            self._translated.clear()
 
     def function(self, name: str) -> Function:
-        if name not in self._calls:
+        if name not in self._sizes:
             raise InternalError(f"the program has no function {name}")
 
         def run(*args: Any) -> int:
-            if self.quick and self._left_s < 0:
+            if self.quick:
                 with self._lock:
-                    if self.quick:
-                        self._load(quick=False)
-            calls = self._calls
+                    if self.quick and self._left_s < 0:
+                        self._load(self._exported, quick=False)
+                    if name not in self._calls:
+                        self._load((name,), quick=True)
+            call, broken = self._calls[name]
             given = [x.address if isinstance(x, NativeMemory) else x for x in args]
             if self.quick:
                 start_s = time.thread_time()
-                result = calls[name](*given)
+                result = call(*given)
                 used_s = time.thread_time() - start_s
                 self._left_s -= used_s
             else:
-                result = calls[name](*given)
-            if self._checked:
-                noted, number, limit = map(calls["broken"], range(3))
+                result = call(*given)
+            if broken is not None:
+                noted, number, limit = map(broken, range(3))
                 if noted:
                     line, breach = divmod(noted, 4)
                     raise BoundBroken(self._source, line, Breach(breach), number, limit)
             return result
 
         return run
+
+    def shed(self) -> bool:
+        loaded, self._shed_at = self._shed_at, len(self._engines)
+        if loaded < self._shed_at:
+            shed("llvmlite")
+        return loaded < self._shed_at
 
     def memory(self, words: int, *, half: bool = False) -> NativeMemory:
         try:

@@ -21,8 +21,27 @@ def hash_stored(st, n, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
     return hashed(tmp, KEY)
 
+def frozen_states(more):
+    return ld(more, 0)
+
+def stored_as(st, n, rec, k):
+    return agree(st, n * STRIDE, rec, k)
+
 def store(rec, k, st, n, more, fresh):
     return put(rec, k, st, n * STRIDE)
+
+def adopt(p, states, st, first, tmp):
+    \"\"\"Store so many states, given as words, from a number on; 0, or why one has no room.\"\"\"
+    n = 0
+    while n < states:
+        canonical(p, n * W, tmp)
+        r = kept(p, n * W)
+        if r != 0:
+            return r
+        pack(p, n * W, tmp, KEY)
+        put(tmp, KEY, st, (first + n) * STRIDE)
+        n = n + 1
+    return 0
 
 def carry(st, n, to, m, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
@@ -64,8 +83,40 @@ def judged(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
+def doubtful(st, par, act, tab, meta, rec, first, end, more, tmp):
+    """List the records that may tell something new; how many. Most are of the first state that the
+    table names for them, which is found out without a jump, and after all memory is asked for."""
+    size = ld(meta, SIZE)
+    fresh = ld(meta, FRESH)
+    before = ld(meta, BEFORE)
+    warm = frozen_states(more)
+    x = 0
+    while x < end - first:
+        h = ld(rec, (first + x) * R + HASH)
+        b = place(h, size)
+        m = alike(tab, b, h)
+        n = ld32(tab, 16 * b + 4 + ctz(m | 2048)) | -(m == 0)
+        sto(tmp, DOUBTFUL + x, n)
+        prefetch(st, max(n, warm) * STRIDE >> 3)
+        prefetch(act, max(n - fresh, 0) + before >> 3)
+        if n & NUMBER < warm:
+            prefetch(more, ldu(par, n >> 6 << 3))
+        prefetch(tab, 8 * (b + (ld8(tab, 64 * b + 12) == BUCKET)))
+        x = x + 1
+    left = 0
+    x = 0
+    while x < end - first:
+        k = (first + x) * R
+        n = ld(tmp, DOUBTFUL + x)
+        later = ld8(act, max(n - fresh, 0) + before) <= ld(rec, k + HASH + 1) >> 32
+        met = (n >= warm) & stored_as(st, max(n, warm), rec, k) & ((n < fresh) | later)
+        sto(tmp, DOUBTFUL + left, k)
+        left = left + 1 - met
+        x = x + 1
+    return left
+
 def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
-    """Keep and judge what is new among some records; a status, and where it stopped in DONE."""
+    """Keep and judge what is new among some records; a status."""
     size = ld(meta, SIZE)
     count = ld(meta, COUNT)
     inside = ld(meta, INSIDE)
@@ -73,18 +124,10 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
     shift = ld(meta, BEFORE) - fresh
     settled = ld(meta, SETTLED)
     status = IS_EDGE
-    x = first
-    while x < end:
-        h = ld(rec, x * R + HASH)
-        b = place(h, size)
-        m = alike(tab, b, h)
-        n = ld32(tab, 16 * b + 4 + ctz(m | 2048))
-        prefetch(st, (n if m else count) * STRIDE >> 3)
-        prefetch(tab, 8 * (b + (ld8(tab, 64 * b + 12) == BUCKET)))
-        x = x + 1
-    x = first
-    while x < end:
-        k = x * R
+    left = doubtful(st, par, act, tab, meta, rec, first, end, more, tmp)
+    x = 0
+    while x < left:
+        k = ld(tmp, DOUBTFUL + x)
         h = ld(rec, k + HASH)
         n = find(st, par, more, tab, size, rec, k, h)
         w = ld(rec, k + HASH + 1)
@@ -126,7 +169,6 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
                 copy(tmp, NEW, tmp, SAVED)
                 break
         x = x + 1
-    sto(meta, DONE, x)
     sto(meta, COUNT, count)
     sto(meta, INSIDE, inside)
     return status

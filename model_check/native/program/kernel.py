@@ -3,7 +3,7 @@
 States stand one after the other in a *store*, in the order in which they are found, so that a
 state's number tells its level and the frontier is a range. ``run`` expands states in batches and
 returns to Python at the edge of one: to report, to make room, because something is found, or
-because there is nothing left. What it does with the successors is in :mod:`.insertion`.
+because there is nothing left. Its parts are in :mod:`.expansion` and :mod:`.insertion`.
 
 The states may be divided among *shards* by their hash, each with a store and a table of its own, so
 that several can be searched at once. A successor that belongs to another shard is left in a *box*
@@ -28,10 +28,13 @@ from ..lower.layout import Layout
 from ..lower.lower import Lowering
 from ..lower.packing import Packing
 from ..lower.write import Program, Written
-from ..machine.interface import APART, BUCKET, NEVER, SPARE_TAGS, Meta, Status
-from . import frozen, memo
+from ..machine.interface import APART, BUCKET, NEVER, Meta, Status
+from . import expansion, frozen, memo
+from .expansion import EXPANSION
 from .external import EXTERNAL
 from .insertion import INSERTION, WHOLE
+from .rank import counted_bits, ranking
+from .sorting import most_tested, sorting
 from .source import Source
 from .table import TABLE
 from .walking import WALKING, Walk
@@ -110,6 +113,7 @@ class _Builder:
         self.out = Program(bounds, checked)
         self.lowering = Lowering(self.spec, self.layout, self.out)
         self.writes = [frozenset(components_written(a.body)) for a in self.spec.actions]
+        self.remembered: memo.Read = {}
         self.whole: list[str] = []
 
     def chosen(self, kind: n.PropertyKind) -> list[n.Property]:
@@ -124,7 +128,7 @@ class _Builder:
                 f"{self.spec.span}: more than {MOST_ACTIONS} actions; "
                 "the interpreter can run it (--engine interpret)"
             )
-        self.expand(acts)
+        self.perform(acts)
         self.check()
         self.within()
         self.terminal()
@@ -140,10 +144,14 @@ class _Builder:
         if self.mark and packing.size > min(self.mark, marks.LEAST):
             factors = self.out.scratch(marks.factors_of(packing))
             record += 2
+        sizes = words, record, successors, batch * successors
+        counted = counted_bits(self.spec, self.layout)
+        if counted and factors is None and not self.walks:
+            tested = most_tested((a.text for a in acts), self.remembered, packing)
+            self.whole.append(sorting(tested))
         constants = {
             "W": words,
             "NA": len(acts),
-            "BATCH": batch,
             "MOST": batch * successors,
             "AHEAD": AHEAD,
             "STRIDE": packing.size if factors is None else self.mark,
@@ -154,18 +162,17 @@ class _Builder:
             "NUMBER": (1 << 32) - 1,
             "BUCKET": BUCKET,
             "APART": APART,
-            "SPARE_TAGS": SPARE_TAGS,
             "NEVER": NEVER,
             "STRUCK": -1,
             "SAVED": saved,
             "OLD": self.out.scratch(words),
             "NEW": self.out.scratch(words),
             "KEY": self.out.scratch(packing.words),
-            "COLUMN": self.out.scratch(frozen.BLOCK),
-            "MOVES": self.out.scratch(successors),
             "HOME": self.out.scratch(packing.words),
+            "DOUBTFUL": self.out.scratch(max(expansion.CROWD, successors, 4 * AHEAD)),
             "HASHES": self.out.scratch(AHEAD),
             "NUMBERS": self.out.scratch(AHEAD),
+            **({} if self.walks else expansion.constants(self.out.scratch, *sizes)),
             **{m.name: m.value for m in Meta},
             **({m.name: m.value for m in Walk} if self.walks else {}),
             **{f"IS_{s.name}": s.value for s in Status if self.walks or s is not Status.ENTER},
@@ -177,7 +184,8 @@ class _Builder:
                 self.out.text(),
                 *self.whole,
                 packing.text(),
-                self.kernel(packing, record, stepping, still, marked=factors is not None),
+                ranking(counted),
+                self.kernel(packing, stepping, still, marked=factors is not None),
             ]
         )
         return Source(
@@ -196,19 +204,15 @@ class _Builder:
             {f.name: f.spans for f in self.out.functions},
             factors,
             self.mark,
+            counted,
         )
 
     # -------------------------------------------------------------------------- the model
-    def expand(self, acts: list[Written]) -> None:
-        lines = ["def expand(st, s, out, x, tag, cnt, tmp):"]
+    def perform(self, acts: list[Written]) -> None:
+        lines = ["def perform(a, st, s, out, o, tmp):"]
         for i, a in enumerate(acts):
-            lines += [
-                f"    e = {a.name}(st, s, out, x * W, tmp)",
-                "    if e < 0:",
-                "        return e",
-                f"    x = tally(cnt, tag, {i}, e, x)",
-            ]
-        self.whole += [TALLY, "\n".join([*lines, "    return x"])]
+            lines += [f"    if a == {i}:", f"        return {a.name}(st, s, out, o, tmp)"]
+        self.whole.append("\n".join([*lines, "    return o"]))
 
     def claims(self, p: n.Property) -> list[n.Expr]:
         """The parts of a property that can be asked one by one."""
@@ -239,6 +243,7 @@ class _Builder:
             few, key = memo.narrow([(c.written, r) for c in group if (r := read.get(c))], bits)
             asks = self.asking([c for c in group if c.written not in few], arguments)
             if few:
+                self.remembered |= {x: m | self.remembered.get(x, 0) for x, m in key.items()}
                 first = self.asking([c for c in group if c.written in few], arguments)
                 asks = memo.remembering(self.out, key, first) + asks
             if asks:
@@ -362,14 +367,8 @@ class _Builder:
         return bool(everything), any(c.written.constant != 1 for c in still)
 
     # --------------------------------------------------------------------------- the search
-    def kernel(
-        self, packing: Packing, record: int, stepping: bool, still: bool, *, marked: bool
-    ) -> str:
-        words = range(self.layout.words)
-        same = _any([f"ld(p, i + {k}) ^ ld(q, j + {k})" for k in words])
-        copy = "\n".join(f"    sto(q, j + {k}, ld(p, i + {k}))" for k in words)
+    def kernel(self, packing: Packing, stepping: bool, still: bool, *, marked: bool) -> str:
         mix = "\n".join(f"    h = mixed(h ^ ld(q, j + {k}))" for k in range(packing.words))
-        send = "\n".join(f"    sto(q, j + {k}, ld(p, i + {k}))" for k in range(record))
         home = "\n".join(
             f"        h = mixed(h ^ ld(q, j + {k}) & ld(tmp, HOME + {k}))"
             for k in range(packing.words)
@@ -378,14 +377,11 @@ class _Builder:
         if self.walks:
             search += WHOLE + WALKING
         elif marked:  # without what is for disks, which hold keys
-            search += marks.marking(packing, self.mark) + KERNEL
+            search += marks.marking(packing, self.mark) + EXPANSION
         else:
-            search += WHOLE + frozen.FROZEN + KERNEL + EXTERNAL
+            search += WHOLE + frozen.FROZEN + EXPANSION + EXTERNAL
         return (
-            search.replace("@SAME@", same)
-            .replace("@COPY@", copy)
-            .replace("@SEND@", send)
-            .replace("@HOME@", home)
+            search.replace("@HOME@", home)
             .replace("@MIX@", mix)
             .replace("@STEPPING@", str(int(stepping)))
             .replace("@STILL@", str(int(stepping and still)))
@@ -394,45 +390,17 @@ class _Builder:
         )
 
 
-def _any(words: list[str]) -> str:
-    """The bits of all of them, in an expression that is not deep however many they are."""
-    half = len(words) // 2
-    return f"({_any(words[:half])} | {_any(words[half:])})" if half else words[0]
-
-
-TALLY = '''\
-def tally(cnt, tag, a, e, x):
-    """Count the steps of action a, from number x to word e, and note for each that it is by this
-    action: eight at a time, so that there is seldom a loop whose end is hard to foresee."""
-    end = div(e & NUMBER, W)
-    sto(cnt, NA + a, ld(cnt, NA + a) + (end > x))
-    sto(cnt, a, ld(cnt, a) + end - x)
-    while 1:
-        stu(tag, 4 * x, a << 32 | a)
-        stu(tag, 4 * x + 8, a << 32 | a)
-        stu(tag, 4 * x + 16, a << 32 | a)
-        stu(tag, 4 * x + 24, a << 32 | a)
-        x = x + SPARE_TAGS
-        if x >= end:
-            break
-    return end'''
-
 BASICS = '''\
 STEPPING = @STEPPING@
 STILL = @STILL@
 CONSTRAINED = @CONSTRAINED@
 SYMMETRIC = @SYMMETRIC@
 
-def same(p, i, q, j):
-    return @SAME@ == 0
-
 def copy(p, i, q, j):
-@COPY@
-    return 0
+    return transfer(p, i, q, j, W)
 
 def send(p, i, q, j):
-@SEND@
-    return 0
+    return transfer(p, i, q, j, R)
 
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
@@ -458,128 +426,4 @@ def hashed(q, j):
     h = wmul(h ^ lshr(h, 32), -2961627143540010093)
     return h ^ lshr(h, 32)
 
-'''
-
-KERNEL = '''
-def run(src, src_par, st, par, act, tab, meta, cnt, out, tag, rec, box, sent, more, tmp):
-    """Expand states of src until something is to be done in Python; a number of Status. What is
-    new goes to st, which may be the same."""
-    size = ld(meta, SIZE)
-    start = ld(meta, FROM)
-    shards = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
-    capacity = ld(meta, BOX)
-    row = ld(meta, ROW)
-    fullest = 0
-    i = ld(meta, NEXT)
-    end = min(ld(meta, END), i + ld(meta, BUDGET))
-    status = IS_EDGE
-    while i < end:
-        if ld(meta, COUNT) + MOST > ld(meta, ROOM) or fullest + MOST > capacity:
-            status = IS_GROW
-            break
-        a = 0
-        while a < 2 * NA:
-            sto(cnt, 3 * NA + a, ld(cnt, a))
-            a = a + 1
-        stop = min(i + BATCH, end)
-        m = 0
-        j = i
-        coming = IS_EDGE
-        while j < stop and coming == IS_EDGE:
-            if CONSTRAINED and ld32(src_par, start + j) < 0:
-                j = j + 1
-                continue
-            fetch(src, (start + j) * WIDTH, tmp, KEY)
-            unpack(tmp, KEY, tmp, OLD)
-            here = j * shards + me
-            e = expand(tmp, OLD, out, 0, tag, cnt, tmp)
-            if e < 0:
-                coming = IS_FAILED
-                sto(meta, CODE, e)
-                sto(meta, TARGET, 0)
-                sto(meta, SOURCE, here)
-                break
-            if e == 0 and ld(meta, DEADLOCK):
-                r = terminal(tmp, OLD, tmp)
-                if r != 1:
-                    coming = IS_STUCK
-                    if r < 0:
-                        coming = IS_FAILED
-                    sto(meta, CODE, r)
-                    sto(meta, TARGET, 0)
-                    sto(meta, SOURCE, here)
-            thorough = 0
-            if STILL and e > 0:
-                thorough = still(tmp, OLD, tmp) != 1
-            moves = 0
-            x = 0
-            while x < e:
-                sto(tmp, MOVES + moves, x)
-                moves = moves + (thorough | 1 - same(out, x * W, tmp, OLD))
-                x = x + 1
-            y = 0
-            while y < moves:
-                x = ld(tmp, MOVES + y)
-                y = y + 1
-                if STEPPING:
-                    if thorough:
-                        r = all_steps(tmp, OLD, out, x * W, tmp)
-                    else:
-                        r = steps(tmp, OLD, out, x * W, ld32(tag, x), tmp)
-                    if r != 1:
-                        coming = IS_FAILED if r < 0 else IS_BROKEN_STEP
-                        copy(out, x * W, tmp, SAVED)
-                        sto(meta, CODE, r)
-                        sto(meta, TARGET, 1)
-                        sto(meta, SOURCE, here)
-                        break
-                if SYMMETRIC:
-                    canonical(out, x * W, tmp)
-                if NARROWED:
-                    r = kept(out, x * W)
-                    if r != 0:
-                        coming = IS_FAILED
-                        sto(meta, CODE, r)
-                        sto(meta, TARGET, 0)
-                        sto(meta, SOURCE, here)
-                        break
-                pack(out, x * W, rec, m * R)
-                h = hash_record(rec, m * R, tmp)
-                sto(rec, m * R + HASH, h)
-                sto(rec, m * R + HASH + 1, here | ld32(tag, x) << 32)
-                if shards == 1:
-                    prefetch(tab, 8 * place(h, size))
-                    m = m + 1
-                else:
-                    # Written to a box whoever owns it: a jump on the hash cannot be foreseen.
-                    owner = owner_of(rec, m * R, h, shards, meta, tmp)
-                    prefetch(tab, 8 * place(h, size) * (owner == me))
-                    n = ld(sent, row * (shards + APART) + owner)
-                    send(rec, m * R, box, ((row * shards + owner) * capacity + n) * R)
-                    sto(sent, row * (shards + APART) + owner, n + (owner != me))
-                    fullest = max(fullest, n + 1)
-                    m = m + (owner == me)
-            j = j + 1
-        status = insert(st, par, act, tab, meta, cnt, rec, 0, m, more, tmp)
-        if status != IS_EDGE:
-            break
-        i = j
-        if coming != IS_EDGE:
-            status = coming
-            break
-    sto(meta, NEXT, i)
-    return status
-
-def recount(st, par, meta, cnt, out, tag, tmp, end):
-    """Count the steps from NEXT up to this position again."""
-    i = ld(meta, NEXT)
-    start = ld(meta, FROM)
-    while i < end:
-        if CONSTRAINED == 0 or ld32(par, start + i) >= 0:
-            fetch(st, (start + i) * WIDTH, tmp, KEY)
-            unpack(tmp, KEY, tmp, OLD)
-            expand(tmp, OLD, out, 0, tag, cnt, tmp)
-        i = i + 1
-    return 0
 '''

@@ -91,6 +91,7 @@ class Entry(msgspec.Struct):
     pending: tuple[str, ...]
     factors: int | None
     mark: int
+    counted: tuple[int, ...]
 
 
 class Programs:
@@ -154,6 +155,7 @@ class Programs:
             {},
             entry.factors,
             entry.mark,
+            entry.counted,
         )
 
     def _name(self, *parts: str) -> str:
@@ -176,6 +178,7 @@ def _entry(source: Source) -> Entry:
         source.pending,
         source.factors,
         source.mark,
+        source.counted,
     )
 
 

@@ -35,6 +35,8 @@ class Source:
     """Where in scratch memory those of the marks are, if marks are kept in the place of keys."""
     mark: int = 0
     """Bytes of each, then."""
+    counted: tuple[int, ...] = ()
+    """The bits of each word that make the rank of a state (:mod:`.rank`), if it has one."""
 
     @property
     def stride(self) -> int:

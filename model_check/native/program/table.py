@@ -48,6 +48,13 @@ def enter(tab, size, h, n):
     sto32(tab, 16 * b + 4 + i, n)
     return 0
 
+def empty(tab, size):
+    b = 0
+    while b < size:
+        st8(tab, 64 * b + 12, 0)
+        b = b + 1
+    return 0
+
 def rehash(st, tab, first, end, shift, size, tmp):
     """Put the states from first to end into the table; their numbers are so much higher."""
     x = first

@@ -37,6 +37,20 @@ class Walk(IntEnum):
 
 
 WALKING = '''
+def expand(st, s, out, x, tag, cnt, tmp):
+    """Write all successors of a state, each with its action; how many there are."""
+    a = 0
+    while a < NA:
+        e = perform(a, st, s, out, x * W, tmp)
+        if e < 0:
+            return e
+        sto(cnt, NA + a, ld(cnt, NA + a) + (e > x * W))
+        while x * W < e:
+            sto32(tag, x, a)
+            x = x + 1
+        a = a + 1
+    return x
+
 def drawn(w, n):
     """A number below n, by chance."""
     x = ld(w, CHANCE)
@@ -121,7 +135,6 @@ def tallied(par, cnt, n):
     while a < NA:
         if new:
             sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + ld(cnt, NA + a))
-        sto(cnt, a, 0)
         sto(cnt, NA + a, 0)
         a = a + 1
     return 0

@@ -366,6 +366,9 @@ class Clustered(Native):
     def _divide(self) -> None:
         pass
 
+    def _look_ahead(self) -> None:
+        pass
+
     def _mark_place(self) -> None:
         pass
 

@@ -12,12 +12,9 @@ from ..program.frozen import BLOCK
 __all__ = ["Freezer"]
 
 FROM_BYTES = 48 << 20 if sys.platform == "linux" else sys.maxsize
-"""States are frozen once all together take so much: dictionaries take some megabytes too. Only
-Linux takes back a part of a memory at once."""
-FROM_STATES = 1 << 19
+"""States are frozen once all together take so much. Only Linux takes back a part of a memory."""
+FROM_STATES = 1 << 18
 """And once a shard has so many."""
-SHORTEST = 7
-"""Bytes of a key. Shorter ones have too little to give."""
 AT_ONCE = 1 << 14
 
 
@@ -34,20 +31,20 @@ class Freezer:
         """How much less they take than they did."""
         return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
 
-    def freeze(self, keys: Any, parents: Any, end: int, scratch: Any, shards: int) -> None:
+    def freeze(self, keys: Any, parents: Any, end: int, shards: int) -> None:
         """Freeze the states before this one, if it is worth it."""
         code, size = self._code, self._size
         end -= end % BLOCK
-        if end < FROM_STATES or shards * end * (size + 4) < FROM_BYTES or size < SHORTEST:
+        if end < FROM_STATES or shards * end * (size + 4) < FROM_BYTES:
             return
         if not self.count:
-            self.memory[1] = frozen.first_block(size)
+            self.memory[1] = frozen.FIRST_BLOCK
         while self.count < end:
             first, stop = self.count, min(end, self.count + AT_ONCE)
             needed = self.memory[1] + AT_ONCE // BLOCK * frozen.block_words(size) + 1
             if needed > len(self.memory):
                 self.memory = code.grown(self.memory, 2 * needed)
-            code.function("freeze")(keys, parents, self.memory, stop, scratch)
+            code.function("freeze")(keys, parents, self.memory, stop)
             self.count = stop
             code.release(keys, 0, first * size, stop * size)
             code.release(parents, 8 * stop // BLOCK, 4 * first, 4 * stop)

@@ -1,9 +1,8 @@
-"""Which bits of a key decide the shard that a state belongs to.
+"""Which bits of a key decide the shard that a state belongs to: some that few steps change.
 
-If all do, neighbours are torn apart anew on each level, and a processor no longer finds in its
-caches what it has just used: two threads then do 1.4 times the work of one. With bits that few
-steps change, most successors stay where their parents are. Any bits are correct; these are chosen
-from a sample, as few as still deal it evenly.
+If all bits decide, neighbours are torn apart anew on each level, and a processor no longer finds in
+its caches what it has just used. With these, most successors stay where their parents are. Any bits
+are correct; they are chosen from a sample of steps, each a pair of keys.
 """
 
 from __future__ import annotations
@@ -15,14 +14,18 @@ from collections.abc import Sequence
 
 from .states import States
 
-__all__ = ["deciding", "home_bits"]
+__all__ = ["home_bits", "deciding"]
 
 SAMPLE = 1_000
-UNEVEN = 0.002
+UNEVEN = 0.001
 """How likely two states of a level may be to agree in these bits, times the number of other
 shards: about the square of the share by which a shard differs from the mean."""
+FEW_MOVED = 0.05
+"""Bits that only so many steps change decide in any case: later levels may need them to be even."""
 MOST_MOVED = 0.75
 """If more steps change the bits, all might as well decide."""
+
+Steps = Sequence[tuple[int, int]]
 
 
 def home_bits(states: States, shards: int) -> int:
@@ -41,31 +44,39 @@ def home_bits(states: States, shards: int) -> int:
     return deciding(steps, shards)
 
 
-def deciding(steps: Sequence[tuple[int, int]], shards: int) -> int:
-    """Bits for these steps from key to key, each time the one that the fewest further steps change.
+def deciding(steps: Steps, shards: int) -> int:
+    """The slowest bits, enough to deal the sample evenly; 0 for all bits.
 
     >>> bin(deciding([(i << 1, i << 1 | 1) for i in range(8)], 2))
     '0b1110'
     """
-    varying = 0
-    changed: Counter[int] = Counter()  # for each bit the steps that change it, as a set of bits
-    for i, (before, after) in enumerate(steps):
-        varying |= after ^ steps[0][1]
-        differing = before ^ after
-        while differing:
-            changed[differing & -differing] |= 1 << i
-            differing &= differing - 1
-    left = [1 << i for i in range(varying.bit_length()) if varying >> i & 1]
     masks, moved = [0], 0
-    while left:
-        moved = min((moved | changed[bit] for bit in left), key=int.bit_count)
+    slowest = _slowest(steps)
+    for bit, changing in slowest:
+        if (moved | changing).bit_count() <= FEW_MOVED * len(steps):
+            masks[0], moved = masks[0] | bit, moved | changing
+    for bit, changing in slowest:
+        moved |= changing
         if moved.bit_count() > MOST_MOVED * len(steps):
             break
-        masks.append(masks[-1] | sum(bit for bit in left if not changed[bit] & ~moved))
-        left = [bit for bit in left if not bit & masks[-1]]
+        masks.append(masks[-1] | bit)
 
     def even(mask: int) -> bool:
         alike = Counter(after & mask for _, after in steps).values()
         return sum(n * (n - 1) for n in alike) * (shards - 1) <= UNEVEN * len(steps) ** 2
 
     return [*masks, 0][bisect_left(masks, True, key=even)]
+
+
+def _slowest(steps: Steps) -> list[tuple[int, int]]:
+    """The bits that vary, each with the steps that change it, as a set of bits. First come those
+    that change least often for how many states they tell apart."""
+    width = max((max(step).bit_length() for step in steps), default=0)
+    values = "".join(f"{after:0{width}b}" for _, after in steps)
+    changes = "".join(f"{before ^ after:0{width}b}" for before, after in steps)
+    found = []
+    for i in range(width):
+        ones, changing = values[i::width].count("1"), int(changes[i::width], 2)
+        if apart := ones * (len(steps) - ones):
+            found.append(((changing.bit_count() + 2) / apart, 1 << width - 1 - i, changing))
+    return [(bit, changing) for _, bit, changing in sorted(found)]

@@ -34,12 +34,14 @@ from ..machine.machine import Code
 from ..program.programs import Programs, own_text
 from ..program.source import Source
 from . import room, store
+from .ahead import Ahead
 from .checkpoint import Header, read_header
 from .deal import dealt
 from .disk import Disk
 from .home import home_bits
 from .interruption import interruptions
 from .memory import Budget, process_bytes
+from .reached import Reached
 from .recognise import compare, identity, is_known, program_name
 from .room import TooNarrow, observe_state, targets_of
 from .states import States
@@ -50,11 +52,13 @@ __all__ = ["Native"]
 
 BUDGET = 1 << 16
 """States to expand between two looks at the clock."""
-SHARED_BUDGET = 1 << 15
+SHARED_BUDGET = 1 << 18
 BOX = 1 << 16
 """How much each of several shards does before they exchange what they have found."""
+SHED_BYTES = 24 << 20
+"""When states take so much, the compiler gives back what it can."""
 STATES_TO_DIVIDE = 300_000
-"""From so many states on several threads are worth it."""
+"""From so many states on several threads are worth it; from twice as many if levels get smaller."""
 
 
 def _disk_full(stop: BaseException) -> bool:
@@ -98,6 +102,9 @@ class Native(Search):
         self.team = Team(1)
         self._divided = False
         self._home = 0
+        self._ahead = Ahead()
+        self._compile = code
+        self.reached: Reached | None = None  # by a narrower search, and then by this one
         self._inside = 0  # states within the constraint when the level began
         self._seen: list[list[int]] = []  # states in which something pending was seen
         self._saved_s = time.monotonic()
@@ -139,7 +146,8 @@ class Native(Search):
                 if self.resources.resume:
                     self._take_up()
                 else:
-                    self._start()
+                    if not self._go_on():
+                        self._start()
                     self._begin_archive()
                     self._begin_level()
                 while self._level():
@@ -164,6 +172,11 @@ class Native(Search):
             shard.freezes = self.marks is None and self._divided  # frozen, none is dealt
         self.starts.append([s.count for s in self.shards])
         result.depth = len(result.levels)
+        self._look_ahead()
+
+    def _look_ahead(self) -> None:
+        self.reached = Reached.of(self.stored, self.result.levels, self._seen)
+        self._ahead.level(self.shards, self.team, self.budget.left(self._used()), self.archive)
 
     def _level(self) -> bool:
         """Expand one level; whether there is another."""
@@ -291,20 +304,54 @@ class Native(Search):
         result.levels = [result.initial] if result.initial else []
         result.depth = len(result.levels)
         shard.meta[Meta.INSIDE] = result.initial
+        self._ahead = Ahead(self.source.counted, met)
         shard.reserve(shard.count)
         shard.fill()
         self.stored.starts = [[0]]
         self._prepare(self._pending())
+
+    def _go_on(self) -> bool:
+        """Take over what a narrower search has reached, if that can be done."""
+        reached, stored, result = self.reached, self.stored, self.result
+        if reached is None:
+            return False
+        given = reached.give(stored, self._compile, self.symmetry, self.budget.left(0))
+        self.budget.given_back(reached.used())
+        reached.stored.shards, self.reached = [], None
+        if not given:
+            return False
+        self._initially_judged()
+        for state in reached.witnesses:
+            self.claims.state(state)
+            self._seen.append(self.source.layout.pack(stored.whole(state)))
+        result.levels = reached.levels
+        result.initial, result.states = result.levels[0], sum(result.levels)
+        if (threads := len(self.shards)) > 1:  # new keys belong to other shards
+            self._divided = result.states >= STATES_TO_DIVIDE
+            self._home = home_bits(stored, threads) if self._divided else 0
+            self._deal(threads)
+            self.team = Team(threads)
+        else:
+            self.shards[0].fill()
+        self._prepare(self._pending())
+        return True
 
     def _pending(self) -> int:
         """What has not been seen yet, one bit each."""
         waiting = {*self.claims.unreached, *self.claims.vacuous}
         return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
 
+    @property
+    def _round(self) -> int:
+        """States that a shard expands at once; fewer where memory has to be watched."""
+        if len(self.shards) == 1:
+            return BUDGET
+        return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 8 + 1
+
     def _prepare(self, pending: int) -> None:
         for shard in self.shards:
             meta = shard.meta
-            meta[Meta.BUDGET] = BUDGET if len(self.shards) == 1 else SHARED_BUDGET
+            meta[Meta.BUDGET] = self._round
             meta[Meta.DEADLOCK] = int(self.claims.deadlock)
             meta[Meta.PENDING] = pending
 
@@ -352,8 +399,11 @@ class Native(Search):
     # ------------------------------------------------------------------------------- memory
     def _make_room(self) -> None:
         """Room for one more batch in each shard. **Errors** Stopped."""
+        self._ahead.keep_true(self.shards)
         used = self._used()
         self.budget.note(used)
+        if used > SHED_BYTES and self.code.shed():
+            self.budget.measure(used)
         if self._fits():
             return
         if self.marks is None and any(s.held for s in self.shards):
@@ -379,6 +429,7 @@ class Native(Search):
         """Write all states down, and go on with none in memory. **Errors** Stopped."""
         self._settle()
         self.disk.put(self.shards)
+        self._ahead = Ahead()
         self._mark_place()
 
     def _settle(self) -> None:
@@ -409,7 +460,8 @@ class Native(Search):
     def _divide(self) -> None:
         """Give every thread a shard: at once if their number is given, and for good when there
         is enough to do, which shows how states are best dealt."""
-        enough = self.result.states >= STATES_TO_DIVIDE
+        waning = max(self.result.levels, default=0) > sum(self.result.levels[-1:])
+        enough = self.result.states >= STATES_TO_DIVIDE * (2 if waning else 1)
         threads = self.resources.threads or (processors() if enough else 1)
         if self._divided or self.shards[0].base:
             return
@@ -510,7 +562,7 @@ class Native(Search):
             compare(header, archive, self.system, self.claims, self.stored)
         self._initially_judged()
         for words in header.witnesses:
-            self.claims.state(self.system.cells.cut(self.source.layout.unpack(words)))
+            self.claims.state(stored.unpacked(words))
         self._seen = header.witnesses
         for shard, kept in zip(self.shards, header.shards, strict=True):
             shard.meta[Meta.INSIDE] = kept.inside
@@ -575,7 +627,7 @@ class Native(Search):
         steps = self.system.successors(source)
         self.found(self.claims.stuck(source, len(steps)), lambda: path_of(self.system, before))
         if meta[Meta.TARGET]:
-            target = self.system.cells.cut(self.source.layout.unpack(shard.saved()))
+            target = self.stored.unpacked(shard.saved())
             like = [t for t in steps if self.stored.alike(t.target, target)]
             if not like:
                 raise InternalError(

@@ -33,12 +33,20 @@ class Budget:
     def __init__(self, limit: int | None) -> None:
         self.base = process_bytes()
         self.limit = int((machine_bytes() if limit is None else limit) * (1 - SPARE))
-        self.peak = self.base
+        self.peak = self._besides = self.base
 
     def left(self, used: int) -> int:
         """What may still be asked for when the search itself uses so much."""
         return self.limit - self.base - used
 
+    def measure(self, used: int) -> None:
+        """Learn anew what the process has besides the search, which has used so much."""
+        self._besides = process_bytes() - used
+
+    def given_back(self, used: int) -> None:
+        """So much of what the process had before is about to be free."""
+        self.base, self._besides = max(0, self.base - used), max(0, self._besides - used)
+
     def note(self, used: int) -> None:
         """Remember how much was used at most."""
-        self.peak = max(self.peak, self.base + used)
+        self.peak = max(self.peak, self._besides + used)

@@ -27,7 +27,7 @@ from ...explore.claims import Claims
 from ...explore.system import State
 from ..lower.bounds import OutOfBounds
 from ..machine.cache import key
-from ..machine.interface import SPARE_TAGS, Meta, Status
+from ..machine.interface import Meta, Status
 from ..machine.machine import Code
 from ..program.programs import described, own_text, selected_of
 from ..program.source import Source
@@ -190,14 +190,12 @@ class Stored:
         if sum(ends) > COUNTED:
             return True
         parents, meta = memory(WINDOW, half=True), memory(Meta.WITNESS + 64)
-        out = memory(source.successors * source.words)
-        tags = memory(source.successors + SPARE_TAGS, half=True)
         recount, counts = code.function("recount"), memory(5 * source.actions)
         for shard, end in enumerate(ends):
             for first, states in self._read(shard, 0, end):
                 with code.view(parents, 0, states * 4) as view:
                     self._archive.read_parents(shard, first, view)
-                recount(self._keys, parents, meta, counts, out, tags, self._scratch, states)
+                recount(self._keys, parents, meta, counts, self._scratch, states)
         written = [sum(s.counts[i] for s in header.shards) for i in range(figures)]
         return [int(counts[i]) for i in range(figures)] == written
 

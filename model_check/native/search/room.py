@@ -1,6 +1,6 @@
 """Room for the values that occur: some states show beforehand what ints and sequences need.
 
-What was not seen is met by the search, which then begins again with more room.
+What was not seen is met by the search, which then goes on with more room (:mod:`.reached`).
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ WALK_STEPS = 60
 
 
 class TooNarrow(Exception):
-    """The program has met a value without room; the search starts again with more."""
+    """The program has met a value without room; the search goes on with more."""
 
     def __init__(self, number: int) -> None:
         super().__init__(number)

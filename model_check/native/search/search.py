@@ -117,7 +117,8 @@ def with_room(
     checked: bool = False,
     make: Callable[..., Native] | None = None,
 ) -> Exploration:
-    """Search, and start again with wider bounds as often as they are too narrow."""
+    """Search, and go on with wider bounds as often as they are too narrow."""
+    reached = None
     while True:
         search = (make or Native)(
             system,
@@ -131,12 +132,14 @@ def with_room(
             resources=resources,
             checked=checked,
         )
+        search.reached = reached
         try:
             return search.run()
         except BoundBroken as error:
             raise error.at(search.source.origin(error.line)) from None
         except TooNarrow as narrow:
             bounds.widen(narrow.number)
-            resources = replace(resources, resume=False)  # what was found does not fit any more
+            resources = replace(resources, resume=False)  # the checkpoint has the old keys
+            reached = search.reached
             search.observe_last()
             claims = Claims(system, selected_of(claims), deadlock=claims.deadlock)

@@ -80,7 +80,10 @@ class States:
 
     def state(self, shard: Shard, number: int) -> State:
         """A stored state, as the interpreter has it."""
-        return self._system.cells.cut(self.source.layout.unpack(shard.words(number)))
+        return self.unpacked(shard.words(number))
+
+    def unpacked(self, words: list[int]) -> State:
+        return self._system.cells.cut(self.source.layout.unpack(words))
 
     def at(self, level: int, place: int) -> State:
         """The stored state with this place in its level."""

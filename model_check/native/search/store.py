@@ -18,7 +18,7 @@ from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
 from ..lower.marks import Marks
-from ..machine.interface import APART, BUCKET, NEVER, SPARE_TAGS, Meta, Status
+from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, Meta, Status
 from ..machine.machine import Code
 from ..program.source import Source
 from .freezer import Freezer
@@ -78,6 +78,8 @@ class Shard:
         self._widest = 0  # states of the widest level: what has been written of their actions
         self._before = (0, 0)  # states of the two levels before
         self.base = 0
+        self.past = 0  # so many states have left the table, see :mod:`..program.rank`
+        self._stale = False  # whether it lacks others
         self.first = 0  # the number of the first state of the level that is expanded
         self.size = 0  # its states
         self.files: Files | None = None
@@ -88,7 +90,7 @@ class Shard:
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
         memory = code.memory
         self.keys: Any = memory(self._words(self.room))  # or marks, and keys of two levels:
-        self.parents: Any = memory(self.room, half=True)
+        self.parents: Any = memory(self.room + 1, half=True)
         self.front: Any = None  # those of the level that is expanded
         self.front_parents: Any = None
         self.reached: Any = None  # and of the level being reached
@@ -101,8 +103,6 @@ class Shard:
         self.table = memory(self._table_words())
         self.meta = memory(Meta.WITNESS + 64)
         self.counts = memory(5 * source.actions)
-        self.out = memory(source.successors * source.words)
-        self.tags = memory(source.successors + SPARE_TAGS, half=True)
         self.records = memory(most * source.record)
         self.boxes = memory(max(1, self.shards * self.box * source.record))
         self.sent = memory(shards)
@@ -159,7 +159,7 @@ class Shard:
     def tight(self) -> bool:
         """Whether it is time to make room."""
         margin = 2 * self.source.batch * self.source.successors
-        return int(self.meta[Meta.ROOM]) - self.held < margin or self.held > MOST_HELD
+        return self._stale or self.meta[Meta.ROOM] - self.held < margin or self.held > MOST_HELD
 
     @property
     def batch(self) -> int:
@@ -188,12 +188,13 @@ class Shard:
     # ----------------------------------------------------------------------------- memory
     def grown(self, most: int, *, early: bool = False) -> bool:
         """Make room for one more batch, using no more than so many bytes; False if that is too
-        little. ``early``, a table that is nearly full grows too."""
+        little. ``early``, for all that the level is likely to bring."""
         if self.held > MOST_HELD:
             return False
-        needed = self.held + self.batch
+        states = max(self.held, self._foreseen if early else 0) + self.batch
+        needed = states - self.past
         places = self.places
-        if needed > FULL * places * (NEARLY if early else 1):
+        if needed > FULL * places:
             places = int(max(self._growth * places, needed / FULL + 1))
             fixed = self.used() - SLOT * self.places
             # A table is of no use beyond the states that have room beside it.
@@ -206,17 +207,44 @@ class Shard:
                     return False
         if self.used() - SLOT * (self.places - places) > most or places > MOST_PLACES:
             return False
-        if needed > NEARLY * self.room:
-            self._enlarge(max(2 * self.room, needed))
-        if places > self.places:
+        if states > NEARLY * self.room:
+            self._enlarge(2 * states)
+        if places > self.places or self._stale:
             self.places = places
             self.fill()
         self._settle_room()
         return True
 
     @property
+    def _foreseen(self) -> int:
+        """States in memory at the end of the level, if it grows as the one before did."""
+        ratio = min(GROWTH, self.size / max(1, self._before[1]))
+        return 0 if self.base else self.first + int(self.size * (1 + ratio))
+
+    def sweep(self) -> None:
+        """Empty the table: no successor will be one of the states so far."""
+        self.past = self.held
+        self.code.function("empty")(self.table, self._buckets)
+        self._settle_room()
+
+    def sort(self) -> None:
+        """Sort a level that is not in the table, by way of the room of the next one."""
+        if self.room < self.held + self.size:
+            self._enlarge(2 * self.room)
+        bins = self.code.memory(1 << SORTED_BITS, half=True)
+        sort = self.code.function("sort")
+        sort(self.keys, self.parents, self.first, self.held, bins, self.scratch)
+
+    def recall(self) -> None:
+        """From now on a successor may be any state. The table has yet to be :meth:`grown`."""
+        self._stale |= self.past > 0
+        self.past = self.meta[Meta.RANK] = 0
+
+    @property
     def _growth(self) -> float:
         """Enough for all states, if the levels so far tell how many there will be."""
+        if self.past:
+            return (GROWTH + SLOW_GROWTH) / 2
         if self.places < SMALL:
             return GROWTH * GROWTH
         at_last = self.first - self.base + to_come(*self._before, self.size) + self.batch
@@ -240,6 +268,7 @@ class Shard:
 
     def forget(self, files: Files) -> None:
         """Give back the memory of all states: they are in files."""
+        self.recall()
         self.files = files
         self._widest = max(self._widest, self.count - self.first - self.size)
         self.base = self.count
@@ -247,7 +276,7 @@ class Shard:
         self.keys = self.parents = None
         self.freezer = Freezer(self.code, self.source.stride)
         self.keys = self.code.memory(self._words(self.room))
-        self.parents = self.code.memory(self.room, half=True)
+        self.parents = self.code.memory(self.room + 1, half=True)
         self._place_level()
         self.fill()
 
@@ -255,15 +284,15 @@ class Shard:
         """A table of the present size with all states in it that are in memory."""
         self.table = None
         self.table = self.code.memory(self._table_words())
-        done = 0
-        for keys, _, first, end in self.parts(self.base, self.base + self.held):
+        done, self._stale = self.past, False
+        for keys, _, first, end in self.parts(self.base + done, self.base + self.held):
             self._rehash(keys, self.table, first, end, done - first, self._buckets, self.scratch)
             done += end - first
         self._settle_room()
 
     def _enlarge(self, states: int) -> None:
         self.keys = self.code.grown(self.keys, self._words(states))
-        self.parents = self.code.grown(self.parents, states, half=True)
+        self.parents = self.code.grown(self.parents, states + 1, half=True)
         self.room = states
         self._room_for_acts()
         self._room_for_reached()
@@ -286,7 +315,7 @@ class Shard:
         meta[Meta.SIZE] = self._buckets
         # What the others send must always find room.
         waiting = (self.shards - 1) * self.box
-        meta[Meta.ROOM] = min(self.room, int(FULL * self.places), OUTSIDE - 1) - waiting
+        meta[Meta.ROOM] = min(self.room, self.past + int(FULL * self.places), OUTSIDE - 1) - waiting
 
     def _words(self, states: int) -> int:
         """Words for so many keys. A word may be written at the last byte."""
@@ -462,12 +491,13 @@ class Shard:
         if not self.left:
             return Status.EDGE
         if self.freezes and not self.base:
-            self.freezer.freeze(self.keys, self.parents, self.first, self.scratch, self.shards)
+            end = self.expanded if self.past else self.first
+            self.freezer.freeze(self.keys, self.parents, end, self.shards)
         keys, parents = self._to_expand()
         return Status(
             self._run(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
-                self.counts, self.out, self.tags, self.records, self.boxes, self.sent,
+                self.counts, self.records, self.boxes, self.sent,
                 self.more, self.scratch,
             )
         )  # fmt: skip
@@ -541,7 +571,7 @@ class Shard:
         """Count the steps out of the states of the batch up to this position, and no others."""
         self.forget_batch()
         keys, parents = (self.keys, self.parents) if self.marks is None else self._front()
-        self._recount(keys, parents, self.meta, self.counts, self.out, self.tags, self.scratch, end)
+        self._recount(keys, parents, self.meta, self.counts, self.scratch, end)
         self.meta[Meta.NEXT] = end
 
 

@@ -34,7 +34,7 @@ from ...passes.inline import inline
 from ..lower.bounds import Bounds, OutOfBounds, observe
 from ..lower.flow import kinds_of
 from ..machine.broken import BoundBroken
-from ..machine.interface import BUCKET, NEVER, SPARE_TAGS, WALKS_EXPORTED, Meta, Status
+from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status
 from ..machine.machine import Code, Compiled
 from ..program.programs import made_program, selected_of
 from ..program.walking import Walk
@@ -158,7 +158,7 @@ class NativeWalks(Search):
         self.walk = memory(len(Walk))
         self.counts = memory(5 * source.actions)
         self.out = memory(source.successors * source.words)
-        self.tags = memory(source.successors + SPARE_TAGS, half=True)
+        self.tags = memory(source.successors, half=True)
         self.record = memory(source.record)
         self.trail = memory((plan.steps + 2) * (source.words + 1))
         self.scratch = memory(source.scratch)

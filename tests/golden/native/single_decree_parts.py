@@ -22,70 +22,68 @@ def act_2(st, s, out, o, tmp):
         if b27:
             sto(out, o, w0 | 0x800000000000)
             o = o + 1
-    if w0 & 0x1800000000000 == 0:
-        b36 = 0
+        b35 = 0
         if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0xf8000000 == 0)):
-            x32 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11)
-            b36 = (x32 & 8 != 0) or (popcount(x32) <= 0) or (x32 & 14 == 2)
-        b45 = 1
-        if not b36:
-            b44 = 0
+            x31 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11)
+            b35 = (x31 & 8 != 0) or (popcount(x31) <= 0) or (x31 & 14 == 2)
+        b44 = 1
+        if not b35:
+            b43 = 0
             if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x40 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
-                b44 = (x40 & 8 != 0) or (popcount(x40) <= 0) or (x40 & 14 == 2)
-            b45 = b44
-        b54 = 1
-        if not b45:
-            b53 = 0
+                x39 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                b43 = (x39 & 8 != 0) or (popcount(x39) <= 0) or (x39 & 14 == 2)
+            b44 = b43
+        b53 = 1
+        if not b44:
+            b52 = 0
             if (not (w0 & 0xf8000000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x49 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
-                b53 = (x49 & 8 != 0) or (popcount(x49) <= 0) or (x49 & 14 == 2)
-            b54 = b53
-        if b54:
+                x48 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                b52 = (x48 & 8 != 0) or (popcount(x48) <= 0) or (x48 & 14 == 2)
+            b53 = b52
+        if b53:
             sto(out, o, w0 | 0x1000000000000)
             o = o + 1
     if w0 & 0x6000000000000 == 0:
-        b63 = 0
+        b62 = 0
         if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x1f00000000 == 0)):
-            x59 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
-            b63 = (x59 & 4 != 0) or (popcount(x59) <= 0) or (x59 & 13 == 1)
-        b72 = 1
-        if not b63:
-            b71 = 0
+            x58 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
+            b62 = (x58 & 4 != 0) or (popcount(x58) <= 0) or (x58 & 13 == 1)
+        b71 = 1
+        if not b62:
+            b70 = 0
             if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x67 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b71 = (x67 & 4 != 0) or (popcount(x67) <= 0) or (x67 & 13 == 1)
-            b72 = b71
-        b81 = 1
-        if not b72:
-            b80 = 0
+                x66 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b70 = (x66 & 4 != 0) or (popcount(x66) <= 0) or (x66 & 13 == 1)
+            b71 = b70
+        b80 = 1
+        if not b71:
+            b79 = 0
             if (not (w0 & 0x1f00000000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x76 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b80 = (x76 & 4 != 0) or (popcount(x76) <= 0) or (x76 & 13 == 1)
-            b81 = b80
-        if b81:
+                x75 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b79 = (x75 & 4 != 0) or (popcount(x75) <= 0) or (x75 & 13 == 1)
+            b80 = b79
+        if b80:
             sto(out, o, w0 | 0x2000000000000)
             o = o + 1
-    if w0 & 0x6000000000000 == 0:
-        b90 = 0
+        b88 = 0
         if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x1f00000000 == 0)):
-            x86 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
-            b90 = (x86 & 8 != 0) or (popcount(x86) <= 0) or (x86 & 14 == 2)
-        b99 = 1
-        if not b90:
-            b98 = 0
+            x84 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
+            b88 = (x84 & 8 != 0) or (popcount(x84) <= 0) or (x84 & 14 == 2)
+        b97 = 1
+        if not b88:
+            b96 = 0
             if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x94 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b98 = (x94 & 8 != 0) or (popcount(x94) <= 0) or (x94 & 14 == 2)
-            b99 = b98
-        b108 = 1
-        if not b99:
-            b107 = 0
+                x92 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b96 = (x92 & 8 != 0) or (popcount(x92) <= 0) or (x92 & 14 == 2)
+            b97 = b96
+        b106 = 1
+        if not b97:
+            b105 = 0
             if (not (w0 & 0x1f00000000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x103 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b107 = (x103 & 8 != 0) or (popcount(x103) <= 0) or (x103 & 14 == 2)
-            b108 = b107
-        if b108:
+                x101 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b105 = (x101 & 8 != 0) or (popcount(x101) <= 0) or (x101 & 14 == 2)
+            b106 = b105
+        if b106:
             sto(out, o, w0 | 0x4000000000000)
             o = o + 1
     return o
@@ -153,7 +151,6 @@ def all_steps(st, s, out, t, tmp):
     return 1
 def canonical(st, s, tmp):
     return 0
-NARROWED = 0
 
 def inv_promises_truthful_0(st, s, tmp):
     w0 = ld(st, s)

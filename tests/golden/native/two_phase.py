@@ -1,31 +1,39 @@
 W = 1
 NA = 6
-BATCH = 32
 MOST = 384
 AHEAD = 32
 STRIDE = 2
 WIDTH = 2
 COLUMNS = 1
+FULL_COLUMN = 72057594037927935
 LAST_COLUMN = 65535
-ENTRIES = 131072
-DICTIONARY = 393218
 R = 3
 HASH = 1
 NUMBER = 4294967295
 BUCKET = 12
 APART = 16
-SPARE_TAGS = 8
 NEVER = 4611686018427387903
 STRUCK = -1
 SAVED = 8194
 OLD = 8195
 NEW = 8196
 KEY = 8197
-COLUMN = 8198
-MOVES = 8262
-HOME = 8274
-HASHES = 8275
-NUMBERS = 8307
+HOME = 8198
+DOUBTFUL = 8199
+HASHES = 9223
+NUMBERS = 9255
+GROUP = 64
+CROWD = 384
+ONE_OF_W = 4294967296
+OLDS = 9287
+PLACES = 9351
+STEPS = 9415
+THOROUGH = 9480
+BEGINS = 9544
+MOVES = 9929
+ORDER = 10313
+MADE = 10697
+OUT = 11849
 NEXT = 0
 END = 1
 FROM = 2
@@ -52,7 +60,10 @@ BEFORE = 22
 STRUCKS = 23
 ROW = 24
 HOMED = 25
-WITNESS = 26
+RANK = 26
+COMING = 27
+FULLEST = 28
+WITNESS = 29
 IS_EDGE = 0
 IS_GROW = 1
 IS_STATES = 2
@@ -223,47 +234,20 @@ def refine_transaction_commit(st, s, out, t, tmp):
         return r
     return 0
 
-def tally(cnt, tag, a, e, x):
-    """Count the steps of action a, from number x to word e, and note for each that it is by this
-    action: eight at a time, so that there is seldom a loop whose end is hard to foresee."""
-    end = div(e & NUMBER, W)
-    sto(cnt, NA + a, ld(cnt, NA + a) + (end > x))
-    sto(cnt, a, ld(cnt, a) + end - x)
-    while 1:
-        stu(tag, 4 * x, a << 32 | a)
-        stu(tag, 4 * x + 8, a << 32 | a)
-        stu(tag, 4 * x + 16, a << 32 | a)
-        stu(tag, 4 * x + 24, a << 32 | a)
-        x = x + SPARE_TAGS
-        if x >= end:
-            break
-    return end
-def expand(st, s, out, x, tag, cnt, tmp):
-    e = act_0(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 0, e, x)
-    e = act_1(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 1, e, x)
-    e = act_2(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 2, e, x)
-    e = act_3(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 3, e, x)
-    e = act_4(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 4, e, x)
-    e = act_5(st, s, out, x * W, tmp)
-    if e < 0:
-        return e
-    x = tally(cnt, tag, 5, e, x)
-    return x
+def perform(a, st, s, out, o, tmp):
+    if a == 0:
+        return act_0(st, s, out, o, tmp)
+    if a == 1:
+        return act_1(st, s, out, o, tmp)
+    if a == 2:
+        return act_2(st, s, out, o, tmp)
+    if a == 3:
+        return act_3(st, s, out, o, tmp)
+    if a == 4:
+        return act_4(st, s, out, o, tmp)
+    if a == 5:
+        return act_5(st, s, out, o, tmp)
+    return o
 def check(st, s, a, tmp):
     if a == 0:
         r = inv_agreement_0(st, s, tmp)
@@ -376,24 +360,24 @@ def fetch(st, b, q, j):
     return 0
 
 def agree(st, b, q, j):
-    return ldu(st, b + 0) & 65535 == ld(q, j + 0)
+    d = 0
+    d = d | ldu(st, b + 0) & 65535 ^ ld(q, j + 0)
+    return d == 0
+RANKED = 0
+
+def rank(p, i):
+    return 0
+
 STEPPING = 1
 STILL = 0
 CONSTRAINED = 0
 SYMMETRIC = 0
 
-def same(p, i, q, j):
-    return ld(p, i + 0) ^ ld(q, j + 0) == 0
-
 def copy(p, i, q, j):
-    sto(q, j + 0, ld(p, i + 0))
-    return 0
+    return transfer(p, i, q, j, W)
 
 def send(p, i, q, j):
-    sto(q, j + 0, ld(p, i + 0))
-    sto(q, j + 1, ld(p, i + 1))
-    sto(q, j + 2, ld(p, i + 2))
-    return 0
+    return transfer(p, i, q, j, R)
 
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
@@ -453,6 +437,13 @@ def enter(tab, size, h, n):
     sto32(tab, 16 * b + 4 + i, n)
     return 0
 
+def empty(tab, size):
+    b = 0
+    while b < size:
+        st8(tab, 64 * b + 12, 0)
+        b = b + 1
+    return 0
+
 def rehash(st, tab, first, end, shift, size, tmp):
     """Put the states from first to end into the table; their numbers are so much higher."""
     x = first
@@ -501,8 +492,40 @@ def judged(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
+def doubtful(st, par, act, tab, meta, rec, first, end, more, tmp):
+    """List the records that may tell something new; how many. Most are of the first state that the
+    table names for them, which is found out without a jump, and after all memory is asked for."""
+    size = ld(meta, SIZE)
+    fresh = ld(meta, FRESH)
+    before = ld(meta, BEFORE)
+    warm = frozen_states(more)
+    x = 0
+    while x < end - first:
+        h = ld(rec, (first + x) * R + HASH)
+        b = place(h, size)
+        m = alike(tab, b, h)
+        n = ld32(tab, 16 * b + 4 + ctz(m | 2048)) | -(m == 0)
+        sto(tmp, DOUBTFUL + x, n)
+        prefetch(st, max(n, warm) * STRIDE >> 3)
+        prefetch(act, max(n - fresh, 0) + before >> 3)
+        if n & NUMBER < warm:
+            prefetch(more, ldu(par, n >> 6 << 3))
+        prefetch(tab, 8 * (b + (ld8(tab, 64 * b + 12) == BUCKET)))
+        x = x + 1
+    left = 0
+    x = 0
+    while x < end - first:
+        k = (first + x) * R
+        n = ld(tmp, DOUBTFUL + x)
+        later = ld8(act, max(n - fresh, 0) + before) <= ld(rec, k + HASH + 1) >> 32
+        met = (n >= warm) & stored_as(st, max(n, warm), rec, k) & ((n < fresh) | later)
+        sto(tmp, DOUBTFUL + left, k)
+        left = left + 1 - met
+        x = x + 1
+    return left
+
 def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
-    """Keep and judge what is new among some records; a status, and where it stopped in DONE."""
+    """Keep and judge what is new among some records; a status."""
     size = ld(meta, SIZE)
     count = ld(meta, COUNT)
     inside = ld(meta, INSIDE)
@@ -510,18 +533,10 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
     shift = ld(meta, BEFORE) - fresh
     settled = ld(meta, SETTLED)
     status = IS_EDGE
-    x = first
-    while x < end:
-        h = ld(rec, x * R + HASH)
-        b = place(h, size)
-        m = alike(tab, b, h)
-        n = ld32(tab, 16 * b + 4 + ctz(m | 2048))
-        prefetch(st, (n if m else count) * STRIDE >> 3)
-        prefetch(tab, 8 * (b + (ld8(tab, 64 * b + 12) == BUCKET)))
-        x = x + 1
-    x = first
-    while x < end:
-        k = x * R
+    left = doubtful(st, par, act, tab, meta, rec, first, end, more, tmp)
+    x = 0
+    while x < left:
+        k = ld(tmp, DOUBTFUL + x)
         h = ld(rec, k + HASH)
         n = find(st, par, more, tab, size, rec, k, h)
         w = ld(rec, k + HASH + 1)
@@ -563,7 +578,6 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
                 copy(tmp, NEW, tmp, SAVED)
                 break
         x = x + 1
-    sto(meta, DONE, x)
     sto(meta, COUNT, count)
     sto(meta, INSIDE, inside)
     return status
@@ -626,120 +640,97 @@ def hash_stored(st, n, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
     return hashed(tmp, KEY)
 
+def frozen_states(more):
+    return ld(more, 0)
+
+def stored_as(st, n, rec, k):
+    return agree(st, n * STRIDE, rec, k)
+
 def store(rec, k, st, n, more, fresh):
     return put(rec, k, st, n * STRIDE)
+
+def adopt(p, states, st, first, tmp):
+    """Store so many states, given as words, from a number on; 0, or why one has no room."""
+    n = 0
+    while n < states:
+        canonical(p, n * W, tmp)
+        r = kept(p, n * W)
+        if r != 0:
+            return r
+        pack(p, n * W, tmp, KEY)
+        put(tmp, KEY, st, (first + n) * STRIDE)
+        n = n + 1
+    return 0
 
 def carry(st, n, to, m, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
     return put(tmp, KEY, to, m * STRIDE)
 
-def entry(more, c, v):
-    """The number of a value in the dictionary of a column; -1 if there is no room for it."""
-    d = 4 + c * DICTIONARY
-    p = place(wmul(v, -7046029254386353131), 2 * ENTRIES)
-    e = ld32(more, d + 2 + ENTRIES + p)
-    while e:
-        if ld32(more, d + e) & NUMBER == v:
-            return e
-        p = p + 1 & 2 * ENTRIES - 1
-        e = ld32(more, d + 2 + ENTRIES + p)
-    e = ld32(more, d) + 1
-    if e > ENTRIES:
-        return -1
-    sto32(more, d, e)
-    sto32(more, d + e, (v ^ 2147483648) - 2147483648)
-    sto32(more, d + 2 + ENTRIES + p, e)
-    return e
+def bits_of(c):
+    return LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
 
-def column(st, par, more, n, c, named, tmp):
-    """Put a column of the block from state n on into scratch memory, as entries or as it is;
-    whether that can be done. The sign of a parent becomes its lowest bit."""
-    mask = LAST_COLUMN if c == COLUMNS - 1 else NUMBER
-    i = 0
-    while i < 64:
-        if c == COLUMNS:
-            v = ld32(par, n + i)
-            v = v << 1 & NUMBER | (v < 0)
-        else:
-            v = ldu(st, (n + i) * STRIDE + 4 * c) & mask
-            if named:
-                v = entry(more, c, v)
-                if v < 0:
-                    return 0
-        sto(tmp, COLUMN + i, v)
-        i = i + 1
-    return 1
-
-def squeezed(more, at, tmp):
-    """Write the column in scratch memory from a word on; its least number and its width, which is
-    also how many words it takes."""
-    low = NUMBER
-    high = 0
-    i = 0
-    while i < 64:
-        low = min(low, ld(tmp, COLUMN + i))
-        high = max(high, ld(tmp, COLUMN + i))
-        i = i + 1
-    width = 0
-    while high - low >> width:
-        width = width + 1
-    b = 8 * at
-    bits = 0
+def squeezed(p, first, step, bits, more, at):
+    """Write a column from a word on; where it ends. Its values begin at a byte of p, a step apart,
+    and have these bits."""
+    end = first + 64 * step
+    some = ldu(p, first)
+    varying = 0
+    b = first
+    while b < end:
+        varying = varying | ldu(p, b) ^ some | ldu(p, b + step) ^ some
+        b = b + 2 * step
+    varying = varying & bits
+    width = popcount(varying)
+    sto(more, at, varying)
+    sto(more, at + 1, some & bits & ~varying)
+    to = 8 * (at + 2)
+    waiting = 0
     held = 0
-    i = 0
-    while i < 64:
-        bits = bits | ld(tmp, COLUMN + i) - low << held
-        stu(more, b, bits)
+    b = first if width else end
+    while b < end:
+        waiting = waiting | gather(ldu(p, b), varying) << held
+        stu(more, to, waiting)
         held = held + width
-        b = b + (held >> 3)
-        bits = bits >> (held & 56)
+        to = to + (held >> 3)
+        waiting = waiting >> (held & 56)
         held = held & 7
-        i = i + 1
-    return low << 31 | width
+        b = b + step
+    return at + 2 + width
 
-def freeze(st, par, more, end, tmp):
-    """Freeze the blocks before this state."""
+def freeze(st, par, more, end):
+    """Freeze the blocks before this state. A word can be read at the last parent."""
     n = ld(more, 0)
     at = ld(more, 1)
     while n < end:
         start = at
-        at = at + COLUMNS + 1
         c = 0
-        while c <= COLUMNS:
-            named = 1 if c < COLUMNS else 0
-            while column(st, par, more, n, c, named, tmp) == 0:
-                named = 0
-            head = squeezed(more, at, tmp)
-            sto(more, start + c, head | at - start << 7 | named << 6)
-            at = at + (head & 63)
+        while c < COLUMNS:
+            at = squeezed(st, n * STRIDE + 7 * c, STRIDE, bits_of(c), more, at)
             c = c + 1
+        at = squeezed(par, 4 * n, 4, NUMBER, more, at)
         stu(par, n >> 3, start)
         n = n + 64
     sto(more, 0, n)
     sto(more, 1, at)
     return 0
 
-def cell(more, start, c, i):
-    """A column of one state of the block that begins at this word."""
-    head = ld(more, start + c)
-    width = head & 63
-    bit = 64 * (start + (head >> 7 & 16777215)) + i * width
-    v = (ldu(more, bit >> 3) >> (bit & 7) & (1 << width) - 1) + (head >> 31)
-    if head & 64:
-        return ld32(more, 4 + c * DICTIONARY + v) & NUMBER
-    return v
+def cell(more, at, i):
+    """What the column that begins at this word has for one state of its block."""
+    varying = ld(more, at)
+    bit = i * popcount(varying)
+    return scatter(ldu(more, 8 * (at + 2) + (bit >> 3)) >> (bit & 7), varying) | ld(more, at + 1)
 
 def thaw(par, more, first, end, to, to_par):
     """The keys and parents of some frozen states, as they were."""
     n = first
     while n < end:
-        start = ldu(par, n >> 6 << 3)
+        at = ldu(par, n >> 6 << 3)
         c = 0
         while c < COLUMNS:
-            stu(to, (n - first) * STRIDE + 4 * c, cell(more, start, c, n & 63))
+            stu(to, (n - first) * STRIDE + 7 * c, cell(more, at, n & 63))
+            at = at + 2 + popcount(ld(more, at))
             c = c + 1
-        v = cell(more, start, c, n & 63)
-        sto32(to_par, n - first, (v >> 1) - ((v & 1) << 31))
+        sto32(to_par, n - first, (cell(more, at, n & 63) ^ 2147483648) - 2147483648)
         n = n + 1
     return 0
 
@@ -747,134 +738,226 @@ def known(st, par, more, n, rec, k):
     """Whether the state with this number has the key of a record."""
     if n >= ld(more, 0):
         return agree(st, n * STRIDE, rec, k)
-    start = ldu(par, n >> 6 << 3)
+    at = ldu(par, n >> 6 << 3)
     c = 0
     while c < COLUMNS:
-        if cell(more, start, c, n & 63) != ld(rec, k + (c >> 1)) >> 32 * (c & 1) & NUMBER:
+        if cell(more, at, n & 63) != ldu(rec, 8 * k + 7 * c) & bits_of(c):
             return 0
+        at = at + 2 + popcount(ld(more, at))
         c = c + 1
     return 1
 
 
-def run(src, src_par, st, par, act, tab, meta, cnt, out, tag, rec, box, sent, more, tmp):
+def grouped(src, src_par, meta, i, stop, tmp):
+    """Unpack the states at these positions that lie within the constraint; how many."""
+    start = ld(meta, FROM)
+    n = 0
+    while i < stop:
+        fetch(src, (start + i) * WIDTH, tmp, KEY)
+        unpack(tmp, KEY, tmp, OLDS + n * W)
+        sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
+        sto(tmp, STEPS + n, 0)
+        if STILL:
+            sto(tmp, THOROUGH + n, still(tmp, OLDS + n * W, tmp) != 1)
+        n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
+        i = i + 1
+    return n
+
+def taken(a, n, cnt, tmp):
+    """Take an action in all n states; how many steps there are, more than CROWD if too many, or
+    why it could not go on. BEGINS names each state at its first step, and is 0 at the others."""
+    o = OUT
+    x = 0
+    enabled = 0
+    j = 0
+    while j < n:
+        sto(tmp, BEGINS + x, j)
+        e = perform(a, tmp, OLDS + j * W, tmp, o, tmp)
+        if e < 0 or e > OUT + CROWD * W:
+            while x >= 0:
+                sto(tmp, BEGINS + x, 0)
+                x = x - 1
+            return min(e, CROWD + 1)
+        enabled = enabled + (e > o)
+        o = e
+        x = (o - OUT) * ONE_OF_W >> 32
+        j = j + 1
+    sto(tmp, BEGINS + x, 0)
+    sto(cnt, a, ld(cnt, a) + x)
+    sto(cnt, NA + a, ld(cnt, NA + a) + enabled)
+    return x
+
+def moving(end, tmp):
+    """List those of so many steps that change their state, each with that state; how many."""
+    moves = 0
+    j = 0
+    x = 0
+    while x < end:
+        j = max(j, ld(tmp, BEGINS + x))
+        sto(tmp, BEGINS + x, 0)
+        sto32(tmp, 2 * (STEPS + j) + 1, 1)
+        sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
+        sto32(tmp, 2 * (MOVES + moves) + 1, j)
+        differs = 1 - equal(tmp, OUT + x * W, tmp, OLDS + j * W, W)
+        moves = moves + (differs | ld(tmp, THOROUGH + j) if STILL else differs)
+        x = x + 1
+    return moves
+
+def stopped(meta, status, code, target):
+    sto(meta, CODE, code)
+    sto(meta, TARGET, target)
+    sto(meta, COMING, IS_FAILED if code < 0 else status)
+    return 0
+
+def recorded(a, moves, m, tab, meta, tmp):
+    """Judge the steps that are listed, and make records of them from number m on; their end."""
+    size = ld(meta, SIZE)
+    shards = ld(meta, SHARDS)
+    wanted = ld(meta, RANK)
+    y = 0
+    while y < moves:
+        t = ld32(tmp, 2 * (MOVES + y))
+        j = ld32(tmp, 2 * (MOVES + y) + 1)
+        if STEPPING:
+            if STILL and ld(tmp, THOROUGH + j):
+                r = all_steps(tmp, OLDS + j * W, tmp, t, tmp)
+            else:
+                r = steps(tmp, OLDS + j * W, tmp, t, a, tmp)
+            if r != 1:
+                copy(tmp, t, tmp, SAVED)
+                stopped(meta, IS_BROKEN_STEP, r, 1)
+                break
+        if SYMMETRIC:
+            canonical(tmp, t, tmp)
+        if NARROWED:
+            r = kept(tmp, t)
+            if r != 0:
+                stopped(meta, IS_FAILED, r, 0)
+                break
+        if RANKED and wanted and rank(tmp, t) != wanted:
+            sto(meta, RANK, -1)
+        k = MADE + m * R
+        pack(tmp, t, tmp, k)
+        h = hash_record(tmp, k, tmp)
+        prefetch(tab, 8 * place(h, size))
+        sto(tmp, k + HASH, h)
+        sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
+        if shards > 1:
+            j = max(j, GROUP * (owner_of(tmp, k, h, shards, meta, tmp) != ld(meta, SHARD)))
+        sto(tmp, ORDER + m, j)
+        sto32(tmp, 2 * (STEPS + j), ld32(tmp, 2 * (STEPS + j)) + 1)
+        m = m + 1
+        y = y + 1
+    return m
+
+def expanded(n, tab, meta, cnt, tmp):
+    """Make the records of a group; how many. COMING says what has stopped it."""
+    sto(meta, COMING, IS_EDGE)
+    m = 0
+    a = 0
+    while a < NA:
+        e = taken(a, n, cnt, tmp)
+        if e < 0 or e > CROWD:
+            return stopped(meta, IS_GROW, e, 0)
+        moves = moving(e, tmp)
+        if m + moves > CROWD:
+            return stopped(meta, IS_GROW, 0, 0)
+        if moves and ld(meta, COMING) == IS_EDGE:
+            m = recorded(a, moves, m, tab, meta, tmp)
+        a = a + 1
+    j = 0
+    while ld(meta, DEADLOCK) and j < n:
+        if ld(tmp, STEPS + j) == 0:
+            r = terminal(tmp, OLDS + j * W, tmp)
+            if r != 1:
+                return stopped(meta, IS_STUCK, r, 0)
+        j = j + 1
+    return m
+
+def ordered(n, m, rec, tmp):
+    """Put m records in the order of their n states, and those of other shards last; where these
+    begin."""
+    at = 0
+    j = 0
+    while j < n:
+        moves = ld32(tmp, 2 * (STEPS + j))
+        sto(tmp, STEPS + j, at)
+        at = at + moves * R
+        j = j + 1
+    sto(tmp, STEPS + GROUP, at)
+    mine = div(at, R)
+    x = 0
+    while x < m:
+        j = STEPS + ld(tmp, ORDER + x)
+        at = ld(tmp, j)
+        sto(tmp, j, at + R)
+        send(tmp, MADE + x * R, rec, at)
+        x = x + 1
+    sto(tmp, STEPS + GROUP, 0)
+    return mine
+
+def routed(x, end, rec, box, sent, meta, tmp):
+    """Put records of other shards into their boxes."""
+    shards = ld(meta, SHARDS)
+    row = ld(meta, ROW)
+    while x < end:
+        owner = owner_of(rec, x * R, ld(rec, x * R + HASH), shards, meta, tmp)
+        n = ld(sent, row * (shards + APART) + owner)
+        send(rec, x * R, box, ((row * shards + owner) * ld(meta, BOX) + n) * R)
+        sto(sent, row * (shards + APART) + owner, n + 1)
+        sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
+        x = x + 1
+    return 0
+
+def copy_counts(cnt, first, to):
+    a = 0
+    while a < 2 * NA:
+        sto(cnt, to + a, ld(cnt, first + a))
+        a = a + 1
+    return 0
+
+def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
     new goes to st, which may be the same."""
-    size = ld(meta, SIZE)
-    start = ld(meta, FROM)
-    shards = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
-    capacity = ld(meta, BOX)
-    row = ld(meta, ROW)
-    fullest = 0
+    sto(meta, FULLEST, 0)
     i = ld(meta, NEXT)
     end = min(ld(meta, END), i + ld(meta, BUDGET))
+    group = GROUP
     status = IS_EDGE
-    while i < end:
-        if ld(meta, COUNT) + MOST > ld(meta, ROOM) or fullest + MOST > capacity:
-            status = IS_GROW
-            break
-        a = 0
-        while a < 2 * NA:
-            sto(cnt, 3 * NA + a, ld(cnt, a))
-            a = a + 1
-        stop = min(i + BATCH, end)
-        m = 0
-        j = i
-        coming = IS_EDGE
-        while j < stop and coming == IS_EDGE:
-            if CONSTRAINED and ld32(src_par, start + j) < 0:
-                j = j + 1
-                continue
-            fetch(src, (start + j) * WIDTH, tmp, KEY)
-            unpack(tmp, KEY, tmp, OLD)
-            here = j * shards + me
-            e = expand(tmp, OLD, out, 0, tag, cnt, tmp)
-            if e < 0:
-                coming = IS_FAILED
-                sto(meta, CODE, e)
-                sto(meta, TARGET, 0)
-                sto(meta, SOURCE, here)
-                break
-            if e == 0 and ld(meta, DEADLOCK):
-                r = terminal(tmp, OLD, tmp)
-                if r != 1:
-                    coming = IS_STUCK
-                    if r < 0:
-                        coming = IS_FAILED
-                    sto(meta, CODE, r)
-                    sto(meta, TARGET, 0)
-                    sto(meta, SOURCE, here)
-            thorough = 0
-            if STILL and e > 0:
-                thorough = still(tmp, OLD, tmp) != 1
-            moves = 0
-            x = 0
-            while x < e:
-                sto(tmp, MOVES + moves, x)
-                moves = moves + (thorough | 1 - same(out, x * W, tmp, OLD))
-                x = x + 1
-            y = 0
-            while y < moves:
-                x = ld(tmp, MOVES + y)
-                y = y + 1
-                if STEPPING:
-                    if thorough:
-                        r = all_steps(tmp, OLD, out, x * W, tmp)
-                    else:
-                        r = steps(tmp, OLD, out, x * W, ld32(tag, x), tmp)
-                    if r != 1:
-                        coming = IS_FAILED if r < 0 else IS_BROKEN_STEP
-                        copy(out, x * W, tmp, SAVED)
-                        sto(meta, CODE, r)
-                        sto(meta, TARGET, 1)
-                        sto(meta, SOURCE, here)
-                        break
-                if SYMMETRIC:
-                    canonical(out, x * W, tmp)
-                if NARROWED:
-                    r = kept(out, x * W)
-                    if r != 0:
-                        coming = IS_FAILED
-                        sto(meta, CODE, r)
-                        sto(meta, TARGET, 0)
-                        sto(meta, SOURCE, here)
-                        break
-                pack(out, x * W, rec, m * R)
-                h = hash_record(rec, m * R, tmp)
-                sto(rec, m * R + HASH, h)
-                sto(rec, m * R + HASH + 1, here | ld32(tag, x) << 32)
-                if shards == 1:
-                    prefetch(tab, 8 * place(h, size))
-                    m = m + 1
-                else:
-                    # Written to a box whoever owns it: a jump on the hash cannot be foreseen.
-                    owner = owner_of(rec, m * R, h, shards, meta, tmp)
-                    prefetch(tab, 8 * place(h, size) * (owner == me))
-                    n = ld(sent, row * (shards + APART) + owner)
-                    send(rec, m * R, box, ((row * shards + owner) * capacity + n) * R)
-                    sto(sent, row * (shards + APART) + owner, n + (owner != me))
-                    fullest = max(fullest, n + 1)
-                    m = m + (owner == me)
-            j = j + 1
-        status = insert(st, par, act, tab, meta, cnt, rec, 0, m, more, tmp)
-        if status != IS_EDGE:
-            break
-        i = j
-        if coming != IS_EDGE:
-            status = coming
-            break
-    sto(meta, NEXT, i)
+    while i < end and status == IS_EDGE:
+        if ld(meta, COUNT) + CROWD > ld(meta, ROOM) or ld(meta, FULLEST) + CROWD > ld(meta, BOX):
+            return IS_GROW
+        copy_counts(cnt, 0, 3 * NA)
+        stop = min(i + group, end)
+        n = grouped(src, src_par, meta, i, stop, tmp)
+        m = expanded(n, tab, meta, cnt, tmp)
+        if ld(meta, RANK) < 0:
+            copy_counts(cnt, 3 * NA, 0)
+            return IS_GROW
+        status = ld(meta, COMING)
+        if status != IS_EDGE and stop - i > 1:
+            copy_counts(cnt, 3 * NA, 0)
+            group = stop - i >> 1
+            status = IS_EDGE
+            continue
+        sto(meta, SOURCE, ld(tmp, PLACES))
+        mine = ordered(n, m, rec, tmp)
+        routed(mine, m, rec, box, sent, meta, tmp)
+        r = insert(st, par, act, tab, meta, cnt, rec, 0, mine, more, tmp)
+        if r != IS_EDGE:
+            return r
+        i = stop
+        sto(meta, NEXT, i)
     return status
 
-def recount(st, par, meta, cnt, out, tag, tmp, end):
+def recount(st, par, meta, cnt, tmp, end):
     """Count the steps from NEXT up to this position again."""
     i = ld(meta, NEXT)
-    start = ld(meta, FROM)
     while i < end:
-        if CONSTRAINED == 0 or ld32(par, start + i) >= 0:
-            fetch(st, (start + i) * WIDTH, tmp, KEY)
-            unpack(tmp, KEY, tmp, OLD)
-            expand(tmp, OLD, out, 0, tag, cnt, tmp)
+        n = grouped(st, par, meta, i, i + 1, tmp)
+        a = 0
+        while a < NA and taken(a, n, cnt, tmp) >= 0:
+            a = a + 1
         i = i + 1
     return 0
 

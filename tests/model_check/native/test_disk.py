@@ -40,7 +40,7 @@ from ...agree.test_shards import explored as shards_explored
 from ...agree.two_engines import loaded
 from .search.test_checkpoint import FIVE, PAXOS, SEVEN, counts, explored, figures
 
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True, cache=False)
+CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
 
 
 @pytest.fixture

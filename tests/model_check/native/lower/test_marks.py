@@ -44,7 +44,7 @@ from ....agree.test_shards import CONSTRAINED
 from ....agree.two_engines import loaded
 from ..search.test_checkpoint import FIVE, PAXOS, figures
 
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True, cache=False)
+CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
 SEED = 0x5EED
 
 

@@ -52,6 +52,12 @@ def test_a_quorum_is_a_mask() -> None:
     check("\n\n".join(parts) + "\n", "native/single_decree_parts.py")
 
 
+def test_a_guard_stands_before_the_parameters_that_it_does_not_need() -> None:
+    """That nothing is proposed in a ballot is asked once for both values."""
+    proposing = function(generated(PAXOS, "agreement"), "act_2")
+    assert (proposing.count("\n    if "), proposing.count("o = o + 1")) == (2, 4)
+
+
 def test_only_claims_about_what_was_written_are_asked() -> None:
     """A proposal can break no claim about promises, and a promise none about votes."""
     asked = function(generated(PAXOS, "validity", "promises_truthful"), "check").split("if a == ")

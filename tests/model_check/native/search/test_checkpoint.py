@@ -24,14 +24,11 @@ from typing import Any
 
 import pytest
 
-from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
-from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.machine import Compiled
 from ballotproof.model_check.native.search import checkpoint, levels, store
-from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.consensus import Value
@@ -40,6 +37,8 @@ from ballotproof.spec.lang.errors import CheckpointError, UsageError
 from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
+from ..kept import native, system_of
+
 FIVE = Model(name="5", protocol=TwoPhase, sizes={ResourceManager: 5})
 PAXOS = Model(name="2 ballots", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 2, Value: 2})
 
@@ -47,7 +46,7 @@ PAXOS = Model(name="2 ballots", protocol=SingleDecree, sizes={Acceptor: 3, Ballo
 def explored(
     model: Model, resources: Resources | None = None, limits: Limits | None = None
 ) -> Exploration:
-    system = Interpreter(read(model.protocol, model), model)
+    system = system_of(model)
     claims = Claims(system, deadlock=model.deadlock)
     return native(
         system,

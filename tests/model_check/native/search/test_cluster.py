@@ -21,21 +21,19 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.progress import progress_text
-from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore import search
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration, Limits, Report, Why
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.search import cluster, member
 from ballotproof.model_check.native.search.cluster import Clustered, Spread
-from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.lang.model import Model
 
 from .. import fake_ray
 from ..fake_ray import FakeRay
+from ..kept import native, system_of
 
 NEEDS_RAY = pytest.mark.skipif(
     importlib.util.find_spec("ray") is None, reason="Ray is not installed: make test-scale"
@@ -59,7 +57,7 @@ def searched(
 ) -> Exploration:
     """By one process, or by workers."""
     model = find(identity)[0].model if isinstance(identity, str) else identity
-    system = Interpreter(read(model.protocol, model), model)
+    system = system_of(model)
     selected = None if model.properties is None else set(model.properties)
     return native(
         system,

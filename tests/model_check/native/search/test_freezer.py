@@ -2,34 +2,33 @@
 
 import random
 from array import array
+from unittest.mock import Mock
 
 import pytest
 
-from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.lower.packing import Packing
+from ballotproof.model_check.native.machine import emit
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
 from ballotproof.model_check.native.program import frozen
-from ballotproof.model_check.native.program.table import TABLE
 from ballotproof.model_check.native.search import freezer, levels, store
 from ballotproof.model_check.native.search.freezer import Freezer
-from ballotproof.model_check.native.search.search import native
 
 from ....agree.test_native import agree
-from ....agree.test_shards import CONSTRAINED
+from ..kept import native, system_of
 from .test_checkpoint import FIVE, figures
+from .test_search import Broken, counting
 
 
 @pytest.fixture(autouse=True)
 def at_once(monkeypatch):
-    """All that can be is frozen, dictionaries overflow, and tables are made anew on the way."""
-    for name in ("FROM_BYTES", "FROM_STATES", "SHORTEST"):
+    """All that can be is frozen, and tables are made anew on the way."""
+    for name in ("FROM_BYTES", "FROM_STATES"):
         monkeypatch.setattr(freezer, name, 0)
     monkeypatch.setattr(freezer, "AT_ONCE", 128)
-    monkeypatch.setattr(frozen, "ENTRIES", 128)
     monkeypatch.setattr(store, "STATES", 64)
     made = []
     monkeypatch.setattr(store, "Freezer", lambda *given: made.append(Freezer(*given)) or made[-1])
@@ -37,23 +36,27 @@ def at_once(monkeypatch):
 
 
 def filled(size, keys, parents, *, compiled=True):
-    figures = {**frozen.constants(size), "STRIDE": size, "COLUMN": 0, "NUMBER": (1 << 32) - 1}
+    figures = {**frozen.constants(size), "STRIDE": size, "NUMBER": (1 << 32) - 1}
     text = "".join(f"{name} = {x}\n" for name, x in figures.items())
-    text += f"{Packing.dense((8,) * size).text()}\n{TABLE}{frozen.FROZEN}"
+    text += f"{Packing.dense((8,) * size).text()}\n{frozen.FROZEN}"
     names = ("freeze", "thaw", "known")
-    code = Compiled(text, checked=True, exported=names) if compiled else Interpreted(text)
-    memories = code.memory(len(keys) // 8 + 2), code.memory(len(parents) // 4, half=True)
+    code = (
+        Compiled(text, checked=True, cache=False, exported=names) if compiled else Interpreted(text)
+    )
+    memories = code.memory(len(keys) // 8 + 2), code.memory(len(parents) // 4 + 1, half=True)
     for memory, data in zip(memories, (keys, parents), strict=True):
         code.view(memory, 0, len(data))[:] = data
     made = Freezer(code, size)
     for end in (len(parents) // 12, len(parents) // 4):
-        made.freeze(*memories, end, code.memory(64), 1)
+        made.freeze(*memories, end, 1)
     return code, made, memories
 
 
-@pytest.mark.parametrize("compiled", [False, True])
+@pytest.mark.parametrize("compiled", [False, True, "without BMI2"])
 @pytest.mark.parametrize("size", [1, 7, 8, 14, 21])
-def test_any_keys_come_back_and_no_others_are_known(size, compiled):
+def test_any_keys_come_back_and_no_others_are_known(size, compiled, monkeypatch):
+    if compiled == "without BMI2":
+        monkeypatch.setattr(emit, "llvm", Mock(wraps=emit.llvm, get_host_cpu_features=dict))
     chance = random.Random(size)
     values = [b"\0", b"\0\xff", b"\xff", bytes(range(256)), bytes(range(256)), b"\0\xff", b"\1\2"]
     keys = [bytes(chance.choices(values[i // 64], k=size)) for i in range(420)]
@@ -66,7 +69,7 @@ def test_any_keys_come_back_and_no_others_are_known(size, compiled):
         its_keys, its_parents, states = made.thawed(memories[1], first, 420)
         assert bytes(code.view(its_keys, 0, states * size)) == b"".join(keys[first:][:states])
         assert [its_parents[i] for i in range(states)] == list(parents[first:][:states])
-    record = code.memory(3)
+    record = code.memory(4)
     for number, key in enumerate(keys):
         other = (int.from_bytes(key) ^ 1 << number % (8 * size)).to_bytes(size)
         for asked in (key, other):
@@ -92,15 +95,15 @@ def test_pages_that_are_given_back_hold_nothing_that_is_needed(monkeypatch):
 def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
     monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 100)
     broken = find("broken.paxos_own_value/3-acceptors-2-ballots")[0]
-    for found in (CONSTRAINED, broken):
-        agree(found.model, Limits(), Compiled, None, Resources(threads=threads))
+    for model, claims in ((counting(3, 3, protocol=Broken), ()), (broken.model, None)):
+        agree(model, Limits(), Compiled, claims, Resources(threads=threads))
         assert at_once[-1].count
 
 
 @pytest.mark.parametrize("held", [3_000, 1 << 30])
 def test_they_go_to_disk_and_into_checkpoints_as_they_were(held, tmp_path, monkeypatch, at_once):
     def searched(most=None, **resources):
-        system = system_of(FIVE, Engine.NATIVE)
+        system = system_of(FIVE)
         return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
 
     whole = searched()

@@ -4,7 +4,6 @@ import random
 
 import pytest
 
-from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
@@ -12,9 +11,9 @@ from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.machine.machine import Compiled
 from ballotproof.model_check.native.search import home, levels
 from ballotproof.model_check.native.search.checkpoint import read_header
-from ballotproof.model_check.native.search.search import native
 
 from ....agree.test_native import agree
+from ..kept import native, system_of
 from .test_checkpoint import FIVE, figures
 
 
@@ -26,7 +25,7 @@ def early(monkeypatch):
 
 
 def searched(most=None, **resources):
-    system = system_of(FIVE, Engine.NATIVE)
+    system = system_of(FIVE)
     return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
 
 

@@ -36,7 +36,6 @@ from ballotproof.model_check.frontend.discover import find, shipped
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.flow import kinds_of
-from ballotproof.model_check.native.machine.interface import SPARE_TAGS
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.model_check.native.program.programs import made_program
 from ballotproof.model_check.native.search import walks as native
@@ -92,7 +91,7 @@ class Order:
         source, memory, layout = self.source, self.code.memory, self.source.layout
         whole = self.system.cells.whole
         out = memory(source.successors * source.words)
-        tags = memory(source.successors + SPARE_TAGS, half=True)
+        tags = memory(source.successors, half=True)
         st = memory(source.words)
         for i, word in enumerate(layout.pack(whole(cells_of(state)))):
             st[i] = word

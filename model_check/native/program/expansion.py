@@ -1,0 +1,259 @@
+"""What a program does with the frontier: find the successors of a *group* of states.
+
+One action is taken in all states of the group before the next one is. So the processor foresees
+which code comes next, and has it at hand. The successors are then put in the order of their states,
+which makes the size of a group a matter of speed alone. A group in which something goes wrong, or
+which has too many successors, is tried again at half its size, down to one state.
+
+Scratch memory has, for each state of the group, its words (OLDS), its place in the level (PLACES),
+and a word (STEPS) with how many records it has and, in the upper half, whether it has a step. The
+records of other shards count for one state more.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+__all__ = ["EXPANSION", "constants"]
+
+GROUP = 64
+"""States in a group at most."""
+CROWD = 1 << 10
+"""A group has room for so many successors, or for those of one state."""
+
+
+def constants(
+    scratch: Callable[[int], int], words: int, record: int, successors: int, most: int
+) -> dict[str, int]:
+    """For states with so many successors at most, when ``most`` can be inserted at once."""
+    crowd = min(most, max(CROWD, successors))
+    return {
+        "GROUP": GROUP,
+        "CROWD": crowd,
+        "ONE_OF_W": -(-(1 << 32) // words),
+        "OLDS": scratch(GROUP * words),
+        "PLACES": scratch(GROUP),
+        "STEPS": scratch(GROUP + 1),
+        "THOROUGH": scratch(GROUP),
+        "BEGINS": scratch(crowd + 1),
+        "MOVES": scratch(crowd),
+        "ORDER": scratch(crowd),
+        "MADE": scratch(crowd * record),
+        "OUT": scratch((crowd + successors) * words),
+    }
+
+
+EXPANSION = '''
+def grouped(src, src_par, meta, i, stop, tmp):
+    """Unpack the states at these positions that lie within the constraint; how many."""
+    start = ld(meta, FROM)
+    n = 0
+    while i < stop:
+        fetch(src, (start + i) * WIDTH, tmp, KEY)
+        unpack(tmp, KEY, tmp, OLDS + n * W)
+        sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
+        sto(tmp, STEPS + n, 0)
+        if STILL:
+            sto(tmp, THOROUGH + n, still(tmp, OLDS + n * W, tmp) != 1)
+        n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
+        i = i + 1
+    return n
+
+def taken(a, n, cnt, tmp):
+    """Take an action in all n states; how many steps there are, more than CROWD if too many, or
+    why it could not go on. BEGINS names each state at its first step, and is 0 at the others."""
+    o = OUT
+    x = 0
+    enabled = 0
+    j = 0
+    while j < n:
+        sto(tmp, BEGINS + x, j)
+        e = perform(a, tmp, OLDS + j * W, tmp, o, tmp)
+        if e < 0 or e > OUT + CROWD * W:
+            while x >= 0:
+                sto(tmp, BEGINS + x, 0)
+                x = x - 1
+            return min(e, CROWD + 1)
+        enabled = enabled + (e > o)
+        o = e
+        x = (o - OUT) * ONE_OF_W >> 32
+        j = j + 1
+    sto(tmp, BEGINS + x, 0)
+    sto(cnt, a, ld(cnt, a) + x)
+    sto(cnt, NA + a, ld(cnt, NA + a) + enabled)
+    return x
+
+def moving(end, tmp):
+    """List those of so many steps that change their state, each with that state; how many."""
+    moves = 0
+    j = 0
+    x = 0
+    while x < end:
+        j = max(j, ld(tmp, BEGINS + x))
+        sto(tmp, BEGINS + x, 0)
+        sto32(tmp, 2 * (STEPS + j) + 1, 1)
+        sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
+        sto32(tmp, 2 * (MOVES + moves) + 1, j)
+        differs = 1 - equal(tmp, OUT + x * W, tmp, OLDS + j * W, W)
+        moves = moves + (differs | ld(tmp, THOROUGH + j) if STILL else differs)
+        x = x + 1
+    return moves
+
+def stopped(meta, status, code, target):
+    sto(meta, CODE, code)
+    sto(meta, TARGET, target)
+    sto(meta, COMING, IS_FAILED if code < 0 else status)
+    return 0
+
+def recorded(a, moves, m, tab, meta, tmp):
+    """Judge the steps that are listed, and make records of them from number m on; their end."""
+    size = ld(meta, SIZE)
+    shards = ld(meta, SHARDS)
+    wanted = ld(meta, RANK)
+    y = 0
+    while y < moves:
+        t = ld32(tmp, 2 * (MOVES + y))
+        j = ld32(tmp, 2 * (MOVES + y) + 1)
+        if STEPPING:
+            if STILL and ld(tmp, THOROUGH + j):
+                r = all_steps(tmp, OLDS + j * W, tmp, t, tmp)
+            else:
+                r = steps(tmp, OLDS + j * W, tmp, t, a, tmp)
+            if r != 1:
+                copy(tmp, t, tmp, SAVED)
+                stopped(meta, IS_BROKEN_STEP, r, 1)
+                break
+        if SYMMETRIC:
+            canonical(tmp, t, tmp)
+        if NARROWED:
+            r = kept(tmp, t)
+            if r != 0:
+                stopped(meta, IS_FAILED, r, 0)
+                break
+        if RANKED and wanted and rank(tmp, t) != wanted:
+            sto(meta, RANK, -1)
+        k = MADE + m * R
+        pack(tmp, t, tmp, k)
+        h = hash_record(tmp, k, tmp)
+        prefetch(tab, 8 * place(h, size))
+        sto(tmp, k + HASH, h)
+        sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
+        if shards > 1:
+            j = max(j, GROUP * (owner_of(tmp, k, h, shards, meta, tmp) != ld(meta, SHARD)))
+        sto(tmp, ORDER + m, j)
+        sto32(tmp, 2 * (STEPS + j), ld32(tmp, 2 * (STEPS + j)) + 1)
+        m = m + 1
+        y = y + 1
+    return m
+
+def expanded(n, tab, meta, cnt, tmp):
+    """Make the records of a group; how many. COMING says what has stopped it."""
+    sto(meta, COMING, IS_EDGE)
+    m = 0
+    a = 0
+    while a < NA:
+        e = taken(a, n, cnt, tmp)
+        if e < 0 or e > CROWD:
+            return stopped(meta, IS_GROW, e, 0)
+        moves = moving(e, tmp)
+        if m + moves > CROWD:
+            return stopped(meta, IS_GROW, 0, 0)
+        if moves and ld(meta, COMING) == IS_EDGE:
+            m = recorded(a, moves, m, tab, meta, tmp)
+        a = a + 1
+    j = 0
+    while ld(meta, DEADLOCK) and j < n:
+        if ld(tmp, STEPS + j) == 0:
+            r = terminal(tmp, OLDS + j * W, tmp)
+            if r != 1:
+                return stopped(meta, IS_STUCK, r, 0)
+        j = j + 1
+    return m
+
+def ordered(n, m, rec, tmp):
+    """Put m records in the order of their n states, and those of other shards last; where these
+    begin."""
+    at = 0
+    j = 0
+    while j < n:
+        moves = ld32(tmp, 2 * (STEPS + j))
+        sto(tmp, STEPS + j, at)
+        at = at + moves * R
+        j = j + 1
+    sto(tmp, STEPS + GROUP, at)
+    mine = div(at, R)
+    x = 0
+    while x < m:
+        j = STEPS + ld(tmp, ORDER + x)
+        at = ld(tmp, j)
+        sto(tmp, j, at + R)
+        send(tmp, MADE + x * R, rec, at)
+        x = x + 1
+    sto(tmp, STEPS + GROUP, 0)
+    return mine
+
+def routed(x, end, rec, box, sent, meta, tmp):
+    """Put records of other shards into their boxes."""
+    shards = ld(meta, SHARDS)
+    row = ld(meta, ROW)
+    while x < end:
+        owner = owner_of(rec, x * R, ld(rec, x * R + HASH), shards, meta, tmp)
+        n = ld(sent, row * (shards + APART) + owner)
+        send(rec, x * R, box, ((row * shards + owner) * ld(meta, BOX) + n) * R)
+        sto(sent, row * (shards + APART) + owner, n + 1)
+        sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
+        x = x + 1
+    return 0
+
+def copy_counts(cnt, first, to):
+    a = 0
+    while a < 2 * NA:
+        sto(cnt, to + a, ld(cnt, first + a))
+        a = a + 1
+    return 0
+
+def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
+    """Expand states of src until something is to be done in Python; a number of Status. What is
+    new goes to st, which may be the same."""
+    sto(meta, FULLEST, 0)
+    i = ld(meta, NEXT)
+    end = min(ld(meta, END), i + ld(meta, BUDGET))
+    group = GROUP
+    status = IS_EDGE
+    while i < end and status == IS_EDGE:
+        if ld(meta, COUNT) + CROWD > ld(meta, ROOM) or ld(meta, FULLEST) + CROWD > ld(meta, BOX):
+            return IS_GROW
+        copy_counts(cnt, 0, 3 * NA)
+        stop = min(i + group, end)
+        n = grouped(src, src_par, meta, i, stop, tmp)
+        m = expanded(n, tab, meta, cnt, tmp)
+        if ld(meta, RANK) < 0:
+            copy_counts(cnt, 3 * NA, 0)
+            return IS_GROW
+        status = ld(meta, COMING)
+        if status != IS_EDGE and stop - i > 1:
+            copy_counts(cnt, 3 * NA, 0)
+            group = stop - i >> 1
+            status = IS_EDGE
+            continue
+        sto(meta, SOURCE, ld(tmp, PLACES))
+        mine = ordered(n, m, rec, tmp)
+        routed(mine, m, rec, box, sent, meta, tmp)
+        r = insert(st, par, act, tab, meta, cnt, rec, 0, mine, more, tmp)
+        if r != IS_EDGE:
+            return r
+        i = stop
+        sto(meta, NEXT, i)
+    return status
+
+def recount(st, par, meta, cnt, tmp, end):
+    """Count the steps from NEXT up to this position again."""
+    i = ld(meta, NEXT)
+    while i < end:
+        n = grouped(st, par, meta, i, i + 1, tmp)
+        a = 0
+        while a < NA and taken(a, n, cnt, tmp) >= 0:
+            a = a + 1
+        i = i + 1
+    return 0
+'''

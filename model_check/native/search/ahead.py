@@ -1,0 +1,55 @@
+"""Tables made ready for a level: large enough, and without the states that cannot be met again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ..machine.interface import Meta
+from ..program.rank import rank_of
+from .checkpoint import Archive
+from .store import Shard
+from .team import Team
+
+__all__ = ["Ahead"]
+
+WIDE = 10_000
+"""A level of fewer states in each shard is not worth preparing for."""
+SORTED = 150_000
+"""Nor one of fewer in all worth sorting."""
+
+
+class Ahead:
+    """Of a search whose states have a rank (:mod:`..program.rank`) if bits are ``counted``."""
+
+    def __init__(
+        self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] = ()
+    ) -> None:
+        ranks = {rank_of(words, counted) for words in initial if counted}
+        self._rank = ranks.pop() if len(ranks) == 1 else None
+
+    def level(self, shards: list[Shard], team: Team, spare: int, archive: Archive | None) -> None:
+        """Begin the next level in all shards at once, each with its share of the spare bytes."""
+        if self._rank is not None:
+            self._rank += 1
+            for shard in shards:
+                shard.meta[Meta.RANK] = self._rank
+        share, large = spare // len(shards), sum(s.size for s in shards) >= SORTED
+
+        def ready(shard: Shard) -> None:
+            if self._rank is not None:
+                shard.sweep()
+                written = archive is not None and archive.written(shard.number) > shard.first
+                fits = 2 * shard.size * (shard.source.stride + 4) <= share
+                if large and fits and not written and shard.marks is None:
+                    shard.sort()
+            shard.grown(shard.used() + share // 2, early=True)
+
+        if max(s.size for s in shards) >= WIDE:
+            team.each(ready, shards)
+
+    def keep_true(self, shards: list[Shard]) -> None:
+        """Give up ranks once a successor has had another one than that of its level."""
+        if any(s.meta[Meta.RANK] < 0 for s in shards):
+            self._rank = None
+            for shard in shards:
+                shard.recall()

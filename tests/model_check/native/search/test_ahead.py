@@ -1,0 +1,106 @@
+"""No search can tell that levels leave the table, are sorted, or are expanded in groups."""
+
+import random
+from array import array
+
+import pytest
+
+from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.native.lower.packing import Packing
+from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.program import expansion
+from ballotproof.model_check.native.program.sorting import sorting
+from ballotproof.model_check.native.search import ahead, freezer, levels, store
+from ballotproof.model_check.native.search.search import native
+from ballotproof.spec.lang import Model, Protocol, Set, action, invariant, require
+
+from ....agree.test_native import agree
+from .test_checkpoint import PAXOS, explored, figures
+from .test_search import Broken, Node, counting, interpreter
+
+
+class Gathering(Protocol):
+    """Each step adds an element, until one leads back to the start."""
+
+    here: Set[Node]
+
+    def init(self) -> None:
+        self.here = Set()
+
+    @action
+    def come(self, x: Node) -> None:
+        self.here.add(x)
+
+    @action
+    def break_up(self) -> None:
+        require(len(self.here) == 6)
+        self.here = Set()
+
+    @invariant
+    def somebody_is_missing(self) -> bool:
+        return any(x not in self.here for x in Node)
+
+
+@pytest.fixture
+def swept(monkeypatch):
+    """All is done from the first level on; how many states had left the table at each sorting."""
+    past, sort = [], store.Shard.sort
+    monkeypatch.setattr(store.Shard, "sort", lambda s: past.append(s.past) or sort(s))
+    monkeypatch.setattr(store, "STATES", 64)
+    monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 30)
+    monkeypatch.setattr(levels, "BUDGET", 100)
+    monkeypatch.setattr(ahead, "WIDE", 0)
+    monkeypatch.setattr(ahead, "SORTED", 0)
+    monkeypatch.setattr(freezer, "FROM_STATES", 0)
+    monkeypatch.setattr(freezer, "FROM_BYTES", 0)
+    return past
+
+
+@pytest.mark.parametrize("threads", [1, 3])
+def test_a_step_that_leads_back_brings_all_states_back(threads, swept):
+    model = Model(name="m", protocol=Gathering, sizes={Node: 8})
+    for claims in ((), None):
+        swept.clear()
+        agree(model, Limits(), Interpreted, claims, Resources(threads=threads))
+        assert sum(swept[-threads:]) == 256 - 8 - 1
+
+
+@pytest.mark.parametrize(("threads", "held"), [(1, 1 << 30), (2, 1 << 30), (2, 700)])
+def test_with_checkpoints_and_disk(threads, held, request, tmp_path, monkeypatch):
+    whole = figures(explored(PAXOS))
+    swept = request.getfixturevalue("swept")
+    monkeypatch.setattr(store, "MOST_HELD", held)
+    assert figures(explored(PAXOS, Resources(threads=threads))) == whole
+    assert max(swept) > 300
+    often = Resources(threads=threads, checkpoint=tmp_path, every_s=0.0)
+    explored(PAXOS, often, Limits(states=3_000))
+    assert figures(explored(PAXOS, Resources(checkpoint=tmp_path, resume=True))) == whole
+
+
+@pytest.mark.parametrize("size", [1, 7, 8, 14, 25])
+def test_sorting_is_stable_and_touches_no_other_level(size):
+    chance = random.Random(size)
+    bits = sum(1 << i for i in chance.sample(range(8 * size), 5))
+    text = f"STRIDE = {size}\nKEY = 0\n{Packing.dense((8,) * size).text()}\n{sorting(bits)}"
+    code = Compiled(text, checked=True)
+    states = [chance.randbytes(size) for _ in range(100)]
+    keys, parents = code.memory(25 * size), code.memory(200, half=True)
+    code.view(keys, 0, 100 * size)[:] = b"".join(states)
+    code.view(parents, 0, 400)[:] = array("i", range(100)).tobytes()
+    code.function("sort")(keys, parents, 9, 100, code.memory(32, half=True), code.memory(4))
+    level = sorted(range(9, 100), key=lambda i: int.from_bytes(states[i], "little") & bits)
+    assert [parents[i] for i in range(100)] == [*range(9), *level]
+    assert code.view(keys, 0, 100 * size) == b"".join(states[parents[i]] for i in range(100))
+
+
+@pytest.mark.parametrize("claims", [(), ("above_minus_two",), ("no_second_message",)])
+def test_groups_find_what_single_states_do(claims, monkeypatch):
+    system, found = interpreter(counting(2, protocol=Broken)), []
+    for group, crowd in ((1, 1), (64, 1), (64, 1_000)):
+        monkeypatch.setattr(expansion, "GROUP", group)
+        monkeypatch.setattr(expansion, "CROWD", crowd)
+        result = native(system, Claims(system, claims), code=Interpreted)
+        found.append((figures(result), result.findings))
+    assert found[0] == found[1] == found[2]

@@ -1,0 +1,72 @@
+"""A search that is widened on the way ends as one that has had room from the start."""
+
+import pytest
+
+from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.native.lower import layout
+from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.search import freezer, levels, reached, search
+from ballotproof.model_check.native.search.search import native
+
+from ....agree.random_specs import from_seed
+from ....agree.settings import quickly
+from ....agree.test_native import agree
+from ....agree.two_engines import loaded
+from .test_checkpoint import figures
+from .test_search import Broken, counting, interpreter
+
+
+@pytest.fixture
+def rewritten(monkeypatch):
+    """Nothing is sampled, and nothing is too little to go on from; the states of each time."""
+    states, rewrite = [], reached._rewrite
+    monkeypatch.setattr(search, "sample", lambda system, bounds: None)
+    monkeypatch.setattr(reached, "WORTH", 1)
+    monkeypatch.setattr(reached, "WINDOW", 50)
+    monkeypatch.setattr(reached, "_rewrite", lambda *x: states.append(x[2]) or rewrite(*x))
+    monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 30)
+    monkeypatch.setattr(freezer, "FROM_STATES", 0)
+    monkeypatch.setattr(freezer, "FROM_BYTES", 0)
+    return states
+
+
+@pytest.mark.parametrize(("threads", "symmetric"), [(1, False), (3, True)])
+def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
+    system = interpreter(counting(3, nodes=2 + symmetric))
+    symmetry = system.symmetry() if symmetric else None
+
+    def searched(most=None, **more):
+        options = {"symmetry": symmetry, "resources": Resources(threads=threads, **more)}
+        return native(system, Claims(system), Limits(states=most), code=Interpreted, **options)
+
+    whole = searched()
+    rewritten = request.getfixturevalue("rewritten")
+    assert searched(150, checkpoint=tmp_path).states == 150
+    assert figures(searched(checkpoint=tmp_path, resume=True)) == figures(whole)
+    assert max(rewritten) > 10
+
+
+def test_a_counterexample_leads_through_rewritten_states(rewritten):
+    agree(counting(2, protocol=Broken), Limits(), Interpreted, ("no_second_message",))
+    assert rewritten
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("bits", [100, 384])
+def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
+    monkeypatch.setattr(layout, "LARGEST_SET_BITS", bits)
+    (found,) = find("raft.replication/2-servers-2-terms-log-2")
+    agree(found.model, Limits(states=3_000), Compiled, (), Resources(threads=1))
+    assert max(rewritten) > 200
+
+
+@pytest.mark.parametrize("seeds", [5, pytest.param(150, marks=pytest.mark.slow)])
+def test_random_specifications(seeds, rewritten):
+    for seed in range(seeds):
+        print("seed", seed)
+        with loaded(from_seed(seed).text) as (model,), quickly(seed):
+            agree(model, Limits(states=100), Interpreted, (), Resources(threads=1 + seed % 2))
+    assert rewritten
