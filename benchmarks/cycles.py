@@ -29,11 +29,11 @@ from .search import measured
 __all__ = ["by_function", "by_thread"]
 
 PARTS = {
-    "actions": r"act_.*|expand",
-    "packing and hashing": r"run|same|pack|unpack|kept",
-    "looking up and storing": r"insert",
-    "growing the table": r"rehash|thaw",
-    "compressing": r"freeze",
+    "actions": r"act_.*|taken",
+    "packing and hashing": r"run|expanded|grouped|moving|recorded|ordered|pack|unpack|kept",
+    "looking up and storing": r"insert|doubtful",
+    "renewing the table": r"rehash|thaw|empty|sort",
+    "compressing": r"freeze|squeezed",
     "claims": r".*",
 }
 """The functions of each; small ones count where they are called."""

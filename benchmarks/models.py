@@ -58,6 +58,7 @@ MODELS: dict[str, Model] = {
     "paxos-4x4": paxos(4, 4),
     "two-phase-5": two_phase(5),
     "two-phase-8": two_phase(8),
+    "two-phase-9": two_phase(9),
     "raft-2x3": raft(2, 3, 1),
     "raft-3x2": raft(3, 2, 1),
     "raft-3x3": raft(3, 3, 1, BagNetwork(capacity=2, loses=True)),

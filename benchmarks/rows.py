@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import tempfile
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
 from . import cycles, histories, others, programs, proof_rows, reduction, spin, tla, tlc, variants
 from .models import SAME, Same
@@ -123,9 +124,12 @@ def two_threads(settings: Settings) -> list[Row]:
     """One and two threads in turns, so that whatever else the machine does meets both."""
     one: list[float] = []
     two: list[float] = []
+    apart: list[float] = []
     for _ in range(settings.repeats):
         one.append(search("paxos-4", threads=1).wall_s)
         two.append(search("paxos-4", threads=2).wall_s)
+        with ThreadPoolExecutor(2) as pool:
+            apart.append(2 * one[-1] / max(x.wall_s for x in pool.map(search, ["paxos-4"] * 2)))
     times = Spread(tuple(a / b for a, b in zip(one, two, strict=True)))
     load = os.getloadavg()[0]
     return [
@@ -135,24 +139,26 @@ def two_threads(settings: Settings) -> list[Row]:
             "1.75",
             "1.9",
             f"load of the machine {load:.1f}, {os.cpu_count()} processors",
-        )
+        ),
+        Row(
+            "two such searches in processes of their own over one: what the machine allows",
+            Spread(tuple(apart)).shown(2, "times"),
+        ),
     ]
 
 
 def memory(settings: Settings) -> list[Row]:
-    """Python and LLVM take the same whatever the model, so the larger one says more."""
+    """Python and LLVM take the same whatever the model, so the larger ones say more. Raft also
+    keeps the states just beyond its constraint, which are not counted."""
     del settings
-    fixed = search("paxos-2").peak_bytes
     return [
         Row(
-            f"Paxos ({name}, {found.states:,} states), bytes each, the whole process at its peak",
-            f"{found.peak_bytes / found.states:.1f}; "
-            f"{(found.peak_bytes - fixed) / found.states:.1f} "
-            f"without the {fixed >> 20} MiB that a small search takes too",
+            f"{name}, {found.states:,} states, bytes each, the whole process at its peak",
+            f"{found.peak_bytes / found.states:.1f}",
             "20",
             "10",
         )
-        for name in ("paxos-4", "paxos-4x4")
+        for name in ("paxos-4", "paxos-4x4", "two-phase-9", "raft-3x3")
         for found in [search(name)]
     ]
 

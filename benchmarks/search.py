@@ -17,6 +17,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.machine import Code, Compiled
+from ballotproof.model_check.native.search import reached
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.model import Model
 
@@ -84,13 +85,18 @@ def measured(model: Model, threads: int, symmetry: bool, claims: str) -> Searche
         compile_s = ready_s - before_s
         return made
 
-    found = native(
-        system,
-        Claims(system, selected),
-        code=code,
-        symmetry=system.symmetry() if symmetry else None,
-        resources=Resources(threads=threads),
-    )
+    # The clock runs from the last compiling on, so a widened search has to find all states anew.
+    worth, reached.WORTH = reached.WORTH, sys.maxsize
+    try:
+        found = native(
+            system,
+            Claims(system, selected),
+            code=code,
+            symmetry=system.symmetry() if symmetry else None,
+            resources=Resources(threads=threads),
+        )
+    finally:
+        reached.WORTH = worth
     end_s, end_wall_s = time.process_time(), time.monotonic()
     if found.findings or found.stopped is not None:
         raise AssertionError(f"the search did not end as it should: {found.findings}")

@@ -168,7 +168,7 @@ class Search:
         code = self.meta[CODE]
         if status == IS_FAILED and code <= -2:
             which, place = BOUNDS[-2 - code]
-            return f"there is no room ({which}) for {place}; the engine starts again with more"
+            return f"there is no room ({which}) for {place}; the engine goes on with more"
         return {
             IS_BROKEN: "the last state breaks an invariant",
             IS_BROKEN_STEP: "a step breaks what is claimed of steps",

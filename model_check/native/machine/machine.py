@@ -263,17 +263,20 @@ class Compiled:
         if not quick:
             self._translated.clear()
 
+    def _provide(self, name: str) -> None:
+        with self._lock:
+            if self.quick and self._left_s < 0:
+                self._load(self._exported, quick=False)
+            if name not in self._calls:
+                self._load((name,), quick=True)
+
     def function(self, name: str) -> Function:
         if name not in self._sizes:
             raise InternalError(f"the program has no function {name}")
 
         def run(*args: Any) -> int:
             if self.quick:
-                with self._lock:
-                    if self.quick and self._left_s < 0:
-                        self._load(self._exported, quick=False)
-                    if name not in self._calls:
-                        self._load((name,), quick=True)
+                self._provide(name)
             call, broken = self._calls[name]
             given = [x.address if isinstance(x, NativeMemory) else x for x in args]
             if self.quick:

@@ -49,6 +49,7 @@ def grouped(src, src_par, meta, i, stop, tmp):
     start = ld(meta, FROM)
     n = 0
     while i < stop:
+        prefetch(src, (start + i + GROUP) * WIDTH >> 3)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
         sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))

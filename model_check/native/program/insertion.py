@@ -149,6 +149,8 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
             count = count + 1
             enter(tab, size, h, count - 1)
         else:
+            prefetch(st, (count * STRIDE >> 3) + 64)
+            prefetch(par, (count >> 1) + 16)
             unpack(rec, k, tmp, NEW)
             counted = admitted(meta, inside, tmp)
             if counted > 1:

@@ -38,7 +38,7 @@ def dealt(
         begin.append([s.count for s in made])
         for shard in made:
             shard.meta[Meta.FROM] = shard.count
-            shard.reserve(shard.count + sum(end) - sum(level))
+            shard.make_room(shard.count, sum(end) - sum(level))
         # States of a level that are expanded come before those that are not.
         parts = [list(zip(level, end, strict=True))]
         current = halfway and len(begin) == len(starts) - 1

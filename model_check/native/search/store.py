@@ -260,10 +260,12 @@ class Shard:
             self.fill()
         self._settle_room()
 
-    def make_room(self, states: int) -> None:
-        """Make room for so many states that are about to be read; they are not in the table."""
-        self._enlarge(max(self.room, states + self.batch))
-        self.places = max(self.places, int((states + self.batch) / FULL) + 1)
+    def make_room(self, states: int, more: int = 0) -> None:
+        """Hold so many states that are not yet in the table, with room for more."""
+        needed = states + more + self.batch
+        if needed > self.room:
+            self._enlarge(max(2 * self.room, needed))
+        self.places = max(self.places, int(needed / FULL) + 1)
         self.meta[Meta.COUNT] = states
 
     def forget(self, files: Files) -> None:

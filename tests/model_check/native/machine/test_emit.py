@@ -228,3 +228,23 @@ def test_random_programs_mean_the_same(checked: bool, quick: bool) -> None:
         x, y = chance.randrange(-3, 9), chance.randrange(-3, 9)
         mine, theirs = (code.function(name)(code.memory(2), x, y) for code in codes)
         assert mine == theirs, (name, x, y)
+
+
+@pytest.mark.parametrize("words", [1, 2, 3, 4, 7, 9])
+def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
+    text = f"def run(p, q):\n    return equal(p, 1, q, 2, {words})\n"
+    text += f"def rehash(p, q):\n    return transfer(p, 1, q, 2, {words})\n"
+    for code in (Interpreted(text), Compiled(text), Compiled(text, quick=False)):
+        for at in range(words + 2):
+            p, q, inside = code.memory(words + 2), code.memory(words + 3), 1 <= at <= words
+            p[at] = -(1 << 63) >> at
+            assert code.function("run")(p, q) == (not inside)
+            code.function("rehash")(p, q)
+            assert q[at + 1] == p[at] * inside
+
+
+def test_the_compiler_works_after_it_has_given_back_its_pages() -> None:
+    code = Compiled("def run(x):\n    return x\ndef deal(x):\n    return x + 1\n", cache=False)
+    assert (code.shed(), code.shed()) == (True, False)
+    assert code.function("deal")(1) == 2
+    assert code.shed()

@@ -50,7 +50,7 @@ def swept(monkeypatch):
     monkeypatch.setattr(store.Shard, "sort", lambda s: past.append(s.past) or sort(s))
     monkeypatch.setattr(store, "STATES", 64)
     monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 30)
-    monkeypatch.setattr(levels, "BUDGET", 100)
+    monkeypatch.setattr(levels, "BUDGET", 300)
     monkeypatch.setattr(ahead, "WIDE", 0)
     monkeypatch.setattr(ahead, "SORTED", 0)
     monkeypatch.setattr(freezer, "FROM_STATES", 0)
