@@ -558,6 +558,8 @@ def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
             count = count + 1
             enter(tab, size, h, count - 1)
         else:
+            prefetch(st, (count * STRIDE >> 3) + 64)
+            prefetch(par, (count >> 1) + 16)
             unpack(rec, k, tmp, NEW)
             counted = admitted(meta, inside, tmp)
             if counted > 1:
@@ -753,6 +755,7 @@ def grouped(src, src_par, meta, i, stop, tmp):
     start = ld(meta, FROM)
     n = 0
     while i < stop:
+        prefetch(src, (start + i + GROUP) * WIDTH >> 3)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
         sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
