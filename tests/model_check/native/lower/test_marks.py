@@ -32,8 +32,8 @@ from ballotproof.model_check.native.lower import marks
 from ballotproof.model_check.native.lower.marks import Marks, marking
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.machine import Code, Compiled, Interpreted
+from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.search import levels, store
-from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import Unsupported
 
@@ -42,6 +42,7 @@ from ....agree.settings import quickly
 from ....agree.test_native import BY_MACHINE, agree, shortest
 from ....agree.test_shards import CONSTRAINED
 from ....agree.two_engines import loaded
+from ..kept import native, system_of
 from ..search.test_checkpoint import FIVE, PAXOS, figures
 
 CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
@@ -52,7 +53,8 @@ SEED = 0x5EED
 def always(monkeypatch: pytest.MonkeyPatch) -> None:
     """Marks of states that are shorter too."""
     monkeypatch.setattr(marks, "LEAST", 0)
-    monkeypatch.setenv("BALLOTPROOF_CACHE", "off")  # or other tests would get these programs
+    own = programs.own_text()  # under other names, or other tests would get these programs
+    monkeypatch.setattr(programs, "own_text", lambda: f"{own} always {marks.BITS}")
 
 
 @pytest.fixture
@@ -74,7 +76,7 @@ def explored(
     symmetric: bool = False,
     memory_bytes: int | None = None,
 ) -> Exploration:
-    system = Interpreter(read(model.protocol, model), model)
+    system = system_of(model)
     return native(
         system,
         Claims(system, deadlock=model.deadlock),
@@ -218,7 +220,7 @@ BROKEN = (
 @pytest.mark.parametrize("identity", BROKEN)
 def test_a_counterexample_is_as_short(identity: str, symmetric: bool) -> None:
     (found,) = [f for f in shipped() if f.identity == identity]
-    whole = explored(found.model, seed=None, code=Interpreted)
+    whole = explored(found.model, seed=None)
     for threads in (1, 2):
         few = explored(found.model, threads, symmetric=symmetric)
         assert few.halted

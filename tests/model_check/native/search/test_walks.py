@@ -98,8 +98,8 @@ class Order:
         end = self.code.function("expand")(
             st, 0, out, 0, tags, memory(5 * source.actions), memory(source.scratch)
         )
+        left = list(self.system.successors(state))  # which raises a mistake
         assert end >= 0
-        left = list(self.system.successors(state))
         packed = [(t.action, layout.pack(whole(cells_of(t.target)))) for t in left]
         made = []
         for x in range(end):
