@@ -150,7 +150,7 @@ soak: $(READY_DEV)  ## 50,000 random specifications by all engines: how many dis
 bench: $(READY_DEV)  ## measure speed, memory and proofs, beside TLC and Spin where installed (half an hour)
 	$(BIN)/python -m benchmarks $(ROWS) $(if $(MYPYVY),--mypyvy $(MYPYVY))
 
-agree-tlc: $(READY_DEV)  ## shipped specifications as TLA+ held against TLC, and read back (ten minutes; needs Java)
+agree-tlc: $(READY_DEV)  ## shipped specifications as TLA+ held against TLC, and read back (ten CPU minutes; needs Java)
 	$(BIN)/python -m tests.model_check.tla.agree
 
 kill-test: $(READY_DEV)  ## searches killed 200 times and taken up again (a minute or two)

@@ -371,12 +371,17 @@ def _find_in_module(place: str, name: str | None) -> list[Found]:
     extended = {base for p in protocols for base in p.__mro__[1:]}
     refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
     without = [p for p in protocols if p not in with_models | extended]
-    without = [p for p in without if p not in refined or Protocol not in p.__bases__]
+    without = [p for p in without if p not in refined or _has_claims(p)]
     found = models + [f for p in without for f in models_for(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
         named = [(f, f"{shown}::{f.model.protocol.__name__}") for f in found]
         return [replace(f, module=name) for f, name in named]
     return found
+
+
+def _has_claims(protocol: type[Protocol]) -> bool:
+    members = (x for cls in protocol.__mro__ for x in vars(cls).values())
+    return any(getattr(x, "__kind__", "action") != "action" for x in members)
 
 
 def _is_imported(module: ModuleType) -> bool:

@@ -15,6 +15,8 @@ from typing import get_args
 import pytest
 
 from ballotproof.model_check.backends.fol.signature import Style
+from ballotproof.model_check.check import check
+from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -27,7 +29,7 @@ from ballotproof.model_check.native.search import room
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import Model, Proof
-from ballotproof.spec.lang.errors import Unsupported
+from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 from .test_bounded import InGivenStates
 from .test_interpret_plain import chosen, explored
@@ -151,6 +153,17 @@ def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(write, "WRITTEN_OUT", 0)
         agree(model, Limits(states=40), Interpreted, checked=True, system=system)
         assert has_formulas(model) == (proved == "yes")
+
+
+@pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize(("example", "code"), [
+    ("self.group = frozenset({the(self.group | {a})})", "BP516"),
+    ("self.group = frozenset({the(self.group & {a})})", "BP516"),
+    ("self.n = self.total(self.log + self.log)", "BP518"),
+])  # fmt: skip
+def test_no_one_value_and_too_deep_are_mistakes(example: str, code: str, engine: Engine) -> None:
+    with loaded(text_of(example)) as (model,), pytest.raises(SpecError, match=code):
+        check(model, engine=engine)
 
 
 def test_the_table_leaves_nothing_out() -> None:

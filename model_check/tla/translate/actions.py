@@ -69,6 +69,7 @@ class Methods:
     def enter(self, m: Method) -> None:
         t = self.t
         t.used, t.facts, t.nexts, t.middle = {**self.drawn, **m.used}, m.facts, m.nexts, m.middle
+        t.work = 0
         t.state = "next" if self.first else "middle" if m.middle else "self"
 
     def of(self, e: s.Expr, scope: Scope, m: Method) -> list[Method]:
@@ -79,6 +80,7 @@ class Methods:
                 found = self.changed(e, scope, m) if self.changes(e, scope) else None
                 found = self.guarded(self.t.test(e, scope), m) if found is None else found
             except Never:
+                self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
                 return []
             if len(found) > MOST_METHODS:
                 raise beyond("an action with so many cases")

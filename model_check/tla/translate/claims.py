@@ -80,7 +80,7 @@ class Claims:
 
     def begin(self) -> None:
         t = self.t
-        t.nexts, t.state, t.used, t.facts = None, "self", {}, {}
+        t.nexts, t.state, t.used, t.facts, t.work = None, "self", {}, {}, 0
 
     def add(self, mark: str, claim: Claim) -> None:
         """``mark`` is that of a state predicate; none for a property."""

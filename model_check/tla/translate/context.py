@@ -56,6 +56,7 @@ class Context:
         self.used: Mapping[str, Type] = {}
         self.facts: Mapping[str, Type] = {}
         self.risks = 0
+        self.spelling = False  # a string is used as a sequence, unless it turns out to be None
 
     # ------------------------------------------------------------------------------- names
     @contextmanager

@@ -40,6 +40,8 @@ __all__ = ["Texts"]
 
 DEEPEST = 60
 LONGEST = 20_000
+MOST_PARTS = 30_000
+"""Of one claim or conjunct: what is written out in place can double with each definition."""
 
 
 class Texts(Values):
@@ -61,6 +63,8 @@ class Texts(Values):
         self.in_place: set[object] = set()  # definitions that are no helpers
         self.operators: dict[Defined, Defined] = {}  # of definitions of functions
         self.asserts: dict[Span, None] = {}  # those that are left out
+        self.spelled: s.Expr | None = None
+        self.work = 0
         self.notes: set[str] = set()
 
     @contextmanager
@@ -111,6 +115,12 @@ class Texts(Values):
         inside = self.bind(Scope({"op": Substituted(op, scope)}), given)
         return self.of(s.Apply("op", tuple(map(s.Apply, given))), inside)
 
+    def settled(self) -> None:
+        """**Errors** for what only wider types could have given a meaning."""
+        if self.spelled is not None:
+            with placed(self.spelled):
+                raise beyond("a string as a sequence of letters")
+
     def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
         """The value that a constant expression has in this model."""
         if self.levels.of(e, scope):
@@ -125,8 +135,15 @@ class Texts(Values):
     # ------------------------------------------------------------------------- expressions
     def of(self, e: s.Expr, scope: Scope) -> Thing:
         with placed(e):
+            self.work += 1
+            if self.work > MOST_PARTS:
+                raise beyond("an expression that is very long when it is written out")
             try:
                 made = self.written(e, scope)
+            except Never:
+                if self.spelling:
+                    self.spelling, self.spelled = False, e
+                raise
             except TlaError:
                 if found := self.fixed(e, scope):
                     return found

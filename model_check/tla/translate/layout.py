@@ -8,7 +8,7 @@ from collections.abc import Iterator
 __all__ = ["laid_out"]
 
 WIDTH = 100
-HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|[\w.]+(\[[^=]*\])? [-+|]?= ")
+HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|[\w.]+(\[.*?\])? [-+|]?= ")
 STEP = "    "
 PAIRS = {"(": ")", "[": "]", "{": "}"}
 SEPARATORS = (", ", " else ", " if ", " or ", " and ", " | ", " + ")
@@ -29,6 +29,8 @@ def laid_out(line: str, indent: str) -> list[str]:
     rest = line[len(head) : len(line) - len(tail)]
     if head and top_level(rest, (" or ", " and ", " else ")):
         return [f"{indent}{head}(", *inside(rest, indent + STEP), f"{indent}){tail}"]
+    if not head and top_level(rest, (" else ",)) and not line.startswith("for "):
+        return inside(line, indent)
     found = longest_bracket(rest)
     if found is None:
         return [indent + line]

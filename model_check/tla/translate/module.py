@@ -132,6 +132,7 @@ class _Writer:
             self.protocol = Protocol(self.name, self.root.module.comment, self.t)
             self.protocol.behave(initial, self.model.next, cuts)
             if self.types.changes == before:
+                self.t.settled()
                 self.properties(self.model.next)
             if self.types.changes == before:
                 return
@@ -142,10 +143,12 @@ class _Writer:
         self.claims = Claims(self.protocol, self.refined)
         for claim in model.constraints:
             self.claims.add("constraint", claim)
+            self.t.settled()
         for claim in (*model.invariants, *model.properties):
             try:
                 if claim.name not in lessons.left:
                     self.claims.add("invariant" * (claim in model.invariants), claim)
+                    self.t.settled()
             except TlaError as error:
                 lessons.left[claim.name] = reason_of(error)
                 raise Again from error
@@ -243,7 +246,7 @@ class _Writer:
             lessons.ambiguous = True
         elif rejected.code in ("BP516", "") and not lessons.careful:
             lessons.careful = True
-        elif not lessons.no_bags and "Bag[" in self.text():
+        elif rejected.code != "fairness" and not lessons.no_bags and "Bag[" in self.text():
             lessons.no_bags = True
         elif refining:
             lessons.unfolded |= refining

@@ -52,6 +52,9 @@ def applied(t: Texts, e: s.Apply, scope: Scope) -> Thing:
             return inside if e.name == "\\in" else negated(inside)
         case "\\subseteq", (a, b):
             return sets.within(t, t.test(a, scope), b, scope)
+        case "\\cap" | "\\", (a, b) if sets.is_described(t, b, scope):
+            test = s.Apply("\\in" if e.name == "\\cap" else "\\notin", (s.Apply("an item"), b))
+            return sets.bound(t, s.Filter(s.Bound(("an item",), a), test), scope)
         case "\\X" | "SUBSET", _:
             return sets.bound(t, e, scope)
         case "SelectSeq", (a, b):

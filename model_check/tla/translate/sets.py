@@ -17,7 +17,7 @@ from .types import BOOL, INT, Form, Never, beyond, family, is_open, only, typed
 if TYPE_CHECKING:
     from .expressions import Texts
 
-__all__ = ["Loops", "belongs", "bound", "within"]
+__all__ = ["Loops", "belongs", "bound", "is_described", "within"]
 
 MOST_CHOICES = 8
 """Up to so many elements, subsets are a sort, and a function is chosen entry by entry."""
@@ -178,10 +178,10 @@ def bound(t: Texts, e: s.Expr, scope: Scope) -> Code:
                 if isinstance(e, s.Quantified)
                 else t.set_of([])
             )
-    test = joined("and", loops.tests)
+    there = joined("and", loops.tests)
     if not loops.names:
-        return t.plain(t.either(test, lambda: t.set_of([made]), lambda: t.set_of([])))
-    if test is TRUE and [x.text for x, _ in loops.names] == [made.text]:
+        return t.plain(t.either(there, lambda: t.set_of([made]), lambda: t.set_of([])))
+    if there is TRUE and [x.text for x, _ in loops.names] == [made.text]:
         return t.firm(loops.names[0][1])
     inner = f"{made.text} {loops}"
     return Code(f"frozenset({inner})", typed("set", made.type), how=("each", inner))

@@ -273,6 +273,11 @@ class Values(Context):
             return self.numbered(code, INT)
         code = self.unboxed(code, *kinds)
         if not any(family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
+            self.spelling |= (
+                "seq" in kinds
+                and isinstance(only(code.type).of, str)
+                and only(code.type).kind == "label"
+            )
             raise Never  # the place has yet to get such values
         return code
 

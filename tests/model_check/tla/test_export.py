@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.check import check as check_ours
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.tla.check import check
@@ -16,6 +17,7 @@ from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.parse import parse_definitions, parse_expression
 from ballotproof.spec.lang.model import Holds
 
+from ...agree.two_engines import loaded
 from .agree import as_expected, put
 from .tlc import found, run
 
@@ -101,3 +103,50 @@ def test_where_it_may_end_is_defined_before_next() -> None:
     (found,) = find("paxos.state_machine_replication/2-replicas-2-ballots-1-write-and-1-read")
     text = export(found.model).module
     assert text.index("\nAllIdle ==") < text.index("\nNext ==")
+
+
+LOOPS = """
+from ballotproof.spec.lang import *
+
+class Node(Sort): pass
+
+@record
+class Ping:
+    to: Node
+    hops: int
+
+class Loops(Protocol):
+    x: int
+    sent: Set[Ping]
+
+    def init(self) -> None:
+        self.x = 0
+        self.sent = Set(Ping(a, i) for a in Node for i in range(2))
+
+    @action
+    def take(self, m: Ping) -> None:
+        require(m in self.sent)
+        self.sent.discard(m)
+        for i in tuple(j + k for j in range(2) for k in range(m.hops + 1)):
+            require(i < 3)
+            self.x = (2 * self.x + i + sum(1 for s in subsets(Node) for a in s)) % 7
+
+    @eventually
+    def done(self) -> bool:
+        return not self.sent
+
+FAIR = [weakly_fair(Loops.take, each="m")]
+MODELS = [Model(name="m", protocol=Loops, sizes={Node: 2}, fairness=FAIR)]
+"""
+
+
+def test_loops_in_order_and_fairness_for_messages_with_numbers(tmp_path: Path) -> None:
+    with loaded(LOOPS) as (model,):
+        made, states = export(model), check_ours(model).evidence.states
+    assert "PROPERTY Done" in made.configuration
+    verdict = deeply(lambda: check(load(put(made, tmp_path)))).verdict
+    assert isinstance(verdict, Holds)
+    assert verdict.evidence.states == states > 16
+    if found():
+        said = run(put(made, tmp_path), deadlock=False, quick=True)
+        assert (said.complete, said.states) == (True, states), said.output

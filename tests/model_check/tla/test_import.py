@@ -1,5 +1,6 @@
 """What ``import`` writes is a specification like any other: typed, and with the same states."""
 
+import json
 import re
 import subprocess
 import sys
@@ -246,3 +247,51 @@ def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
     except (TlaError, MistakeInState) as error:
         said = [str(error)]
     assert not [x for x in said if "whose translation" in x]
+
+
+def test_a_string_is_no_sequence(tmp_path):
+    module = 'VARIABLE x\nInit == x = "a"\nNext == x = "b" /\\ x\' = x \\o "c"'
+    with pytest.raises(TlaError, match="a string as a sequence") as raised:
+        made_of(tmp_path, module)
+    assert raised.value.span.line == 5
+
+
+PROOF = """
+from ballotproof import Proof
+
+class Once(Votes):
+    @action
+    def Vote(self, s: Server, c: Server) -> None:
+        require(len(self.votes[s]) == 0)
+        super().Vote(s, c)
+
+class Lemmas(Once):
+    @invariant
+    def one_vote(self) -> bool:
+        return all(a == b for s in Server for a in self.votes[s] for b in self.votes[s])
+
+    @invariant
+    def elected(self) -> bool:
+        return all(any(all(c in self.votes[s] for s in Q) for Q in Quorum) for c in self.leaders)
+
+TWO = Model(name="two", protocol=Lemmas, sizes={Server: 2})
+PROOFS = [Proof(name="any size", protocol=Lemmas, of=Once, instances=[TWO])]
+"""
+
+
+def test_all_else_works_on_what_is_imported(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    text = run("import", str(PEERS.parents[1] / "docs" / "how_to" / "Votes.tla")).stdout
+    Path("votes.py").write_text(text, encoding="utf-8")
+    assert "Win(s1)" in run("export", "./votes.py", "--to", "dot", "--size", "Server=3").output
+    assert run("export", "./votes.py", "--to", "tla").exit_code == 0
+    for voters, explained in ((["s1", "s2"], True), (["s1"], False)):
+        votes = [{"step": "Vote", "with": {"s": s, "c": "s1"}} for s in voters]
+        lines = [{"spec": "./votes.py", "unseen": []}, *votes, {"step": "Win", "with": {"c": "s1"}}]
+        Path("log.ndjson").write_text("\n".join(map(json.dumps, lines)), encoding="utf-8")
+        said = run("conform", "log.ndjson", "--spec", "./votes.py").output
+        assert ("explained: 3 steps" if explained else "cannot be explained") in said
+    Path("once.py").write_text(text + PROOF, encoding="utf-8")
+    assert "proved for every size" in run("prove", "./once.py", "--quiet", "--jobs", "1").output
+    said = run("mutate", "./once.py", "--action", "Win", "--jobs", "1").output
+    assert "killed: OneLeader is false after 2 steps" in said
