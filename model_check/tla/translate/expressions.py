@@ -330,7 +330,14 @@ class Texts(Values):
         if isinstance(value, frozenset) and (sort := self.types.sort(e.name, value)):
             return self.all_of(typed("sort", sort))
         if isinstance(meaning, Defined) and not isinstance(value, ModelValue | str):
-            return definitions.applied(self, meaning, e, scope)
+            made = definitions.applied(self, meaning, e, scope)
+            replaced = e.name != meaning.definition.name and not e.args
+            if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):
+                # The configuration has bounded a set of numbers: a proof is for every such bound.
+                return self.range(
+                    made.how[1], self.constant(f"Max{e.name}", INT, made.how[2].value)
+                )
+            return made
         if meaning in self.instances:
             return self.literal(value)
         if isinstance(value, int):

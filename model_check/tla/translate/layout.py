@@ -8,7 +8,7 @@ from collections.abc import Iterator
 __all__ = ["laid_out"]
 
 WIDTH = 100
-HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|[\w.]+(\[.*?\])? [-+|]?= ")
+HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|\w+: [^=]* = |[\w.]+(\[.*?\])? [-+|]?= ")
 STEP = "    "
 PAIRS = {"(": ")", "[": "]", "{": "}"}
 SEPARATORS = (", ", " else ", " if ", " or ", " and ", " | ", " + ")

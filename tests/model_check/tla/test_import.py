@@ -1,5 +1,6 @@
 """What ``import`` writes is a specification like any other: typed, and with the same states."""
 
+import ast
 import json
 import re
 import subprocess
@@ -20,6 +21,7 @@ from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.translate import library, trial
+from ballotproof.model_check.tla.translate.layout import laid_out
 from ballotproof.model_check.tla.translate.module import imported as with_omissions
 from ballotproof.model_check.tla.translate.module import write
 from ballotproof.model_check.tla.translate.statements import Order
@@ -283,7 +285,8 @@ def test_all_else_works_on_what_is_imported(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     text = run("import", str(PEERS.parents[1] / "docs" / "how_to" / "Votes.tla")).stdout
     Path("votes.py").write_text(text, encoding="utf-8")
-    assert "Win(s1)" in run("export", "./votes.py", "--to", "dot", "--size", "Server=3").output
+    assert run("export", "./votes.py", "--to", "dot", "--steps", "3").exit_code == 0
+    assert "Win(s1)" in Path("Votes.dot").read_text(encoding="utf-8")
     assert run("export", "./votes.py", "--to", "tla").exit_code == 0
     for voters, explained in ((["s1", "s2"], True), (["s1"], False)):
         votes = [{"step": "Vote", "with": {"s": s, "c": "s1"}} for s in voters]
@@ -295,3 +298,15 @@ def test_all_else_works_on_what_is_imported(tmp_path, monkeypatch):
     assert "proved for every size" in run("prove", "./once.py", "--quiet", "--jobs", "1").output
     said = run("mutate", "./once.py", "--action", "Win", "--jobs", "1").output
     assert "killed: OneLeader is false after 2 steps" in said
+
+
+@pytest.mark.parametrize("line", [
+    "found: tuple[A | B, ...] = (@,) if @ or @ else ()",
+    "self.x[@ == 1] = @ if @ else @ if @ and @ and @ else @",
+    "return f(a=@ if @ else @, b=(1, @ if @ else @), c={k: @ if @ else @ for k in K if @})",
+])  # fmt: skip
+def test_a_long_line_means_the_same_when_it_is_broken(line):
+    line = line.replace("@", f"self.{'x' * 36}[i]")
+    lines = laid_out(line, "")
+    assert max(map(len, lines)) <= 100
+    assert ast.dump(ast.parse("\n".join(lines))) == ast.dump(ast.parse(line))
