@@ -34,9 +34,10 @@ from ballotproof.spec.lang.errors import BallotproofError
 from .examples import FAILS, Row, models
 
 COMPARED = 300
+NOT_RUN = "not run"
 
 
-def one(folder: Path, row: Row, path: Path, seconds: int) -> None:
+def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> None:
     """Writes what is known after each stage, for the process ends when its time is over."""
     resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
     known: dict[str, object] = {}
@@ -53,7 +54,10 @@ def one(folder: Path, row: Row, path: Path, seconds: int) -> None:
         note(refused=reason_of(error))
         return
     path.write_text(made.text, encoding="utf-8")
-    note(refused="", left=[x.reason for x in made.left], native="not done in time")
+    note(refused="", left=[x.reason for x in made.left], native=NOT_RUN)
+    if not searched:
+        return
+    note(native="not done in time")
     model = replace(find(str(path))[0].model, symmetry=False)
     whole = not (module.symmetry or module.view)  # else the stated count is of classes of states
     limits = Limits(states=None if whole or row.stated in FAILS else 10_000)
@@ -99,6 +103,7 @@ def main() -> int:
     parser.add_argument("out", type=Path)
     parser.add_argument("--seconds", type=int, default=60, help="of CPU time, for each model")
     parser.add_argument("--models", default="", metavar="PATTERN")
+    parser.add_argument("--states", type=int, help="search only those with a count up to this")
     parser.add_argument("--page", type=Path)
     given = parser.parse_args()
     given.out.mkdir(exist_ok=True)
@@ -112,9 +117,11 @@ def main() -> int:
         if not row.expected and row.stated not in FAILS:
             continue
         path = given.out / (re.sub(r"\W", "_", row.path.partition("/")[2][:-4]) + ".py")
-        if not path.with_suffix(".json").exists():
+        result = path.with_suffix(".json")
+        searched = given.states is None or 0 < (row.expected or 0) <= given.states
+        if not result.exists() or (searched and NOT_RUN in result.read_text(encoding="utf-8")):
             process = mp.get_context("fork").Process(
-                target=one, args=(given.folder, row, path, given.seconds)
+                target=one, args=(given.folder, row, path, given.seconds, searched)
             )
             process.start()
             process.join()
