@@ -175,7 +175,8 @@ class Native(Search):
         self._look_ahead()
 
     def _look_ahead(self) -> None:
-        self.reached = Reached.of(self.stored, self.result.levels, self._seen)
+        clock = self._start_s, self.limits
+        self.reached = Reached.of(self.stored, self.result.levels, self._seen, clock)
         self._ahead.level(self.shards, self.team, self.budget.left(self._used()), self.archive)
 
     def _level(self) -> bool:
@@ -324,6 +325,7 @@ class Native(Search):
         for state in reached.witnesses:
             self.claims.state(state)
             self._seen.append(self.source.layout.pack(stored.whole(state)))
+        self._start_s, self.limits = reached.clock
         result.levels = reached.levels
         result.initial, result.states = result.levels[0], sum(result.levels)
         if (threads := len(self.shards)) > 1:  # new keys belong to other shards

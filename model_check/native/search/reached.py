@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ...backends.symmetry import Symmetry
+from ...explore.search import Limits
 from ...explore.system import State
 from ..machine.interface import Meta
 from ..machine.machine import Code
@@ -32,16 +33,20 @@ class Reached:
     inside: list[int]
     counts: list[list[int]]
     witnesses: list[State]
+    clock: tuple[float, Limits]
+    """When the search began, and its limits as counted from then."""
 
     @classmethod
-    def of(cls, stored: States, levels: list[int], seen: list[list[int]]) -> Reached | None:
+    def of(
+        cls, stored: States, levels: list[int], seen: list[list[int]], clock: tuple[float, Limits]
+    ) -> Reached | None:
         """None where it is not worth keeping."""
         shards, figures = stored.shards, range(3 * stored.source.actions)
         if sum(levels) < WORTH:
             return None
         counts = [[s.counts[i] for i in figures] for s in shards]
         witnesses = [stored.unpacked(words) for words in seen]
-        return cls(stored, list(levels), [s.inside for s in shards], counts, witnesses)
+        return cls(stored, list(levels), [s.inside for s in shards], counts, witnesses, clock)
 
     def used(self) -> int:
         """Bytes that it holds."""

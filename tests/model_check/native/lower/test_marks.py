@@ -364,8 +364,8 @@ def test_hash_only_tells_the_chance_of_an_omission(bits: int) -> None:
     assert (code, said["bits"], said["omission_below"]) == (0, bits, 288 * 289 / 2 / 2**bits)
 
 
-def test_the_verdict_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(marks, "LEAST", 0)
+@pytest.mark.usefixtures("always")
+def test_the_verdict_says_so() -> None:
     code, output = run(*LARGE, "--fingerprint", "--fingerprint-seed", "ff", "--no-symmetry")
     assert code == 0, output
     said = " ".join(output.split())

@@ -54,6 +54,19 @@ def test_a_counterexample_leads_through_rewritten_states(rewritten):
     assert rewritten
 
 
+def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
+    start = levels.Native._start
+
+    def long_ago(self):
+        self._start_s -= 1_000
+        start(self)
+
+    monkeypatch.setattr(levels.Native, "_start", long_ago)
+    system = interpreter(counting(2, nodes=1))
+    assert native(system, Claims(system), code=Interpreted).seconds > 1_000
+    assert rewritten
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("bits", [100, 384])
 def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
