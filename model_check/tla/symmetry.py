@@ -18,7 +18,7 @@ from .evaluate import natives, sets
 from .evaluate.code import FILE
 from .evaluate.library import MODULES
 from .evaluate.operators import HELPERS
-from .evaluate.symmetry import permuter
+from .evaluate.symmetry import Orbits, permuter
 from .evaluate.values import Value, same
 from .search import Search
 
@@ -42,7 +42,8 @@ Permuter = Callable[[Value], Value]
 
 def doubt(search: Search) -> str:
     """The first line that may tell the values apart; empty if none does."""
-    exchanges = [permuter(exchange) for exchange in search.group]
+    whole = Orbits.of(search.group) is not None  # then swaps lead to all the others
+    exchanges = [permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
     line = min(suspects(search, exchanges), default=None)
     if line is None:
         return ""

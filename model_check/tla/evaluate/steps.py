@@ -76,6 +76,18 @@ def unassigned(name: str, action: str) -> None:
     )
 
 
+def moved(scope: Scope, to: dict[Scope, Scope]) -> Scope:
+    """A scope, and the arguments in it, with other modules around."""
+    if scope not in to and scope.module is None and scope.outer is not None:
+        made = to[scope] = moved(scope.outer, to).inside(scope.names)
+        for name, meaning in scope.names.items():
+            if isinstance(meaning, Substituted):
+                made.names[name] = Substituted(meaning.expression, moved(meaning.scope, to))
+            elif isinstance(meaning, Defined):
+                made.names[name] = Defined(meaning.definition, moved(meaning.scope, to))
+    return to.get(scope, scope)
+
+
 class Steps:
     """Makes functions of actions."""
 
@@ -183,28 +195,15 @@ class Steps:
         Whether a step is possible is asked of the module by itself: what stands for ``x`` need not
         be able to become what the action says of ``x'``. **Source** "Specifying Systems", 17.8.
         """
-        inside: list[Scope] = []
         at: Scope | None = scope
         while at is not None and at.module is None:
-            inside.append(at)
             at = at.outer
         if at is None or at.module is None:
             return None
         if id(at) not in self.seen:
             self.seen[id(at)] = self.by_itself(at, at.module)
         made = self.seen[id(at)]
-        if made is None:
-            return None
-        around, variables = made
-        module = around
-        for each in reversed(inside):
-            moved = {
-                name: Substituted(m.expression, module)
-                for name, m in each.names.items()
-                if isinstance(m, Substituted) and m.scope is at
-            }
-            around = around.inside({**each.names, **moved})
-        return around, variables
+        return None if made is None else (moved(scope, {at: made[0]}), made[1])
 
     def by_itself(
         self, scope: Scope, module: s.Module

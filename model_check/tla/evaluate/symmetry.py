@@ -7,7 +7,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from .sets import LazySet
-from .values import Function, LazyFunction, ModelValue, Value, contains, function
+from .values import Function, LazyFunction, ModelValue, Value, contains, function, in_order
 
 __all__ = ["Exchange", "Orbits", "group", "permuter"]
 
@@ -18,20 +18,24 @@ def group(generators: Iterable[Value]) -> list[Exchange]:
     """All exchanges that those given lead to, one after the other; without the identity."""
     first = [
         {k: v for k, v in dict(f).items() if k is not v}
-        for f in generators
+        for f in in_order(generators)
         if isinstance(f, Function)
     ]
-    found: dict[frozenset[tuple[ModelValue, ModelValue]], Exchange] = {frozenset(): {}}
-    waiting: list[Exchange] = [{}]
-    for here in waiting:  # grows while it is read
-        for step in first:
-            moved = {x: step.get(here.get(x, x), here.get(x, x)) for x in {*here, *step}}
-            made = {x: y for x, y in moved.items() if x is not y}
-            key = frozenset(made.items())
-            if key not in found:
-                found[key] = made
-                waiting.append(made)
-    return waiting[1:]
+    known: set[frozenset[tuple[ModelValue, ModelValue]]] = {frozenset()}
+    found: list[Exchange] = [{}]
+    steps: list[Exchange] = []
+    for generator in first:
+        if frozenset(generator.items()) in known:
+            continue
+        steps.append(generator)
+        for here in found:  # grows while it is read
+            for step in steps:
+                moved = {x: step.get(here.get(x, x), here.get(x, x)) for x in {*here, *step}}
+                made = {x: y for x, y in moved.items() if x is not y}
+                if (key := frozenset(made.items())) not in known:
+                    known.add(key)
+                    found.append(made)
+    return found[1:]
 
 
 def permuter(exchange: Exchange) -> Callable[[Value], Value]:

@@ -329,6 +329,18 @@ def test_constraints_hide_nothing_and_bits_are_no_truths(engine, more, verdict, 
     assert type(answer.verdict).__name__ == verdict
 
 
+def test_enabled_speaks_of_the_variables_of_its_own_module(tmp_path):
+    inner = """---- MODULE Two ----
+VARIABLES u, v
+Can(A) == ENABLED A
+Apart == LET Both == u' = 0 /\\ v' = 1 IN Can(Both)
+====
+I == INSTANCE Two WITH u <- x, v <- x"""
+    assert (
+        len(checked(counter(tmp_path, r"I!Apart /\ x' = 1", inner), "native")[1].found.states) == 2
+    )
+
+
 def test_a_random_constant_is_drawn_once(tmp_path):
     path = counter(tmp_path, "x' = Drawn", "Drawn == RandomElement(1..999)", "x = Drawn")
     assert len(checked(path, "native")[1].found.states) == 1
