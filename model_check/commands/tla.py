@@ -46,6 +46,10 @@ def run_tla(options: Options, named: Sequence[str], command: str = "check") -> i
         raise UsageError(f"check {', '.join(others)} by itself, and TLA+ modules by themselves")
     taken = TAKEN | WALKED if command == "simulate" else TAKEN
     strange = [f"--{name.replace('_', '-')}" for name in named if name not in taken]
+    if {"workers", "threads"} & set(named):
+        raise UsageError(
+            "a TLA+ module is searched by one thread; leave out --workers and --threads"
+        )
     if strange:
         raise UsageError(
             f"{', '.join(strange)} is for specifications in Python, and not for TLA+ modules"

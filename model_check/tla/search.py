@@ -314,6 +314,8 @@ class Search:
     def step(self, number: int, state: State, target: State) -> None:
         """Judge one step, and where it leads."""
         self.place = number, target
+        if self.until is not None:
+            self.look()
         self.judge_step(number, state, target)
         allowed = self.allowed is None or self.allowed(state, target) is True
         REGISTERS["level"] = len(self.found.levels) + 1
