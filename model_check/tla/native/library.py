@@ -103,7 +103,7 @@ def loaded(*, quick: bool) -> Any:
 
 def node_of(name: str, parameters: str) -> str:
     """The text of the node that computes an operator in each lane."""
-    names = re.findall(r"(\w+):", parameters)
+    names: list[str] = re.findall(r"(\w+):", parameters)
     operands = [x for x in names if x in "abc"]
     meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
     columns = "; ".join(
