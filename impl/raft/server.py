@@ -51,6 +51,8 @@ __all__ = [
 class Role(Enum):
     """What a server takes itself for (5.1; thesis, 9.6)."""
 
+    __hash__ = object.__hash__  # that of Enum runs in Python
+
     FOLLOWER = "follower"
     PRE_CANDIDATE = "pre-candidate"
     CANDIDATE = "candidate"
@@ -58,6 +60,8 @@ class Role(Enum):
 
 
 class Timer(Enum):
+    __hash__ = object.__hash__  # that of Enum runs in Python
+
     ELECTION = "election"
     """For all but leaders: nobody was heard for too long."""
     HEARTBEAT = "heartbeat"

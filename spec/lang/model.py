@@ -414,7 +414,7 @@ def _of_type(
         return value
     if isinstance(annotation, type) and issubclass(annotation, Sort):
         pool = universe.elements[annotation]
-        if value in pool:
+        if isinstance(value, Sort) and value in pool:
             return value
         if type(value) is not int or not 0 <= value - annotation.origin < len(pool):
             raise wrong()

@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any, ClassVar
 
 import hypothesis.strategies as st
@@ -41,6 +42,17 @@ from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.protocol import methods_of
 
 NODES = st.integers(0, 3)
+
+
+@lru_cache(maxsize=4096)
+def judge(spec: Specification, before: Snapshot, after: Snapshot) -> None:
+    """Remembered where all holds, for most runs begin as an earlier one did."""
+    old, new = spec.object(before), spec.object(after)
+    with spec.execution.universe:
+        for name, holds in methods_of(type(new), "invariant").items():
+            assert holds(new), name
+        for name, holds in methods_of(type(new), "step_invariant").items():
+            assert holds(old, new), name
 
 
 class Anything(RuleBasedStateMachine):
@@ -112,14 +124,8 @@ class Anything(RuleBasedStateMachine):
 
     def look(self) -> None:
         before, self.state = self.state, self.now()
-        if self.state == before:
-            return
-        old, new = self.spec.object(before), self.spec.object(self.state)
-        with self.spec.execution.universe:
-            for name, holds in methods_of(type(new), "invariant").items():
-                assert holds(new), name
-            for name, holds in methods_of(type(new), "step_invariant").items():
-                assert holds(old, new), name
+        if self.state != before:
+            judge(self.spec, before, self.state)
 
     # -------------------------------------------------------------------------------- rules
     @rule(n=NODES, which=st.integers(0, 5), calm=st.booleans())
