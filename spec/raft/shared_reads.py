@@ -421,6 +421,8 @@ class GuidedLeases(Guided, SharedLeases):
         require(False)
 
 
+CHAIN = guide(stands={(1, 1), (2, 2)}, talks={(1, 2), (2, 3)})
+"""Server 1 leads with server 2, and then server 2 with server 3."""
 RIVALS = guide(stands={(1, 1), (2, 2)}, talks={(1, 3), (2, 3)})
 """Server 2 follows server 1 as leader, and each reaches only server 3."""
 
@@ -438,21 +440,21 @@ MODELS = [
         name="3 servers, 2 terms, log 2, the old leader reads",
         protocol=GuidedReads,
         sizes={Server: 3, Term: 3, Value: 1},
-        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 1, **RIVALS},
+        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 1, **CHAIN},
         network=BagNetwork(capacity=1),
         properties=["fresh_read", "answered_a_read"],
         slow=True,
-        expect=Holds(states=68_320, depth=42),
+        expect=Holds(states=206_303, depth=55),
     ),
     Model(
         name="3 servers, 2 terms, log 2, the new leader reads",
         protocol=GuidedReads,
         sizes={Server: 3, Term: 3, Value: 1},
-        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 2, **RIVALS},
+        constants={"max_log": 2, "max_reads": 1, "max_rounds": 1, "reader": 2, **CHAIN},
         network=BagNetwork(capacity=1),
         properties=["fresh_read", "answered_a_read"],
         slow=True,
-        expect=Holds(states=299_298, depth=47),
+        expect=Holds(states=437_051, depth=52),
     ),
     Model(
         name="elections, 3 servers, 2 terms, time-out 3, lease 1",

@@ -71,7 +71,8 @@ class Run:
         for process, reply in self.watches:
             self.workload.watched(reply.parts, everything if process in world.up.values() else None)
         members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
-        copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in members]
+        twice = [*members] * 2  # a write without an answer is over only when it has been read
+        copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in twice]
         self.counts += self.nearby.judge(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
         if world.traced:

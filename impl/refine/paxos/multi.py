@@ -248,7 +248,8 @@ class MultiCluster:
 
     def proposal(self, m: text.Accept, after: text.Reconfigurable) -> Iterable[Action]:
         """Which action it may be depends on what was reported."""
-        if any(m.entry == w.entry for h in text.Heard for w in after.reported(h, m.ballot, m.slot)):
+        everybody = max(text.Heard, key=len)
+        if any(m.entry == w.entry for w in after.reported(everybody, m.ballot, m.slot)):
             yield "repropose", (m.ballot, m.slot, m.entry)
         match m.entry:
             case text.Noop():

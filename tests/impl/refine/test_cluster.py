@@ -25,7 +25,9 @@ from ballotproof.model_check.observed.logs.held import Held
 
 
 def test_random_runs():
-    counts = sum((Run(seed, traced=seed < 2).judged() for seed in range(12)), Counter())
+    """Run 90 takes all these actions; 78 ends with one server, and a write without an answer."""
+    runs = (Run(seed, traced=seed == 90) for seed in (*range(10), 78, 90))
+    counts = sum((run.judged() for run in runs), Counter())
     happened = {"crashes", "outages", "pauses", "cuts", "jumps", "joins", "removals", "moves"}
     assert happened | {"handle_part", "handle_install_snapshot", "adopt", "drop"} <= counts.keys()
     assert {"take", "take_by_lease", "answer", "execute", "skip", "restore"} <= counts.keys()
