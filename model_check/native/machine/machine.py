@@ -193,9 +193,9 @@ LARGE_BYTES = 1 << 22
 """Memories of this size are asked for in huge pages: they are reached into at random."""
 
 
-PATIENCE_S = 4e-7
-"""For each character of a program, how long it runs before it is optimised: about a tenth of the
-time that this takes."""
+PATIENCE_S = 1.6e-6
+"""For each character of a program, how long it runs before it is optimised: about a quarter of
+the time that this takes."""
 
 
 class Compiled:
