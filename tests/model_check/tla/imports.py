@@ -79,12 +79,14 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
         note(native=f"NOT as stated: {said}, {states:,} states")
 
 
-def page(found: list[dict], typed: bool) -> str:
+def page(found: list[dict], typed: bool, uncompared: int) -> str:
     taken = [x for x in found if not x["refused"]]
     lines = [
         f"`import` takes {len(taken)} of the {len(found)} models that state a count or a failure, "
         f"{sum(not x['left'] for x in taken)} of them with every claim. "
-        f"{'All' if typed else 'Not all'} results pass `mypy --strict`."
+        f"{'All' if typed else 'Not all'} results pass `mypy --strict`. Each was compared with its "
+        f"module for the first levels (about {COMPARED} states), except {uncompared} whose first "
+        "levels are too wide."
     ]
     tables = {
         "refused": [x["refused"] for x in found if x["refused"]],
@@ -103,7 +105,7 @@ def main() -> int:
     parser.add_argument("out", type=Path)
     parser.add_argument("--seconds", type=int, default=60, help="of CPU time, for each model")
     parser.add_argument("--models", default="", metavar="PATTERN")
-    parser.add_argument("--states", type=int, help="search only those with a count up to this")
+    parser.add_argument("--states", type=int, help="search none with a greater count")
     parser.add_argument("--page", type=Path)
     given = parser.parse_args()
     given.out.mkdir(exist_ok=True)
@@ -118,7 +120,7 @@ def main() -> int:
             continue
         path = given.out / (re.sub(r"\W", "_", row.path.partition("/")[2][:-4]) + ".py")
         result = path.with_suffix(".json")
-        searched = given.states is None or 0 < (row.expected or 0) <= given.states
+        searched = given.states is None or (row.expected or 0) <= given.states
         if not result.exists() or (searched and NOT_RUN in result.read_text(encoding="utf-8")):
             process = mp.get_context("fork").Process(
                 target=one, args=(given.folder, row, path, given.seconds, searched)
@@ -135,7 +137,8 @@ def main() -> int:
         )
     mypy = [sys.executable, "-m", "mypy", "--strict", "--config-file=", "."]
     typed = subprocess.run(mypy, cwd=given.out, check=False).returncode == 0
-    print(text := page(found, typed))
+    texts = [x.read_text(encoding="utf-8") for x in given.out.glob("*.py")]
+    print(text := page(found, typed, sum(trial.NOT_COMPARED in x for x in texts)))
     if given.page:
         given.page.write_text(text, encoding="utf-8")
     return int(not typed or "NOT" in text)
