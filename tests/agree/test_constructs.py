@@ -166,6 +166,18 @@ def test_no_one_value_and_too_deep_are_mistakes(example: str, code: str, engine:
         check(model, engine=engine)
 
 
+def test_a_step_without_room_after_others_leaves_no_state_behind() -> None:
+    text = text_of("self.n = 1").replace("self.n = 0", "self.n = 2")
+    text = text.replace(
+        FIELDS["n"][2], "self.n = tuple(self.n + i for i in range(9))[self.n] % 2 + 1"
+    )
+    with loaded(text.replace("@step_invariant", POSITIVE)) as (model,):
+        assert check(model, engine=Engine.NATIVE).evidence.states == 2
+
+
+POSITIVE = "@invariant\n    def positive(self) -> bool: return self.n > 0\n    @step_invariant"
+
+
 def test_the_table_leaves_nothing_out() -> None:
     assert len(ROWS) == len(re.findall(r"\| (?:yes|no) \|$", PAGE.read_text("utf-8"), re.MULTILINE))
     with loaded(text_of("\n".join(example for example, _ in ROWS.values()))) as (model,):

@@ -32,7 +32,8 @@ MANY = 12
 def pays(spec: n.Spec) -> bool:
     if any(isinstance(x, n.Loop) for f in spec.functions for x in walk.statements_in(f.body)):
         return True
-    bodies = [x.body for x in (*spec.actions, *spec.functions, *spec.properties)]
+    bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
+    bodies += [p.body for p in spec.properties]
     found = (e for body in bodies for e in walk.everything_in(body))
     return sum(isinstance(e, n.Fold) and e.op in (n.Op.SET, n.Op.SEQ) for e in found) >= MANY
 
