@@ -51,7 +51,7 @@ _NATIVES: dict[str, dict[str, Meaning]] = {}
 
 def arity_of(function: Any) -> int:
     """Without asking for the signature where that is slow."""
-    if inspect.isfunction(function):
+    if inspect.isfunction(function) and not vars(function):  # which may give it another
         return function.__code__.co_argcount - len(function.__defaults__ or ())
     if inspect.isclass(function) and not inspect.isfunction(function.__init__):
         return 0

@@ -276,3 +276,10 @@ def test_a_cycle_that_only_a_view_sees(tmp_path: Path) -> None:
     found = written(tmp_path, module, "SPECIFICATION Spec VIEW Seen PROPERTY Ends")
     assert isinstance(found.verdict, Violated)
     assert found.traces["Ends"].loop == 0
+
+
+def test_an_operator_that_runs_a_program_is_refused(tmp_path):
+    path = tmp_path / "It.tla"
+    path.write_text('---- MODULE It ----\nEXTENDS IOUtils\nASSUME IOExec(<<"true">>) = 0\n====')
+    with pytest.raises(TlaError, match="reaches outside"):
+        check_file(Order(module=path))
