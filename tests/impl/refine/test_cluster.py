@@ -1,6 +1,7 @@
 """Random runs of the simulated cluster are right, and the judges notice when they are not."""
 
 from collections import Counter
+from random import Random
 
 import pytest
 from msgspec import msgpack
@@ -14,6 +15,7 @@ from ballotproof.impl.cluster.replica import Replica
 from ballotproof.impl.cluster.settings import Tuning
 from ballotproof.impl.cluster.tasks import parked
 from ballotproof.impl.cluster.watches import Watch
+from ballotproof.impl.detector import Detector
 from ballotproof.impl.host.simulator.cluster import World
 from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
@@ -214,3 +216,11 @@ def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
         judged([None], {})
     with pytest.raises(Wrong, match="reads consistency is violated"):
         judged([1, None], written)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(3))
+def test_safety_does_not_depend_on_the_failure_detector(monkeypatch, seed):
+    chance = Random(seed)
+    monkeypatch.setattr(Detector, "suspects", lambda *_: chance.random() < 0.5)
+    assert Run(seed, traced=True).judged()["answers"] > 0
