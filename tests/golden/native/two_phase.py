@@ -879,7 +879,7 @@ def expanded(n, tab, meta, cnt, tmp):
 
 def ordered(n, m, rec, tmp):
     """Put m records in the order of their n states, and those of other shards last; where these
-    begin."""
+    begin. A group that was given up has none, whatever STEPS had counted."""
     at = 0
     j = 0
     while j < n:
@@ -888,7 +888,7 @@ def ordered(n, m, rec, tmp):
         at = at + moves * R
         j = j + 1
     sto(tmp, STEPS + GROUP, at)
-    mine = div(at, R)
+    mine = min(m, div(at, R))
     x = 0
     while x < m:
         j = STEPS + ld(tmp, ORDER + x)
