@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -14,7 +15,7 @@ from .code import mentioned
 from .expressions import Texts
 from .layout import laid_out
 from .statements import Order
-from .types import Type
+from .types import Again, Type
 from .words import attribute, cleaned, commented, docstring, remark
 
 __all__ = ["Protocol"]
@@ -73,6 +74,9 @@ class Protocol:
 
     def body(self, m: Method, kept: Sequence[str] = ()) -> tuple[dict[str, Type], list[str]]:
         lines = Order(self.t.helpers).lines(m.body)
+        if found := re.search(r"\bnew_(\w+)_\d+ = (Map|fill)\(", "\n".join(lines)):
+            self.types.lessons.maps[found[1]] = 0  # two maps need each other; no local can hold one
+            raise Again
         return {
             n: t for n, t in m.parameters.items() if n in kept or mentioned(n, "\n".join(lines))
         }, lines

@@ -91,7 +91,9 @@ def page(found: list[dict], typed: bool, uncompared: int) -> str:
     tables = {
         "refused": [x["refused"] for x in found if x["refused"]],
         "left out, with a warning": [why for x in taken for why in set(x["left"])],
-        "the result on the native engine": [x["native"] for x in taken],
+        "the result on the native engine": [
+            re.sub(r"^\S+:\d+: |; the interp.*", "", x["native"]) for x in taken
+        ],
     }
     for title, reasons in tables.items():
         lines += ["", f"| {title} | models |", "| --- | --- |"] * bool(reasons)

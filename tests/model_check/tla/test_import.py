@@ -310,3 +310,11 @@ def test_a_long_line_means_the_same_when_it_is_broken(line):
     lines = laid_out(line, "")
     assert max(map(len, lines)) <= 100
     assert ast.dump(ast.parse("\n".join(lines))) == ast.dump(ast.parse(line))
+
+
+def test_two_functions_that_change_places(tmp_path):
+    module = "CONSTANT N\nVARIABLES f, g\nNext == f' = g /\\ g' = f\n"
+    module += r"Init == f = [n \in N |-> 0] /\ g = [n \in N |-> 1]"
+    assert (
+        "Holds(states=2" in made_of(tmp_path, module, "CONSTANT N = {a} INIT Init NEXT Next").text
+    )
