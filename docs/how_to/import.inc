@@ -1,0 +1,26 @@
+`import` takes 123 of the 124 models that state a count or a failure, 104 of them with every claim. All results pass `mypy --strict`. Each was compared with its module for the first levels (about 300 states), except 5 whose first levels are too wide.
+
+| refused | models |
+| --- | --- |
+| not done in time | 1 |
+
+| left out, with a warning | models |
+| --- | --- |
+| fairness as a claim | 8 |
+| a VIEW: states that it takes for one count apart | 3 |
+| a claim that steps are taken in the long run | 2 |
+| a temporal formula of another form | 2 |
+| an assumption on behaviours that is no fairness | 2 |
+| an ACTION_CONSTRAINT, which becomes a guard | 1 |
+| fairness of steps that Next does not have | 1 |
+| fairness under an ACTION_CONSTRAINT | 1 |
+| the operator TLCSet | 1 |
+
+| the result on the native engine | models |
+| --- | --- |
+| the stated count | 88 |
+| not done in time | 15 |
+| the stated failure | 13 |
+| runs; the stated count is under SYMMETRY or VIEW | 5 |
+| no failure, as a claim is left out | 1 |
+| the program would have more than 40,000 lines | 1 |
