@@ -248,9 +248,6 @@ BAGS: dict[str, Operator] = {
     "SubBag": sub_bags,
     "BagOfAll": bag_map,
     "BagCardinality": lambda b: sum(n for _, n in items_of(b)),
-    "FoldBag": lambda op, base, b: reduce(
-        lambda acc, x: op(x, acc), [x for x, n in items_of(b) for _ in range(n)], base
-    ),
     "SumBag": lambda b: sum(x * n for x, n in items_of(b)),
     "ProductBag": lambda b: math.prod(x**n for x, n in items_of(b)),
 }

@@ -167,7 +167,7 @@ def with_none(t: Texts, a: Code, b: Code) -> Code:
     return t.junction("and", [partial(t.is_of, last, rest), partial(t.junction, "or", inner)])
 
 
-def extreme(t: Texts, over: Code, word: str, default: int | None) -> Code:
+def extreme(t: Texts, over: Code, word: str, default: int | None, counts: bool = False) -> Code:
     of = t.element(over)
     if not of:
         if default is None:
@@ -179,7 +179,8 @@ def extreme(t: Texts, over: Code, word: str, default: int | None) -> Code:
             x, loop = t.keys([over], "x")
             inner, of, over = f"{t.integer(x).text} {loop}", INT, replace(over, how=())
     if default is not None:
-        return Code(f"{word}(({inner}), default={default})", t.types.join(of, INT))
+        text = f"{word}(({inner}), default={default})"
+        return Code(f"{word}({default}, {text})" if counts else text, t.types.join(of, INT))
     if over.how[:1] == ("set",) and len(over.how) == 3:
         return Code(f"{word}({over.how[1].text}, {over.how[2].text})", of)
     t.risks += 1

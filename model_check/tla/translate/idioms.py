@@ -23,12 +23,13 @@ SETS = [
     frozenset(chosen)
     for size in range(len(NUMBERS) + 1)
     for chosen in itertools.combinations(NUMBERS, size)
-]
+] + [frozenset((0, 10**6)), frozenset((10**6,))]  # a maximum up to some bound is none
 
 
 @lru_cache(maxsize=64)
-def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None] | None:
-    """``max`` or ``min``, with what the empty set yields; None for any other operator."""
+def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
+    """``max`` or ``min``, with what the empty set yields and whether that counts as an element of
+    every set; None for any other operator."""
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
         return None
@@ -48,14 +49,17 @@ def chooses(e: s.Expr) -> bool:
             return any(chooses(inner) for inner, _ in children(e))
 
 
-def tried(machine: Machine, defined: Defined) -> tuple[str, int | None] | None:
+def tried(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
     found = [value_at(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
     if not isinstance(empty, int | None):
         return None
     for word, pick in (("max", max), ("min", min)):
         if all(pick(numbers) == value for numbers, value in rest):
-            return word, empty
+            if empty is None:
+                return word, None, False
+            past = frozenset({empty - pick(1, -1)})
+            return word, empty, value_at(machine, defined, past) == empty
     return None
 
 

@@ -46,7 +46,7 @@ BagRemove(B, item) == B (-) SetToBag({item})
 BagRemoveAll(B, item) == Restrict(B, DOMAIN B \ {item})
 SumBag(B) == MapThenSumSet(LAMBDA x : x * B[x], DOMAIN B)
 FoldBag(op(_, _), base, B) ==
-  FoldSet(LAMBDA x, made : FoldSeq(op, made, [i \in 1..B[x] |-> x]), base, DOMAIN B)
+  FoldSet(LAMBDA x, made : FoldLeft(op, made, [i \in 1..B[x] |-> x]), base, DOMAIN B)
 
 FoldSet(op(_, _), base, S) == FoldLeft(LAMBDA made, x : op(x, made), base, SetToSeq(S))
 ReduceSet(op(_, _), S, base) == FoldSet(op, base, S)

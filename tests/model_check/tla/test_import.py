@@ -318,3 +318,30 @@ def test_two_functions_that_change_places(tmp_path):
     assert (
         "Holds(states=2" in made_of(tmp_path, module, "CONSTANT N = {a} INIT Init NEXT Next").text
     )
+
+
+def counter(tmp_path, definitions):
+    (tmp_path / "M.cfg").write_text("INIT Init NEXT Next INVARIANT P", encoding="utf-8")
+    (tmp_path / "M.tla").write_text(
+        "---- MODULE M ----\nEXTENDS Integers, Bags, BagsExt\nVARIABLE x\n"
+        f"Init == x = 1\nNext == x' = 3 - x\n{definitions}\n====\n",
+        encoding="utf-8",
+    )
+    return deeply(lambda: write(load(tmp_path / "M.tla", None, ())))
+
+
+def test_a_fold_of_a_bag_takes_the_result_first(tmp_path):
+    assert "def P(" in counter(tmp_path, "P == FoldBag(LAMBDA a, b : a - b, 0, SetToBag({x})) < 0")
+
+
+def test_a_maximum_below_a_bound_keeps_the_bound(tmp_path):
+    top = r"Top(S) == CHOOSE a \in S : a < 10 /\ \A b \in S : b < 10 => b <= a"
+    assert "< 10" in counter(tmp_path, top + "\nP == Top({0, x}) = x")
+
+
+def test_a_maximum_that_starts_at_minus_one_is_never_less(tmp_path):
+    top = r"""Top(S) ==
+      LET F[T \in SUBSET S] == IF T = {} THEN -1 ELSE
+            LET n == CHOOSE n \in T : TRUE IN IF n > F[T \ {n}] THEN n ELSE F[T \ {n}]
+      IN F[S]"""
+    assert "max(-1, max(" in counter(tmp_path, top + "\nP == Top({-x}) = -1")
