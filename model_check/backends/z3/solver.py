@@ -6,6 +6,7 @@ cannot be told to give up.
 
 from __future__ import annotations
 
+import weakref
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from enum import Enum
@@ -171,6 +172,7 @@ class Cadical(Solver):
         super().__init__(circuit)
         solvers: Any = import_module("pysat.solvers")  # an extra, which may be missing
         self._solver: Any = solvers.Solver(name="cadical195")
+        weakref.finalize(self, self._solver.delete)  # its own __del__ fails while Python ends
         self._model: list[int] = []
 
     def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
