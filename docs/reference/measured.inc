@@ -42,26 +42,29 @@ Made by `python -m benchmarks stateright --repeats 1` on Linux, Intel(R) Xeon(R)
 | --- | --- |
 | two_phase of size 9, 10,340,352 states, text to verdict, beside Stateright's own example | 9.0 times in wall time, 11.9 in CPU time |
 
-Made by `python -m benchmarks one-thread --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
+Made by `python -m benchmarks one-thread --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Paxos (paxos-4), generated per CPU second, one thread | 23.1 M |
-| Raft (raft-3x2: 3 servers, 1 term after the first), the same | 16.6 M |
-| Raft (raft-3x3: 3 servers, 2 terms after the first), the same | 8.7 M |
+| Paxos (paxos-4), generated per CPU second, one thread | 39.6 M |
+| Raft (raft-3x2: 3 servers, 1 term after the first), the same | 21.2 M |
+| Raft (raft-3x3: 3 servers, 2 terms after the first), the same | 10.0 M |
 
-Made by `python -m benchmarks two-threads --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
-
-| what | measured |
-| --- | --- |
-| Paxos (paxos-4), two threads over one, wall time (load of the machine 2.1, 2 processors) | 1.25 times |
-
-Made by `python -m benchmarks memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
+Made by `python -m benchmarks two-threads --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Paxos (paxos-4, 8,220,065 states), bytes each, the whole process at its peak | 31.6; 17.7 without the 108 MiB that a small search takes too |
-| Paxos (paxos-4x4, 31,993,249 states), bytes each, the whole process at its peak | 23.0; 19.4 without the 108 MiB that a small search takes too |
+| Paxos (paxos-4), two threads over one, wall time (load of the machine 1.2, 2 processors) | 1.53 times |
+| two such searches in processes of their own over one: what the machine allows | 1.93 times |
+
+Made by `python -m benchmarks memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| paxos-4, 8,220,065 states, bytes each, the whole process at its peak | 18.4 |
+| paxos-4x4, 31,993,249 states, bytes each, the whole process at its peak | 14.9 |
+| two-phase-9, 10,340,352 states, bytes each, the whole process at its peak | 18.1 |
+| raft-3x3, 1,911,246 states, bytes each, the whole process at its peak | 77.4 |
 
 Made by `python -m benchmarks symmetry --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
 
@@ -69,12 +72,16 @@ Made by `python -m benchmarks symmetry --repeats 1` on Linux, Intel(R) Xeon(R) P
 | --- | --- |
 | Paxos (paxos-4), symmetry: 710,709 orbits, CPU time against all states | 7.9 times faster |
 
-Made by `python -m benchmarks first-verdict --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
+Made by `python -m benchmarks first-verdict --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| first verdict from the shell, Paxos with 2 ballots, nothing cached | 0.85 s (0.85-0.88); CPU 0.85 s (0.85-0.88) |
-| the same, program and machine code cached | 0.69 s (0.55-0.71); CPU 0.69 s (0.55-0.71) |
+| first verdict from the shell, nothing cached: two-phase commit, 288 states | 0.14 s (0.14-0.15); CPU 0.14 s (0.14-0.15) |
+| first verdict from the shell, nothing cached: Paxos, 3,921 states | 0.35 s (0.30-0.36); CPU 0.35 s (0.30-0.36) |
+| first verdict from the shell, nothing cached: Paxos, 3,921 states, --engine native | 0.50 s (0.50-0.54); CPU 0.50 s (0.50-0.54) |
+| first verdict from the shell, nothing cached: Paxos, 185,369 states, taken over by native | 0.83 s (0.82-1.83); CPU 0.83 s (0.82-1.83) |
+| first verdict from the shell, nothing cached: Paxos, 185,369 states, --engine native | 0.75 s (0.74-0.76); CPU 0.75 s (0.74-0.76) |
+| Paxos, 3,921 states, --engine native, cached | 0.26 s (0.26-0.27); CPU 0.26 s (0.26-0.27) |
 
 Made by `python -m benchmarks compile --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
 
@@ -82,35 +89,45 @@ Made by `python -m benchmarks compile --repeats 1` on Linux, Intel(R) Xeon(R) Pr
 | --- | --- |
 | Raft (raft-2x3), generated source to machine code, CPU (and 1.05 s from the specification to generated source) | 0.63 s |
 
-Made by `python -m benchmarks prove-paxos --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
+Made by `python -m benchmarks prove-paxos --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| single-decree Paxos for every size, by Z3 and cvc5, with the report, CPU | 2.6 s |
-| paxos.single_decree, mypyvy (paxos_epr), CPU (36 conditions of its own form in relations) | 0.8 s, ours by Z3 2.0 times (2.0-2.0) that |
+| single-decree Paxos for every size, by Z3 and cvc5, with the report, CPU | 1.1 s |
+| paxos.single_decree, mypyvy (paxos_epr), CPU (36 conditions of its own form in relations) | 0.7 s, ours by Z3 1.1 times (1.1-1.1) that |
 
-Made by `python -m benchmarks prove-family` on Linux, AMD EPYC, Python 3.11.7:
-
-| what | measured |
-| --- | --- |
-| consensus for every size, by Z3, CPU | 0.3 s (0.3-0.3) |
-| voting for every size, by Z3, CPU | 0.8 s (0.8-0.8) |
-| commit.transaction_commit for every size, by Z3, CPU | 0.4 s (0.4-0.4) |
-| commit.two_phase for every size, by Z3, CPU | 0.6 s (0.6-0.6) |
-| paxos.flexible for every size, by Z3, CPU | 1.5 s (1.4-1.5) |
-| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 conditions of its own form in relations) | 0.5 s (0.5-0.5), ours by Z3 3.1 times (2.9-3.4) that |
-| paxos.multi for every size, by Z3, CPU | 7.0 s (6.9-7.2) |
-| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 conditions of its own form in relations) | 0.5 s (0.5-0.5), ours by Z3 14.0 times (13.7-14.4) that |
-| paxos.fast for every size, by Z3, CPU | 8.3 s (8.1-8.5) |
-| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 conditions of its own form in relations) | 1.2 s (1.2-1.2), ours by Z3 6.7 times (6.5-6.9) that |
-
-Made by `python -m benchmarks prove-raft --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.7:
+Made by `python -m benchmarks prove-family --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| raft.replication for every size, by Z3, CPU | 10.7 s |
-| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 asked anew) | 4.5 s |
-| raft.replication, mypyvy (raft_epr), CPU (368 conditions of its own form in relations) | 6.5 s, ours by Z3 1.7 times (1.7-1.7) that |
+| consensus for every size, by Z3, CPU | 0.2 s |
+| voting for every size, by Z3, CPU | 1.1 s |
+| commit.transaction_commit for every size, by Z3, CPU | 0.3 s |
+| commit.two_phase for every size, by Z3, CPU | 0.4 s |
+| paxos.flexible for every size, by Z3, CPU | 0.7 s |
+| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 conditions of its own form in relations) | 0.7 s, ours by Z3 1.0 times (1.0-1.0) that |
+| paxos.multi for every size, by Z3, CPU | 1.1 s |
+| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 conditions of its own form in relations) | 0.8 s, ours by Z3 1.4 times (1.4-1.4) that |
+| paxos.fast for every size, by Z3, CPU | 2.9 s |
+| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 conditions of its own form in relations) | 2.9 s, ours by Z3 1.0 times (1.0-1.0) that |
+| sharding.handover for every size, by Z3, CPU | 1.3 s |
+| commit.paxos_commit for every size, by Z3, CPU | 1.1 s |
+| paxos.cas for every size, by Z3, CPU | 0.7 s |
+| paxos.disk for every size, by Z3, CPU | 1.6 s |
+| paxos.egalitarian for every size, by Z3, CPU | 12.7 s |
+| paxos.vertical for every size, by Z3, CPU | 0.7 s |
+| primary.viewstamped for every size, by Z3, CPU | 2.7 s |
+| primary.zab for every size, by Z3, CPU | 2.0 s |
+| raft.logless for every size, by Z3, CPU | 2.1 s |
+| sharding.sharded_store for every size, by Z3, CPU | 0.4 s |
+
+Made by `python -m benchmarks prove-raft --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| raft.replication for every size, by Z3, CPU | 9.0 s |
+| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 asked anew) | 2.5 s |
+| raft.replication, mypyvy (raft_epr), CPU (368 conditions of its own form in relations) | 7.0 s, ours by Z3 1.3 times (1.3-1.3) that |
 
 Made by `python -m benchmarks second-opinions` on Linux, AMD EPYC, Python 3.11.7:
 
