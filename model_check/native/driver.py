@@ -86,7 +86,7 @@ class Search:
         self.meta = words(WITNESS + 64)
         self.cnt = words(5 * NA)
         self.out = words(W)
-        self.rec = words(MOST * R)
+        self.rec = words(R)
         self.tmp = words(SCRATCH)
         self.starts = [0]  # for each level the number of its first state
         self.levels = 0
@@ -147,7 +147,7 @@ class Search:
             self.make_room()
             status = run(
                 self.st, self.par, self.st, self.par, self.act, self.tab, meta, self.cnt,
-                self.rec, words(1), words(1), words(2), self.tmp,
+                words(1), words(1), words(2), self.tmp,
             )  # fmt: skip
             meta[SEEN] = 0
             if status not in (IS_EDGE, IS_GROW):

@@ -112,6 +112,9 @@ def hash_stored(st, n, tmp):
 def frozen_states(more):
     return 0
 
+def recognise(par, more, cold, rec, first, tmp):
+    return 0
+
 def known(st, par, more, n, rec, k):
     return stored_as(st, n, rec, k)
 

@@ -67,7 +67,6 @@ def run(
     tab: Memory[int],
     meta: Memory[int],
     cnt: Memory[int],
-    rec: Memory[int],
     box: Memory[int],
     sent: Memory[int],
     more: Memory[int],

@@ -29,7 +29,10 @@ EXPORTED = (
 FIRST = ("run", "rehash", "recount", "canonical")
 """Those of them that a small search needs."""
 
-LOOPS = ("grouped", "taken", "moving", "ordered", "routed", "expanded", "squeezed", "doubtful")
+LOOPS = (
+    "grouped", "taken", "moving", "ordered", "routed", "expanded", "probed", "doubtful", "entered",
+    "recognise", "screened", "passed", "one_by_one", "insert", "frozen_as",
+)  # fmt: skip
 """Functions that are never written out where they are called: each needs the registers."""
 SWITCHES = ("perform", "steps")
 """And those that always are."""

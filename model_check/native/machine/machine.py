@@ -197,6 +197,9 @@ PATIENCE_S = 1.6e-6
 """For each character of a program, how long it runs before it is optimised: about a quarter of
 the time that this takes."""
 
+TUNED = re.compile(r"^def (\w+).*\n(?: .*\n)*? .*\bTUNED\b", re.MULTILINE)
+"""Functions that ask this constant, which is 0 in quick code: what it guards is not translated."""
+
 
 class Compiled:
     """The program as code of this machine.
@@ -239,8 +242,11 @@ class Compiled:
         if kept is None:
             from .emit import to_llvm  # noqa: PLC0415  # only when there is something to translate
 
+            if not quick:
+                for x in TUNED.findall(self._source):
+                    self._translated.pop(x, None)
             text = to_llvm(
-                self._source,
+                self._source.replace("\nTUNED = 1\n", "\nTUNED = 0\n") if quick else self._source,
                 functions,
                 checked=self._checked,
                 inlined=SWITCHES,

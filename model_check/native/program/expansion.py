@@ -1,18 +1,19 @@
 """What a program does with the frontier: find the successors of a *group* of states.
 
 One action is taken in all states of the group before the next one is. So the processor foresees
-which code comes next, and has it at hand. The successors are then put in the order of their states,
+which code comes next, and has it at hand. New successors are then put in the order of their states,
 which makes the size of a group a matter of speed alone. A group in which something goes wrong, or
 which has too many successors, is tried again at half its size, down to one state.
 
 Scratch memory has, for each state of the group, its words (OLDS), its place in the level (PLACES),
-and a word (STEPS) with how many records it has and, in the upper half, whether it has a step. The
-records of other shards count for one state more.
+and a word (STEPS) that says whether it has a step.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
+
+from . import insertion
 
 __all__ = ["EXPANSION", "constants"]
 
@@ -31,6 +32,8 @@ def constants(
         "GROUP": GROUP,
         "CROWD": crowd,
         "ONE_OF_W": -(-(1 << 32) // words),
+        "ONE_OF_R": -(-(1 << 32) // record),
+        **insertion.constants(scratch, crowd, record),
         "OLDS": scratch(GROUP * words),
         "PLACES": scratch(GROUP),
         "STEPS": scratch(GROUP + 1),
@@ -109,7 +112,6 @@ def stopped(meta, status, code, target):
 def recorded(a, moves, m, tab, meta, tmp):
     """Judge the steps that are listed, and make records of them from number m on; their end."""
     size = ld(meta, SIZE)
-    shards = ld(meta, SHARDS)
     wanted = ld(meta, RANK)
     y = 0
     while y < moves:
@@ -139,10 +141,7 @@ def recorded(a, moves, m, tab, meta, tmp):
         prefetch(tab, 8 * place(h, size))
         sto(tmp, k + HASH, h)
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
-        if shards > 1:
-            j = max(j, GROUP * (owner_of(tmp, k, h, shards, meta, tmp) != ld(meta, SHARD)))
         sto(tmp, ORDER + m, j)
-        sto32(tmp, 2 * (STEPS + j), ld32(tmp, 2 * (STEPS + j)) + 1)
         m = m + 1
         y = y + 1
     return m
@@ -171,40 +170,58 @@ def expanded(n, tab, meta, cnt, tmp):
         j = j + 1
     return m
 
-def ordered(n, m, rec, tmp):
-    """Put m records in the order of their n states, and those of other shards last; where these
-    begin. A group that was given up has none, whatever STEPS had counted."""
-    at = 0
+def ordered(n, left, tmp):
+    """List in TURNS the doubtful records of n states, in the order of these."""
     j = 0
     while j < n:
-        moves = ld32(tmp, 2 * (STEPS + j))
-        sto(tmp, STEPS + j, at)
-        at = at + moves * R
+        sto(tmp, STEPS + j, 0)
         j = j + 1
-    sto(tmp, STEPS + GROUP, at)
-    mine = min(m, div(at, R))
     x = 0
-    while x < m:
-        j = STEPS + ld(tmp, ORDER + x)
-        at = ld(tmp, j)
-        sto(tmp, j, at + R)
-        send(tmp, MADE + x * R, rec, at)
+    while x < left:
+        j = STEPS + ld(tmp, ORDER + ((ld(tmp, DOUBTFUL + x) - MADE) * ONE_OF_R >> 32))
+        sto(tmp, AGAIN + x, j | ld(tmp, j) << 32)
+        sto(tmp, j, ld(tmp, j) + 1)
         x = x + 1
-    sto(tmp, STEPS + GROUP, 0)
-    return mine
+    at = TURNS
+    j = 0
+    while j < n:
+        records = ld(tmp, STEPS + j)
+        sto(tmp, STEPS + j, at)
+        at = at + records
+        j = j + 1
+    x = 0
+    while x < left:
+        j = ld(tmp, AGAIN + x)
+        sto(tmp, ld(tmp, j & NUMBER) + (j >> 32), ld(tmp, DOUBTFUL + x))
+        x = x + 1
+    return 0
 
-def routed(x, end, rec, box, sent, meta, tmp):
-    """Put records of other shards into their boxes."""
+def routed(left, box, sent, meta, tmp):
+    """Put those of the doubtful records that belong to other shards into their boxes; how many
+    stay. What this shard has known needs no owner."""
     shards = ld(meta, SHARDS)
+    me = ld(meta, SHARD)
+    mine = 0
+    x = 0
+    while x < left:
+        k = ld(tmp, DOUBTFUL + x)
+        owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
+        sto(tmp, DOUBTFUL + mine, k)
+        sto(tmp, TURNS + x - mine, k | owner << 32)
+        mine = mine + (owner == me)
+        x = x + 1
     row = ld(meta, ROW)
-    while x < end:
-        owner = owner_of(rec, x * R, ld(rec, x * R + HASH), shards, meta, tmp)
+    x = 0
+    while x < left - mine:
+        owner = ld(tmp, TURNS + x) >> 32
         n = ld(sent, row * (shards + APART) + owner)
-        send(rec, x * R, box, ((row * shards + owner) * ld(meta, BOX) + n) * R)
+        k = ((row * shards + owner) * ld(meta, BOX) + n) * R
+        prefetch(box, k + 32)
+        send(tmp, ld(tmp, TURNS + x) & NUMBER, box, k)
         sto(sent, row * (shards + APART) + owner, n + 1)
         sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
         x = x + 1
-    return 0
+    return mine
 
 def copy_counts(cnt, first, to):
     a = 0
@@ -213,7 +230,7 @@ def copy_counts(cnt, first, to):
         a = a + 1
     return 0
 
-def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
+def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
     new goes to st, which may be the same."""
     sto(meta, FULLEST, 0)
@@ -238,9 +255,11 @@ def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
             status = IS_EDGE
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
-        mine = ordered(n, m, rec, tmp)
-        routed(mine, m, rec, box, sent, meta, tmp)
-        r = insert(st, par, act, tab, meta, cnt, rec, 0, mine, more, tmp)
+        left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
+        if ld(meta, SHARDS) > 1:
+            left = routed(left, box, sent, meta, tmp)
+        ordered(n, left, tmp)
+        r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r
         i = stop

@@ -32,7 +32,7 @@ from ..machine.interface import APART, BUCKET, NEVER, Meta, Status
 from . import expansion, frozen, memo
 from .expansion import EXPANSION
 from .external import EXTERNAL
-from .insertion import INSERTION, WHOLE
+from .insertion import INSERTION, JUDGING, WHOLE
 from .rank import counted_bits, ranking
 from .sorting import most_tested, sorting
 from .source import Source
@@ -169,7 +169,6 @@ class _Builder:
             "NEW": self.out.scratch(words),
             "KEY": self.out.scratch(packing.words),
             "HOME": self.out.scratch(packing.words),
-            "DOUBTFUL": self.out.scratch(max(expansion.CROWD, successors, 4 * AHEAD)),
             "HASHES": self.out.scratch(AHEAD),
             "NUMBERS": self.out.scratch(AHEAD),
             **({} if self.walks else expansion.constants(self.out.scratch, *sizes)),
@@ -373,13 +372,13 @@ class _Builder:
             f"        h = mixed(h ^ ld(q, j + {k}) & ld(tmp, HOME + {k}))"
             for k in range(packing.words)
         )
-        search = BASICS + TABLE + INSERTION
+        search = BASICS + TABLE + JUDGING
         if self.walks:
             search += WHOLE + WALKING
         elif marked:  # without what is for disks, which hold keys
-            search += marks.marking(packing, self.mark) + EXPANSION
+            search += marks.marking(packing, self.mark) + INSERTION + EXPANSION
         else:
-            search += WHOLE + frozen.FROZEN + EXPANSION + EXTERNAL
+            search += WHOLE + frozen.text(packing.size) + INSERTION + EXPANSION + EXTERNAL
         return (
             search.replace("@HOME@", home)
             .replace("@MIX@", mix)
@@ -391,6 +390,7 @@ class _Builder:
 
 
 BASICS = '''\
+TUNED = 1
 STEPPING = @STEPPING@
 STILL = @STILL@
 CONSTRAINED = @CONSTRAINED@

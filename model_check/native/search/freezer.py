@@ -47,7 +47,7 @@ class Freezer:
             code.function("freeze")(keys, parents, self.memory, stop)
             self.count = stop
             code.release(keys, 0, first * size, stop * size)
-            code.release(parents, 8 * stop // BLOCK, 4 * first, 4 * stop)
+            code.release(parents, 8 * (stop // BLOCK + 1), 4 * first, 4 * stop)
 
     def thawed(self, parents: Any, first: int, end: int) -> tuple[Any, Any, int]:
         """Keys and parents from this state on, and of how many; they last until the next call."""

@@ -103,7 +103,6 @@ class Shard:
         self.table = memory(self._table_words())
         self.meta = memory(Meta.WITNESS + 64)
         self.counts = memory(5 * source.actions)
-        self.records = memory(most * source.record)
         self.boxes = memory(max(1, self.shards * self.box * source.record))
         self.sent = memory(shards)
         self.scratch = memory(source.scratch)
@@ -174,8 +173,7 @@ class Shard:
     def used(self) -> int:
         """Bytes that are in use."""
         source = self.source
-        fixed = source.batch * source.successors * source.record + source.scratch
-        fixed += self.shards * self.box * source.record
+        fixed = source.scratch + self.shards * self.box * source.record
         acts = max(self._widest, self.base + self.held - self.first - self.size)
         each = source.stride + 4
         windows = self.window * each if self.base else 0
@@ -499,8 +497,7 @@ class Shard:
         return Status(
             self._run(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
-                self.counts, self.records, self.boxes, self.sent,
-                self.more, self.scratch,
+                self.counts, self.boxes, self.sent, self.more, self.scratch,
             )
         )  # fmt: skip
 

@@ -5,6 +5,7 @@ AHEAD = 32
 STRIDE = 2
 WIDTH = 2
 COLUMNS = 1
+HEAD = 4
 FULL_COLUMN = 72057594037927935
 LAST_COLUMN = 65535
 R = 3
@@ -19,21 +20,26 @@ OLD = 8195
 NEW = 8196
 KEY = 8197
 HOME = 8198
-DOUBTFUL = 8199
-HASHES = 9223
-NUMBERS = 9255
+HASHES = 8199
+NUMBERS = 8231
 GROUP = 64
 CROWD = 384
 ONE_OF_W = 4294967296
-OLDS = 9287
-PLACES = 9351
-STEPS = 9415
-THOROUGH = 9480
-BEGINS = 9544
-MOVES = 9929
-ORDER = 10313
-MADE = 10697
-OUT = 11849
+ONE_OF_R = 1431655766
+ACCEPTED = 256
+TAKEN = 8263
+DOUBTFUL = 9031
+TURNS = 9416
+AGAIN = 9801
+OLDS = 10571
+PLACES = 10635
+STEPS = 10699
+THOROUGH = 10764
+BEGINS = 10828
+MOVES = 11213
+ORDER = 11597
+MADE = 11981
+OUT = 13133
 NEXT = 0
 END = 1
 FROM = 2
@@ -368,6 +374,7 @@ RANKED = 0
 def rank(p, i):
     return 0
 
+TUNED = 1
 STEPPING = 1
 STILL = 0
 CONSTRAINED = 0
@@ -492,112 +499,354 @@ def judged(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
-def doubtful(st, par, act, tab, meta, rec, first, end, more, tmp):
-    """List the records that may tell something new; how many. Most are of the first state that the
-    table names for them, which is found out without a jump, and after all memory is asked for."""
+def hash_record(q, j, tmp):
+    return hashed(q, j)
+
+def hash_stored(st, n, tmp):
+    fetch(st, n * STRIDE, tmp, KEY)
+    return hashed(tmp, KEY)
+
+def frozen_states(more):
+    return ld(more, 0)
+
+def stored_as(st, n, rec, k):
+    return agree(st, n * STRIDE, rec, k)
+
+def store(rec, k, st, n, more, fresh):
+    return put(rec, k, st, n * STRIDE)
+
+def adopt(p, states, st, first, tmp):
+    """Store so many states, given as words, from a number on; 0, or why one has no room."""
+    n = 0
+    while n < states:
+        canonical(p, n * W, tmp)
+        r = kept(p, n * W)
+        if r != 0:
+            return r
+        pack(p, n * W, tmp, KEY)
+        put(tmp, KEY, st, (first + n) * STRIDE)
+        n = n + 1
+    return 0
+
+def carry(st, n, to, m, tmp):
+    fetch(st, n * STRIDE, tmp, KEY)
+    return put(tmp, KEY, to, m * STRIDE)
+
+def freeze(st, par, more, end):
+    """Freeze the blocks before this state."""
+    n = ld(more, 0)
+    at = ld(more, 1)
+    while n < end:
+        i = n
+        some0 = ldu(st, i * STRIDE + 0)
+        varying0 = 0
+        some1 = ld32(par, i)
+        varying1 = 0
+        while i < n + 64:
+            varying0 = varying0 | ldu(st, i * STRIDE + 0) ^ some0
+            varying1 = varying1 | ld32(par, i) ^ some1
+            i = i + 1
+        varying0 = varying0 & LAST_COLUMN
+        width0 = popcount(varying0)
+        sto(more, at + 2 * 0, varying0)
+        sto(more, at + 2 * 0 + 1, some0 & LAST_COLUMN & ~varying0)
+        varying1 = varying1 & NUMBER
+        width1 = popcount(varying1)
+        sto(more, at + 2 * 1, varying1)
+        sto(more, at + 2 * 1 + 1, some1 & NUMBER & ~varying1)
+        to = 8 * (at + HEAD)
+        waiting = 0
+        held = 0
+        i = n
+        while i < n + 64:
+            waiting = waiting | gather(ldu(st, i * STRIDE + 0), varying0) << held
+            stu(more, to, waiting)
+            held = held + width0
+            to = to + (held >> 3)
+            waiting = waiting >> (held & 56)
+            held = held & 7
+            waiting = waiting | gather(ld32(par, i), varying1) << held
+            stu(more, to, waiting)
+            held = held + width1
+            to = to + (held >> 3)
+            waiting = waiting >> (held & 56)
+            held = held & 7
+            i = i + 1
+        stu(par, n >> 3, at)
+        at = to >> 3
+        n = n + 64
+        stu(par, n >> 3, at)
+    sto(more, 0, n)
+    sto(more, 1, at)
+    return 0
+
+def block_of(par, n):
+    return ldu(par, n >> 6 << 3)
+
+def row_of(par, n):
+    """The bit at which the row of a state begins."""
+    rows = block_of(par, n) + HEAD
+    return 64 * rows + (n & 63) * (block_of(par, n + 64) - rows)
+
+def cell(more, at, bit):
+    """What a row has from this bit on for the column whose two words are here."""
+    return scatter(ldu(more, bit >> 3) >> (bit & 7), ld(more, at)) | ld(more, at + 1)
+
+def thaw(par, more, first, end, to, to_par):
+    """The keys and parents of some frozen states, as they were."""
+    n = first
+    while n < end:
+        at = block_of(par, n)
+        bit = row_of(par, n)
+        stop = min(end, (n | 63) + 1)
+        while n < stop:
+            x = cell(more, at + 2 * 0, bit)
+            bit = bit + popcount(ld(more, at + 2 * 0))
+            stu(to, (n - first) * STRIDE + 0, x)
+            x = cell(more, at + 2 * 1, bit)
+            bit = bit + popcount(ld(more, at + 2 * 1))
+            sto32(to_par, n - first, (x ^ 2147483648) - 2147483648)
+            n = n + 1
+    return 0
+
+def frozen_as(par, more, n, rec, k):
+    at = block_of(par, n)
+    bit = row_of(par, n)
+    differs = 0
+    c = 0
+    while c < COLUMNS:
+        bits = LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
+        differs = differs | cell(more, at + 2 * c, bit) ^ ldu(rec, 8 * k + 7 * c) & bits
+        bit = bit + popcount(ld(more, at + 2 * c))
+        c = c + 1
+    return differs == 0
+
+def known(st, par, more, n, rec, k):
+    """Whether the state with this number has the key of a record."""
+    if n >= ld(more, 0):
+        return agree(st, n * STRIDE, rec, k)
+    return frozen_as(par, more, n, rec, k)
+
+def recognise(par, more, cold, rec, first, tmp):
+    """Compare the records that TURNS lists with the frozen states that DOUBTFUL names for them;
+    it then has -2 where they agree, else -1."""
+    y = 0
+    while y < cold:
+        n = ld(tmp, DOUBTFUL + ld(tmp, TURNS + y))
+        prefetch(more, block_of(par, n))
+        prefetch(more, block_of(par, n) + HEAD - 3)
+        prefetch(more, row_of(par, n) >> 6)
+        prefetch(more, (row_of(par, n) >> 6) + 2)
+        y = y + 1
+    y = 0
+    while y < cold:
+        x = ld(tmp, TURNS + y)
+        same = frozen_as(par, more, ld(tmp, DOUBTFUL + x), rec, first + x * R)
+        sto(tmp, DOUBTFUL + x, -1 - same)
+        y = y + 1
+    return 0
+
+def probed(st, act, tab, meta, rec, first, records, more, tmp):
+    """For each record, the first state that the table names, or -1; its memory is asked for.
+    TURNS lists the records for which that one is frozen; how many these are."""
     size = ld(meta, SIZE)
     fresh = ld(meta, FRESH)
     before = ld(meta, BEFORE)
     warm = frozen_states(more)
+    cold = 0
     x = 0
-    while x < end - first:
-        h = ld(rec, (first + x) * R + HASH)
+    while x < records:
+        h = ld(rec, first + x * R + HASH)
         b = place(h, size)
         m = alike(tab, b, h)
         n = ld32(tab, 16 * b + 4 + ctz(m | 2048)) | -(m == 0)
         sto(tmp, DOUBTFUL + x, n)
         prefetch(st, max(n, warm) * STRIDE >> 3)
         prefetch(act, max(n - fresh, 0) + before >> 3)
-        if n & NUMBER < warm:
-            prefetch(more, ldu(par, n >> 6 << 3))
-        prefetch(tab, 8 * (b + (ld8(tab, 64 * b + 12) == BUCKET)))
+        prefetch(tab, 8 * (b + ((ld8(tab, 64 * b + 12) | m << 4) == BUCKET)))
+        sto(tmp, TURNS + cold, x)
+        cold = cold + (n & NUMBER < warm)
         x = x + 1
-    left = 0
+    return cold
+
+def doubtful(st, par, act, tab, meta, rec, first, records, more, tmp):
+    """List those of the records from a word on that may tell something new; how many. Most are of
+    the first state that the table names for them, which is found out without a jump."""
     x = 0
-    while x < end - first:
-        k = (first + x) * R
+    if not TUNED:
+        while x < records:
+            sto(tmp, DOUBTFUL + x, first + x * R)
+            x = x + 1
+        return records
+    cold = probed(st, act, tab, meta, rec, first, records, more, tmp)
+    if cold:
+        recognise(par, more, cold, rec, first, tmp)
+    fresh = ld(meta, FRESH)
+    before = ld(meta, BEFORE)
+    warm = frozen_states(more)
+    left = 0
+    while x < records:
+        k = first + x * R
         n = ld(tmp, DOUBTFUL + x)
         later = ld8(act, max(n - fresh, 0) + before) <= ld(rec, k + HASH + 1) >> 32
         met = (n >= warm) & stored_as(st, max(n, warm), rec, k) & ((n < fresh) | later)
         sto(tmp, DOUBTFUL + left, k)
-        left = left + 1 - met
+        left = left + 1 - (met | (n == -2))
         x = x + 1
     return left
 
-def insert(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
-    """Keep and judge what is new among some records; a status."""
+def entered(st, par, act, tab, meta, rec, left, more, tmp):
+    """Store the new states among the records in TURNS, which then lists only these; how many.
+    The hash of a record gives way to 1 if it is new, else to 0. AGAIN gets two words for each state
+    that may have another discoverer: its number with the action, and the count at that time."""
     size = ld(meta, SIZE)
-    count = ld(meta, COUNT)
-    inside = ld(meta, INSIDE)
+    first = ld(meta, COUNT)
     fresh = ld(meta, FRESH)
     shift = ld(meta, BEFORE) - fresh
-    settled = ld(meta, SETTLED)
-    status = IS_EDGE
-    left = doubtful(st, par, act, tab, meta, rec, first, end, more, tmp)
+    count = first
+    again = AGAIN
+    x = 0
+    while x < left:
+        k = ld(tmp, TURNS + x)
+        h = ld(rec, k + HASH)
+        w = ld(rec, k + HASH + 1)
+        n = find(st, par, more, tab, size, rec, k, h)
+        sto(rec, k + HASH, n < 0)
+        if n < 0:
+            prefetch(st, (count * STRIDE >> 3) + 64)
+            prefetch(par, (count >> 1) + 16)
+            store(rec, k, st, count, more, fresh)
+            st8(act, count + shift, w >> 32)
+            sto32(par, count, w & NUMBER)
+            enter(tab, size, h, count)
+            sto(tmp, TURNS + count - first, k)
+            count = count + 1
+        else:
+            sto(tmp, again, n | w & ~NUMBER)
+            sto(tmp, again + 1, count)
+            again = again + 2 * ((n >= fresh) & (w >> 32 < ld8(act, max(n, fresh) + shift)))
+        x = x + 1
+    sto(tmp, again + 1, NEVER)
+    return count - first
+
+def screened(rec, news, meta, tmp):
+    """Whether nothing is to be said of the new states whose records DOUBTFUL lists, in the order of
+    their actions. In the place of its hash each gets whether it lies within the constraint."""
+    left = ld(meta, PENDING)
+    x = 0
+    while x < news:
+        k = ld(tmp, DOUBTFUL + x)
+        unpack(rec, k, tmp, NEW)
+        if CONSTRAINED:
+            r = within(tmp, NEW, tmp)
+            if r < 0:
+                return 0
+            sto(rec, k + HASH, r)
+        if check(tmp, NEW, ld(rec, k + HASH + 1) >> 32, tmp) != 1:
+            return 0
+        if left > 0 and reached(tmp, NEW, left, tmp) != left:
+            return 0
+        x = x + 1
+    return 1
+
+def passed(par, meta, cnt, rec, left, news, tmp):
+    """Count all new states at once, if none of them stops the search; whether that was so."""
+    inside = ld(meta, INSIDE)
+    if ld(meta, DEEPER) == 0 or inside + news > ld(meta, LIMIT):
+        return 0
+    n = 0
     x = 0
     while x < left:
         k = ld(tmp, DOUBTFUL + x)
-        h = ld(rec, k + HASH)
-        n = find(st, par, more, tab, size, rec, k, h)
-        w = ld(rec, k + HASH + 1)
-        a = w >> 32
-        w = w & NUMBER
-        if n >= fresh:
-            o = ld8(act, n + shift)
-            a = min(a, o)
-            st8(act, n + shift, a)
-            if n < settled and (CONSTRAINED == 0 or ld32(par, n) >= 0):
-                sto(cnt, 2 * NA + o, ld(cnt, 2 * NA + o) - 1)
-                sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
-        elif n >= 0:
-            pass
-        elif settled < NEVER:
-            store(rec, k, st, count, more, fresh)
-            st8(act, count + shift, a)
-            sto32(par, count, w)
-            count = count + 1
-            enter(tab, size, h, count - 1)
-        else:
-            prefetch(st, (count * STRIDE >> 3) + 64)
-            prefetch(par, (count >> 1) + 16)
-            unpack(rec, k, tmp, NEW)
-            counted = admitted(meta, inside, tmp)
-            if counted > 1:
-                status = counted - 2
-            else:
-                store(rec, k, st, count, more, fresh)
-                st8(act, count + shift, a)
-                sto32(par, count, w if counted else w - 2147483648)
-                count = count + 1
-                enter(tab, size, h, count - 1)
-                if counted:
-                    inside = inside + 1
-                    sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
-                status = judged(meta, count - 1, a, tmp)
-            if status != IS_EDGE:
-                sto(meta, TARGET, 1)
-                sto(meta, SOURCE, w)
-                copy(tmp, NEW, tmp, SAVED)
-                break
+        sto(tmp, DOUBTFUL + n, k)
+        n = n + ld(rec, k + HASH)
         x = x + 1
-    sto(meta, COUNT, count)
+    if not screened(rec, news, meta, tmp):
+        return 0
+    first = ld(meta, COUNT)
+    x = 0
+    while x < news:
+        inside = inside + tallied(par, cnt, first + x, rec, ld(tmp, TURNS + x))
+        x = x + 1
+    sto(meta, COUNT, first + news)
     sto(meta, INSIDE, inside)
+    return 1
+
+def tallied(par, cnt, n, rec, k):
+    """Note whether a new state lies within the constraint, as its record says; 1 if it does."""
+    w = ld(rec, k + HASH + 1)
+    inside = 1
+    if CONSTRAINED:
+        inside = ld(rec, k + HASH)
+        sto32(par, n, (w & NUMBER) + (inside - 1 << 31))
+    sto(cnt, 2 * NA + (w >> 32), ld(cnt, 2 * NA + (w >> 32)) + inside)
+    return inside
+
+def one_by_one(par, meta, cnt, rec, news, tmp):
+    """Judge and count the new states in turn; a status. After one that stops, none is counted."""
+    x = 0
+    while x < news:
+        k = ld(tmp, TURNS + x)
+        unpack(rec, k, tmp, NEW)
+        r = admitted(meta, ld(meta, INSIDE), tmp)
+        status = r - 2
+        if r < 2:
+            n = ld(meta, COUNT)
+            sto(meta, COUNT, n + 1)
+            sto(rec, k + HASH, r)
+            sto(meta, INSIDE, ld(meta, INSIDE) + tallied(par, cnt, n, rec, k))
+            status = judged(meta, n, ld(rec, k + HASH + 1) >> 32, tmp)
+        if status != IS_EDGE:
+            sto(meta, TARGET, 1)
+            sto(meta, SOURCE, ld(rec, k + HASH + 1) & NUMBER)
+            copy(tmp, NEW, tmp, SAVED)
+            return status
+        x = x + 1
+    return IS_EDGE
+
+def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
+    """Keep and judge what is new among the records that DOUBTFUL lists, in the order in which TURNS
+    does; a status. Unless that is EDGE, the table may name states that are not counted."""
+    news = entered(st, par, act, tab, meta, rec, left, more, tmp)
+    settled = ld(meta, SETTLED)
+    status = IS_EDGE
+    if settled < NEVER:
+        sto(meta, COUNT, ld(meta, COUNT) + news)
+    elif not (TUNED and passed(par, meta, cnt, rec, left, news, tmp)):
+        status = one_by_one(par, meta, cnt, rec, news, tmp)
+    shift = ld(meta, BEFORE) - ld(meta, FRESH)
+    end = ld(meta, COUNT) - (status == IS_BROKEN)
+    x = AGAIN
+    while ld(tmp, x + 1) <= end:
+        n = ld(tmp, x) & NUMBER
+        o = ld8(act, n + shift)
+        a = min(ld(tmp, x) >> 32, o)
+        st8(act, n + shift, a)
+        if n < settled and (CONSTRAINED == 0 or ld32(par, n) >= 0):
+            sto(cnt, 2 * NA + o, ld(cnt, 2 * NA + o) - 1)
+            sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
+        x = x + 2
     return status
 
 def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
     """Insert what another shard has sent."""
     size = ld(meta, SIZE)
-    while first < end:
-        stop = min(first + 4 * AHEAD, end)
+    status = IS_EDGE
+    while first < end and status == IS_EDGE:
+        records = min(ACCEPTED, end - first)
         x = first
-        while x < stop:
+        while x < first + records:
             prefetch(tab, 8 * place(ld(rec, x * R + HASH), size))
+            send(rec, x * R, tmp, TAKEN + (x - first) * R)
             x = x + 1
-        status = insert(st, par, act, tab, meta, cnt, rec, first, stop, more, tmp)
-        if status != IS_EDGE:
-            return status
-        first = stop
-    return IS_EDGE
+        left = doubtful(st, par, act, tab, meta, tmp, TAKEN, records, more, tmp)
+        x = 0
+        while x < left:
+            sto(tmp, TURNS + x, ld(tmp, DOUBTFUL + x))
+            x = x + 1
+        status = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
+        first = first + records
+    return status
 
 def collect(st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Insert what all others have left for this shard in the boxes that they share."""
@@ -635,120 +884,6 @@ def deal(st, par, act, first, end, start, peer, peers, was, now, to, to_par, to_
     sto(meta, COUNT, count)
     sto(meta, INSIDE, inside)
     return 0
-def hash_record(q, j, tmp):
-    return hashed(q, j)
-
-def hash_stored(st, n, tmp):
-    fetch(st, n * STRIDE, tmp, KEY)
-    return hashed(tmp, KEY)
-
-def frozen_states(more):
-    return ld(more, 0)
-
-def stored_as(st, n, rec, k):
-    return agree(st, n * STRIDE, rec, k)
-
-def store(rec, k, st, n, more, fresh):
-    return put(rec, k, st, n * STRIDE)
-
-def adopt(p, states, st, first, tmp):
-    """Store so many states, given as words, from a number on; 0, or why one has no room."""
-    n = 0
-    while n < states:
-        canonical(p, n * W, tmp)
-        r = kept(p, n * W)
-        if r != 0:
-            return r
-        pack(p, n * W, tmp, KEY)
-        put(tmp, KEY, st, (first + n) * STRIDE)
-        n = n + 1
-    return 0
-
-def carry(st, n, to, m, tmp):
-    fetch(st, n * STRIDE, tmp, KEY)
-    return put(tmp, KEY, to, m * STRIDE)
-
-def bits_of(c):
-    return LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
-
-def squeezed(p, first, step, bits, more, at):
-    """Write a column from a word on; where it ends. Its values begin at a byte of p, a step apart,
-    and have these bits."""
-    end = first + 64 * step
-    some = ldu(p, first)
-    varying = 0
-    b = first
-    while b < end:
-        varying = varying | ldu(p, b) ^ some | ldu(p, b + step) ^ some
-        b = b + 2 * step
-    varying = varying & bits
-    width = popcount(varying)
-    sto(more, at, varying)
-    sto(more, at + 1, some & bits & ~varying)
-    to = 8 * (at + 2)
-    waiting = 0
-    held = 0
-    b = first if width else end
-    while b < end:
-        waiting = waiting | gather(ldu(p, b), varying) << held
-        stu(more, to, waiting)
-        held = held + width
-        to = to + (held >> 3)
-        waiting = waiting >> (held & 56)
-        held = held & 7
-        b = b + step
-    return at + 2 + width
-
-def freeze(st, par, more, end):
-    """Freeze the blocks before this state. A word can be read at the last parent."""
-    n = ld(more, 0)
-    at = ld(more, 1)
-    while n < end:
-        start = at
-        c = 0
-        while c < COLUMNS:
-            at = squeezed(st, n * STRIDE + 7 * c, STRIDE, bits_of(c), more, at)
-            c = c + 1
-        at = squeezed(par, 4 * n, 4, NUMBER, more, at)
-        stu(par, n >> 3, start)
-        n = n + 64
-    sto(more, 0, n)
-    sto(more, 1, at)
-    return 0
-
-def cell(more, at, i):
-    """What the column that begins at this word has for one state of its block."""
-    varying = ld(more, at)
-    bit = i * popcount(varying)
-    return scatter(ldu(more, 8 * (at + 2) + (bit >> 3)) >> (bit & 7), varying) | ld(more, at + 1)
-
-def thaw(par, more, first, end, to, to_par):
-    """The keys and parents of some frozen states, as they were."""
-    n = first
-    while n < end:
-        at = ldu(par, n >> 6 << 3)
-        c = 0
-        while c < COLUMNS:
-            stu(to, (n - first) * STRIDE + 7 * c, cell(more, at, n & 63))
-            at = at + 2 + popcount(ld(more, at))
-            c = c + 1
-        sto32(to_par, n - first, (cell(more, at, n & 63) ^ 2147483648) - 2147483648)
-        n = n + 1
-    return 0
-
-def known(st, par, more, n, rec, k):
-    """Whether the state with this number has the key of a record."""
-    if n >= ld(more, 0):
-        return agree(st, n * STRIDE, rec, k)
-    at = ldu(par, n >> 6 << 3)
-    c = 0
-    while c < COLUMNS:
-        if cell(more, at, n & 63) != ldu(rec, 8 * k + 7 * c) & bits_of(c):
-            return 0
-        at = at + 2 + popcount(ld(more, at))
-        c = c + 1
-    return 1
-
 
 def grouped(src, src_par, meta, i, stop, tmp):
     """Unpack the states at these positions that lie within the constraint; how many."""
@@ -815,7 +950,6 @@ def stopped(meta, status, code, target):
 def recorded(a, moves, m, tab, meta, tmp):
     """Judge the steps that are listed, and make records of them from number m on; their end."""
     size = ld(meta, SIZE)
-    shards = ld(meta, SHARDS)
     wanted = ld(meta, RANK)
     y = 0
     while y < moves:
@@ -845,10 +979,7 @@ def recorded(a, moves, m, tab, meta, tmp):
         prefetch(tab, 8 * place(h, size))
         sto(tmp, k + HASH, h)
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
-        if shards > 1:
-            j = max(j, GROUP * (owner_of(tmp, k, h, shards, meta, tmp) != ld(meta, SHARD)))
         sto(tmp, ORDER + m, j)
-        sto32(tmp, 2 * (STEPS + j), ld32(tmp, 2 * (STEPS + j)) + 1)
         m = m + 1
         y = y + 1
     return m
@@ -877,40 +1008,58 @@ def expanded(n, tab, meta, cnt, tmp):
         j = j + 1
     return m
 
-def ordered(n, m, rec, tmp):
-    """Put m records in the order of their n states, and those of other shards last; where these
-    begin. A group that was given up has none, whatever STEPS had counted."""
-    at = 0
+def ordered(n, left, tmp):
+    """List in TURNS the doubtful records of n states, in the order of these."""
     j = 0
     while j < n:
-        moves = ld32(tmp, 2 * (STEPS + j))
-        sto(tmp, STEPS + j, at)
-        at = at + moves * R
+        sto(tmp, STEPS + j, 0)
         j = j + 1
-    sto(tmp, STEPS + GROUP, at)
-    mine = min(m, div(at, R))
     x = 0
-    while x < m:
-        j = STEPS + ld(tmp, ORDER + x)
-        at = ld(tmp, j)
-        sto(tmp, j, at + R)
-        send(tmp, MADE + x * R, rec, at)
+    while x < left:
+        j = STEPS + ld(tmp, ORDER + ((ld(tmp, DOUBTFUL + x) - MADE) * ONE_OF_R >> 32))
+        sto(tmp, AGAIN + x, j | ld(tmp, j) << 32)
+        sto(tmp, j, ld(tmp, j) + 1)
         x = x + 1
-    sto(tmp, STEPS + GROUP, 0)
-    return mine
+    at = TURNS
+    j = 0
+    while j < n:
+        records = ld(tmp, STEPS + j)
+        sto(tmp, STEPS + j, at)
+        at = at + records
+        j = j + 1
+    x = 0
+    while x < left:
+        j = ld(tmp, AGAIN + x)
+        sto(tmp, ld(tmp, j & NUMBER) + (j >> 32), ld(tmp, DOUBTFUL + x))
+        x = x + 1
+    return 0
 
-def routed(x, end, rec, box, sent, meta, tmp):
-    """Put records of other shards into their boxes."""
+def routed(left, box, sent, meta, tmp):
+    """Put those of the doubtful records that belong to other shards into their boxes; how many
+    stay. What this shard has known needs no owner."""
     shards = ld(meta, SHARDS)
+    me = ld(meta, SHARD)
+    mine = 0
+    x = 0
+    while x < left:
+        k = ld(tmp, DOUBTFUL + x)
+        owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
+        sto(tmp, DOUBTFUL + mine, k)
+        sto(tmp, TURNS + x - mine, k | owner << 32)
+        mine = mine + (owner == me)
+        x = x + 1
     row = ld(meta, ROW)
-    while x < end:
-        owner = owner_of(rec, x * R, ld(rec, x * R + HASH), shards, meta, tmp)
+    x = 0
+    while x < left - mine:
+        owner = ld(tmp, TURNS + x) >> 32
         n = ld(sent, row * (shards + APART) + owner)
-        send(rec, x * R, box, ((row * shards + owner) * ld(meta, BOX) + n) * R)
+        k = ((row * shards + owner) * ld(meta, BOX) + n) * R
+        prefetch(box, k + 32)
+        send(tmp, ld(tmp, TURNS + x) & NUMBER, box, k)
         sto(sent, row * (shards + APART) + owner, n + 1)
         sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
         x = x + 1
-    return 0
+    return mine
 
 def copy_counts(cnt, first, to):
     a = 0
@@ -919,7 +1068,7 @@ def copy_counts(cnt, first, to):
         a = a + 1
     return 0
 
-def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
+def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
     new goes to st, which may be the same."""
     sto(meta, FULLEST, 0)
@@ -944,9 +1093,11 @@ def run(src, src_par, st, par, act, tab, meta, cnt, rec, box, sent, more, tmp):
             status = IS_EDGE
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
-        mine = ordered(n, m, rec, tmp)
-        routed(mine, m, rec, box, sent, meta, tmp)
-        r = insert(st, par, act, tab, meta, cnt, rec, 0, mine, more, tmp)
+        left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
+        if ld(meta, SHARDS) > 1:
+            left = routed(left, box, sent, meta, tmp)
+        ordered(n, left, tmp)
+        r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r
         i = stop

@@ -38,7 +38,7 @@ def at_once(monkeypatch):
 def filled(size, keys, parents, *, compiled=True):
     figures = {**frozen.constants(size), "STRIDE": size, "NUMBER": (1 << 32) - 1}
     text = "".join(f"{name} = {x}\n" for name, x in figures.items())
-    text += f"{Packing.dense((8,) * size).text()}\n{frozen.FROZEN}"
+    text += f"{Packing.dense((8,) * size).text()}\n{frozen.text(size)}"
     names = ("freeze", "thaw", "known")
     code = (
         Compiled(text, checked=True, cache=False, exported=names) if compiled else Interpreted(text)
