@@ -158,6 +158,15 @@ def mistake(text: str, file: str) -> TlaError:
             at,
             "TLA101",
         )
+    ended = parser().parse(f"{text}\n====".encode()).root_node
+    if not ended.has_error or (re.search(r"----\s*MODULE", text) and "====" not in text):
+        lines = text.rstrip().split("\n")
+        last = Span(file, len(lines), 0, len(lines), len(lines[-1]))
+        return TlaError("the module has no end", "add a last line `====`", last, "TLA101")
+    if late := next((at for at in starts[1:] if text.startswith("EXTENDS", at)), 0):
+        row = text.count("\n", 0, late) + 1
+        advice = "name all modules in one EXTENDS, right after the line with MODULE"
+        return TlaError("EXTENDS comes too late", advice, Span(file, row, 0, row, 7), "TLA101")
     return TlaError(
         f"{Path(file).name} is no module of TLA+",
         "begin it with `---- MODULE Name ----` and end it with `====`",

@@ -167,6 +167,9 @@ class Search:
             found.stopped = Why.INTERRUPTED
         except MemoryError:
             found.stopped = Why.MEMORY
+        begun = len(found.states) - sum(found.levels)
+        if begun and found.stopped is None and found.walk is None:  # the level of a violation
+            found.levels.append(begun)
         found.seconds = time.monotonic() - self.start
         return found
 

@@ -46,6 +46,7 @@ from .levels import (
     mentions,
     strict,
 )
+from .library import MODULES
 from .memory import costly, counted, kept, postponed, remembered
 from .operators import ANY, BUILT_IN, HELPERS
 from .values import Missing, Value, in_order
@@ -56,7 +57,9 @@ Given = tuple[s.Expr, Scope]
 """An argument with the scope where it stands."""
 
 PLAIN = (int, str, bool)
-TESTS = frozenset({"all", "any", "between", "both_ways", "equal", "member", "subset", "truth"})
+TESTS = frozenset(
+    {"all", "any", "between", "both_ways", "equal", "member", "subset", "truth", "unchanged"}
+)
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
 
@@ -245,7 +248,7 @@ class Expressions:
                     return self.code.constant(True)
                 now = self.expression(inner, scope, frame)
                 then = self.expression(s.Apply("'", (inner,), at=e.at), scope, frame)
-                return self.code.call("equal", now, then)
+                return self.code.call("unchanged", now, then)
             case "ENABLED", (action,):
                 assert self.enabled is not None
                 return self.enabled(action, scope, frame)
@@ -263,12 +266,10 @@ class Expressions:
             return self.temporal(e)
         names = [n for n in scope.known() if n.isidentifier()]
         close = get_close_matches(e.name, names, n=1)
-        return TlaError(
-            f"{e.name} is not defined here",
-            f"did you mean {close[0]}?" if close else "define it, or EXTEND the module that does",
-            e.at,
-            "TLA105",
-        )
+        advice = f"did you mean {close[0]}?" if close else "define it, or EXTEND a module that does"
+        if home := next((name for name, has in MODULES.items() if e.name in has), None):
+            advice = f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
+        return TlaError(f"{e.name} is not defined here", advice, e.at, "TLA105")
 
     def meant(self, meaning: Meaning, args: Sequence[Given], e: s.Expr, frame: Frame) -> ast.expr:
         """What a name stands for, applied to arguments."""

@@ -9,7 +9,7 @@ from typing import Any
 from ..errors import EvaluationError
 from .haste import long_work, work
 from .sets import Filtered, LazySet
-from .values import Missing, Value, contains, same, show
+from .values import LazyFunction, Missing, Value, contains, same, show
 
 __all__ = [
     "a_set",
@@ -22,6 +22,7 @@ __all__ = [
     "set_of",
     "subset",
     "truth",
+    "unchanged",
     "without",
 ]
 
@@ -62,12 +63,26 @@ def each(s: Value) -> Any:
     return a_set(s)
 
 
+def kind_of(value: Value) -> type | None:
+    """None for what may be compared with anything, as a model value."""
+    if isinstance(value, (tuple, dict, LazyFunction)):
+        return dict
+    if isinstance(value, (frozenset, LazySet)):
+        return frozenset
+    return value.__class__ if isinstance(value, (int, str)) else None
+
+
 def equal(a: Value, b: Value) -> bool:
-    if a.__class__ is not b.__class__ and isinstance(a, int) and isinstance(b, int):
+    if a.__class__ is not b.__class__ and len({kind_of(a), kind_of(b)} - {None}) > 1:
         raise EvaluationError(
             f"TLA+ does not say whether {show(a)} is {show(b)}",
-            "write a model value for what is no number",
+            "write a model value for one of them: that differs from every other value",
         )
+    return same(a, b)
+
+
+def unchanged(a: Value, b: Value) -> bool:
+    """A variable may change to a value of another kind."""
     return same(a, b)
 
 

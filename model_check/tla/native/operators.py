@@ -57,6 +57,13 @@ def equal(t: Terms, a: Term, b: Term) -> Term:
     return t("equal", a, b)
 
 
+def compared(t: Terms, a: Term, b: Term) -> Term:
+    """``a = b`` as a module says it, which has no value for values of different kinds."""
+    if a.op == b.op == "tuple" or any(isinstance(x.value, values.ModelValue) for x in (a, b)):
+        return equal(t, a, b)
+    return t("compared", a, b)
+
+
 def functions(t: Terms, domain: Term, to: Term) -> Term:
     return t("product", t("function", domain, to, data=(t.depth,)))
 
@@ -167,7 +174,8 @@ DIRECT: dict[object, str] = {
 }  # fmt: skip
 
 COMPOSED: dict[object, Callable[..., Term]] = {
-    strict.equal: equal,
+    strict.equal: compared,
+    strict.unchanged: equal,
     strict.truth: lambda t, x: x if x.boolean else t("truth", x),
     strict.number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),

@@ -151,9 +151,8 @@ class Program:
                 truths = 1
             case "open":
                 truths = len(args)
-            case "equal" if args[1].known and not args[1].described:
-                if (number := self.number(args[1].value)) > at.TRUE and not number & 1:
-                    op, args, data = "same", args[:1], (number,)
+            case "compared" if isinstance(args[1].value, str):
+                op, args, data = "spelled", args[:1], (self.heap.number(args[1].value),)
             case "field":
                 args, data = args[:1], (self.number(args[1].value), -1)
             case "cup" if (only := self.only(args[1])) is not None:

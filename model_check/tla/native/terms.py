@@ -23,7 +23,7 @@ LOOPS = frozenset(
 
 TRUTHS = frozenset({
     "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
-    "has", "any", "all", "all_values", "key", "truth", "bad",
+    "has", "any", "all", "all_values", "key", "truth", "bad", "compared",
 })  # fmt: skip
 """Terms that are TRUE, FALSE or without a value."""
 

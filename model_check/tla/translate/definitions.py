@@ -6,20 +6,20 @@ What is defined inside an expression may use the names around it. They become fu
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from .. import syntax as s
-from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED, children
+from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED
 from ..model import unfold
 from ..names import Defined, Meaning, Scope, Substituted
 from . import bags
 from .choice import extreme
 from .code import FALSE, TRUE, Code, Table, Thing, mentioned
 from .context import Helper
-from .idioms import bag_operator, extreme_of, summand
+from .idioms import bag_operator, extreme_of, summand, uses
 from .sets import Loops
 from .statements import Order
 from .types import INT, NEVER, Never, Type, beyond, is_open
@@ -31,6 +31,9 @@ __all__ = ["Recursion", "applied", "folded", "is_recursive", "summed"]
 
 SHORT = 60
 """A local definition with a text up to this length is written out where it is used."""
+MANY_PARTS = 2_000
+"""In an expression of more parts, an argument is translated once and not at each use, which would
+multiply with each definition that hands it on."""
 MOST_ROUNDS = 8
 FIRST_DEPTH = 4
 
@@ -78,6 +81,9 @@ def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
             if inner or t.state in ("self", "after") or not level & NOW:
                 if made := (local if inner else called)(t, defined, e.name, args):
                     return made
+        if not lazy and t.work > MANY_PARTS and not any(isinstance(x, Table) for x in things):
+            names = [p.name for p in definition.parameters]
+            body = body[0], t.bind(body[1], dict(zip(names, things, strict=True)))
     return t.of(*body)
 
 
@@ -150,15 +156,6 @@ def lifted(
 
 
 # --------------------------------------------------------------------------------- recursion
-def uses(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
-    if isinstance(e, s.Instance):
-        return
-    if isinstance(e, s.Apply):
-        yield e
-    for x, _ in children(e):
-        yield from uses(x)
-
-
 def is_recursive(defined: Defined) -> bool:
     definition = defined.definition
     found = [defined] if definition.parameters else []

@@ -7,6 +7,7 @@ the module is what checks it. A sum is known by its form.
 from __future__ import annotations
 
 import itertools
+from collections.abc import Iterator
 from functools import lru_cache
 
 from .. import syntax as s
@@ -14,9 +15,9 @@ from ..errors import TlaError
 from ..evaluate.levels import children, mentions
 from ..evaluate.machine import Machine
 from ..evaluate.values import Value, function
-from ..names import Constant, Defined
+from ..names import Constant, Defined, Substituted
 
-__all__ = ["bag_operator", "extreme_of", "summand"]
+__all__ = ["bag_operator", "extreme_of", "summand", "uses"]
 
 NUMBERS = (-1, 0, 1, 2, 7)
 SETS = [
@@ -35,7 +36,30 @@ def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None, boo
         return None
     if machine.x.levels.of_definition(defined) or not chooses(definition.body):
         return None
-    return tried(machine, defined)
+    return None if configured(defined) else tried(machine, defined)
+
+
+def uses(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
+    if isinstance(e, s.Instance):
+        return
+    if isinstance(e, s.Apply):
+        yield e
+    for x, _ in children(e):
+        yield from uses(x)
+
+
+def configured(defined: Defined) -> bool:
+    """Whether it may read a constant: samples then tell only what it does in this model."""
+    found = [defined]
+    for each in found:  # grows while it is read
+        own = {p.name for p in each.definition.parameters}
+        for use in uses(each.definition.body):
+            meaning = None if use.name in own else each.scope.find(use.name)
+            if use.path or isinstance(meaning, Constant | Substituted):
+                return True
+            if isinstance(meaning, Defined) and meaning not in found:
+                found.append(meaning)
+    return False
 
 
 def chooses(e: s.Expr) -> bool:
@@ -81,6 +105,8 @@ def bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
     if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):
         return None
     if machine.x.levels.of_definition(defined) or not mentions(definition.body.test, "DOMAIN"):
+        return None
+    if configured(defined):
         return None
 
     def bag(copies: int, others: int) -> Value:

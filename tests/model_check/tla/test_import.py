@@ -345,3 +345,25 @@ def test_a_maximum_that_starts_at_minus_one_is_never_less(tmp_path):
             LET n == CHOOSE n \in T : TRUE IN IF n > F[T \ {n}] THEN n ELSE F[T \ {n}]
       IN F[S]"""
     assert "max(-1, max(" in counter(tmp_path, top + "\nP == Top({-x}) = -1")
+
+
+def test_a_constant_in_a_maximum_stays_a_constant(tmp_path):
+    module = r"""CONSTANT N
+VARIABLE x
+Default == N
+Top(S) == IF S = {} THEN Default ELSE CHOOSE t \in S : \A u \in S : u <= t
+Init == x = {}
+Next == x' = {1}
+P == Top(x) < 99"""
+    text = made_of(tmp_path, module, "CONSTANT N = 57 INIT Init NEXT Next INVARIANT P").text
+    assert "self.N" in text
+    assert "default=57" not in text
+
+
+def test_an_empty_sequence_is_handed_through_many_definitions(tmp_path):
+    """Its type is not known at first, so each of them is written out, as in joint consensus."""
+    module = f"""VARIABLE x
+Same(q) == q
+Init == x = <<>>
+Next == Len({"Same(" * 16}x{")" * 16}) < 2 /\\ x' = <<1>>"""
+    assert "Holds(states=2" in made_of(tmp_path, module, "INIT Init NEXT Next").text

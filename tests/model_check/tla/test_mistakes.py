@@ -78,6 +78,18 @@ def test_no_mistake_ends_in_a_traceback(seed: int, tmp_path: Path) -> None:
     run(seed, tmp_path)
 
 
+@pytest.mark.parametrize(("rest", "line", "advice"), [
+    ("ASSUME Append(<<>>, 1) = <<1>>\n====", 2, "add Sequences to EXTENDS"),
+    ("A == 1\nB == 2\n\n", 3, "add a last line `====`"),
+    ("EXTENDS TLC\nEXTENDS Bags\n====", 3, "name all modules in one EXTENDS"),
+])  # fmt: skip
+def test_what_is_missing_is_named(rest, line, advice, tmp_path):
+    (tmp_path / "M.tla").write_text(f"---- MODULE M ----\n{rest}", encoding="utf-8")
+    with pytest.raises(BallotproofError) as raised:
+        check_file(Order(module=tmp_path / "M.tla", quiet=True))
+    assert (raised.value.span.line, raised.value.advice[: len(advice)]) == (line, advice)
+
+
 if __name__ == "__main__":
     for number in range(*map(int, sys.argv[1:3])):
         with tempfile.TemporaryDirectory() as made:

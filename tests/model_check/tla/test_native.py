@@ -207,6 +207,7 @@ Inv == {claim}"""
 @pytest.mark.parametrize("claim", [
     "TRUE = 1", "yes = one", "yes + 1 = 2", "yes > 0", r"one /\ yes", r"\A i \in <<one>> : yes",
     "IF {one} THEN TRUE ELSE TRUE", r"[i \in 0..1 |-> yes][yes]", r"one \cup one = one",
+    'one = "a"', '1 # "a"', "{one} # <<one>>", '"a" # [a |-> one]',
 ])  # fmt: skip
 def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
     with pytest.raises(TlaError) as raised:
@@ -218,6 +219,7 @@ def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
 @pytest.mark.parametrize("claim", [
     r"yes \notin {0, 1} /\ yes \notin 0..one /\ {<<one>>} \cap {<<yes>>} = {} /\ {one} # {yes}",
     r"<<yes>> \notin Seq({one}) /\ ~({one} \subseteq BOOLEAN) /\ DOMAIN (yes :> 0) = {TRUE}",
+    r"""<<one>> # [a |-> 1] /\ {one} # Nat /\ ENABLED (one' = "a" /\ ~UNCHANGED one)""",
     r"CanDouble(one) /\ Can(one' = 5) /\ ~Can(one' \in {})",
     r"[i \in 1..30 |-> one] \in Sorted /\ <<one>> \in UNION {[1..n -> 0..9] : n \in 0..30}",
     r"<<one>> \in BoundedSeq(0..9, 15) /\ <<one>> \in Seq(Nat) \cap Seq({1})",
@@ -298,6 +300,13 @@ def test_an_initial_state_can_break_an_invariant(engine, tmp_path):
     module = "VARIABLE x\nInit == x \\in BOOLEAN\nNext == x' = x\nInv == x"
     answer, _ = checked(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
     assert answer.traces["Inv"].states == ({"x": False},)
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+def test_the_depth_at_a_violation_counts_its_level(engine, tmp_path):
+    module = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x < 2"
+    answer, _ = checked(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
+    assert (answer.verdict.evidence.depth, answer.verdict.evidence.levels) == (3, (1, 1, 1))
 
 
 EDGES = r"""EXTENDS Naturals

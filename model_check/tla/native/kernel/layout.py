@@ -19,6 +19,12 @@ LONGEST = 1 << 21
 ITEMS = 8  # bytes before the first item
 
 NONE, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = range(8)
+COMPARABLE = sum(
+    1 << 8 * a + b
+    for a in range(BOOLEAN, 8)
+    for b in range(BOOLEAN, 8)
+    if a == b or MODEL in (a, b) or {a, b} == {TUPLE, FUNCTION}
+)
 
 COUNT, COST, X, Y, Z, OPERANDS = range(1, 7)
 MOST_OPERANDS = 4096

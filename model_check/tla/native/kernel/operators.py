@@ -45,15 +45,21 @@ def op_not(a: int) -> int:
 
 
 def op_equal(a: int, b: int) -> int:
-    """BAD also for a number beside a truth value, of which TLA+ does not say it."""
-    other = a + b - (a if a & 1 else b)
-    unsaid = a * b == BAD or ((a ^ b) & 1 and other <= TRUE)
-    return truth(a == b) & (unsaid == 0) * (TRUE | FALSE)
+    return FALSE * (a * b != BAD) << (a == b)
 
 
-def op_same(x: int, a: int) -> int:
-    """Whether it is X, which is neither a number nor a truth value."""
-    return FALSE * ((a != BAD) + (a == x))
+def op_compared(m: int, a: int, b: int) -> int:
+    """BAD also for kinds of which TLA+ does not say whether they are equal."""
+    if a & b & 1:
+        return truth(a == b)
+    first = kind(m, a)
+    second = kind(m, b)
+    return FALSE * (at.COMPARABLE >> 8 * first + second & 1) << (a == b)
+
+
+def op_spelled(m: int, x: int, a: int) -> int:
+    """The same for the string X."""
+    return FALSE * (at.COMPARABLE >> 8 * at.STRING + kind(m, a) & 1) << (a == x)
 
 
 def op_is(m: int, x: int, a: int) -> int:
