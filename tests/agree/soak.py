@@ -6,6 +6,7 @@ engine searches it, run by CPython or, now and then, by the machine, with every 
 tested; and of some it is asked by formulas after how many steps claims fall. It prints the count;
 a disagreement or a refusal is printed with its seed, and the comparison goes on. The exit code is 1
 if there was one. With ``--resume FILE`` it notes how far it is, and goes on from there.
+With ``--expanded`` the specifications are those of :mod:`.random_expanded`.
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
+from . import random_expanded
 from .formulas import by_formulas
 from .random_specs import from_seed
 from .settings import quickly
@@ -61,7 +63,9 @@ class Compared:
     lengths: list[int] | str | None = None
 
 
-def compare(seed: int, *, states: int = 100, python: int = 0, formulas: bool = False) -> Compared:
+def compare(
+    seed: int, *, states: int = 100, python: int = 0, formulas: bool = False, expanded: bool = False
+) -> Compared:
     """Compare the engines on one specification.
 
     Those with an even seed are searched without their claims, of which most soon break. Plain
@@ -71,7 +75,8 @@ def compare(seed: int, *, states: int = 100, python: int = 0, formulas: bool = F
     Unsupported where the native engine refuses.
     """
     code = CHECKED if seed % BY_MACHINE == 0 else Interpreted
-    with loaded(from_seed(seed).text) as (model,), quickly(seed):
+    drawn = random_expanded.from_seed(seed) if expanded else from_seed(seed)
+    with loaded(drawn.text) as (model,), quickly(seed):
         try:
             spec = read(model.protocol, model)
             system = Interpreter(spec, model)
@@ -111,20 +116,22 @@ def _in_time(seed: int) -> Iterator[None]:
         signal.signal(signal.SIGVTALRM, before)
 
 
-def _outcome(seed: int, states: int) -> tuple[str, str]:
+def _outcome(seed: int, states: int, expanded: bool) -> tuple[str, str]:
     """How the comparison has ended, and what there is to say."""
     try:
         with _in_time(seed):
-            compare(seed, states=states, python=20, formulas=seed % BY_FORMULAS == 0)
+            compare(
+                seed, states=states, python=20, formulas=seed % BY_FORMULAS == 0, expanded=expanded
+            )
     except (AssertionError, Unsupported, _GivenUp) as error:
         ends = {Unsupported: "refused", _GivenUp: "given up"}
         return ends.get(type(error), "differ"), str(error)
     return "agree", ""
 
 
-def _outcomes(seeds: range, states: int, jobs: int) -> Iterator[tuple[str, str]]:
+def _outcomes(seeds: range, states: int, jobs: int, expanded: bool) -> Iterator[tuple[str, str]]:
     """In the order of the seeds. Processes are replaced now and then: they keep machine code."""
-    one = partial(_outcome, states=states)
+    one = partial(_outcome, states=states, expanded=expanded)
     if jobs == 1:
         yield from map(one, seeds)
         return
@@ -140,6 +147,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--states", type=int, default=100, help="where a search is cut off")
     parser.add_argument("--resume", type=Path, help="the file that says how far it is")
     parser.add_argument("--jobs", type=int, nargs="?", default=1, const=os.cpu_count())
+    parser.add_argument("--expanded", action="store_true", help="with recursion, subsets, ...")
     start_s = time.monotonic()
     given = parser.parse_args(arguments)
     ends = Counter(start=given.start)
@@ -149,10 +157,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
             ends = noted
     seeds = range(given.start + ends["done"], given.start + given.count)
     print(f"seeds from {seeds.start} to {seeds.stop - 1}", flush=True)
-    for seed, (end, message) in zip(seeds, _outcomes(seeds, given.states, given.jobs), strict=True):
+    command = parser.prog + " --expanded" * given.expanded
+    outcomes = _outcomes(seeds, given.states, given.jobs, given.expanded)
+    for seed, (end, message) in zip(seeds, outcomes, strict=True):
         ends[end] += 1
         if message:
-            print(f"{message}\n  python -m tests.agree.soak --start {seed} --count 1", flush=True)
+            print(f"{message}\n  {command} --start {seed} --count 1", flush=True)
         ends["done"] += 1
         if ends["done"] % EVERY == 0 or seed == seeds[-1]:
             print(
