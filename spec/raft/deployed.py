@@ -25,17 +25,13 @@ from ..lang import BagNetwork, Const, Holds, Model, action, any_set, constraint,
 from .election import Quorum, Role, Server, Term
 from .membership import ReconfigurableWithHistory
 from .production import SAFETY, WithoutReads
-from .replication import AppendEntries, AppendReply, Log, Value
+from .replication import AppendEntries, AppendReply, Value
 from .shared_reads import SharedLeases, SharedReadsWithHistory
 from .snapshots import InstallSnapshot, SnapshotsWithHistory
 
 
 class Deployed(WithoutReads, SharedLeases):
     """Raft with all its features, pipelined, and with a leader that stores while it sends."""
-
-    def latest_change(self, log: Log) -> int:
-        """Where no configurations are named, a long log need not be searched for one."""
-        return super().latest_change(log) if len(self.members) > 0 else 0
 
     @action
     def replicate(self, s: Server, r: Server, n: int, empty: bool) -> None:

@@ -17,7 +17,8 @@ from ....spec.lang.protocol import Disabled, Protocol
 from ....spec.lang.source import hints_of, method_ast
 from ....spec.lang.values import Bag, Map, Set
 from .held import Held, Shared, settle
-from .plain import exact, fits
+from .plain import exact, fits, shape
+from .rows import added, as_row, resuming
 
 __all__ = ["Follower", "Possible"]
 
@@ -26,7 +27,7 @@ LONG = 8
 
 
 def _brief(value: Any) -> Any:
-    if type(value) is tuple:
+    if isinstance(value, tuple):
         if len(value) > LONG:
             return len(value), hash(value[0]), hash(value[-1]), hash(value[len(value) // 2])
         return tuple(map(_brief, value))
@@ -119,10 +120,10 @@ def _elements(frozen: Held | tuple[Held, object]) -> Held:
     return frozen[0] if isinstance(frozen, tuple) else frozen
 
 
-def _appended(old: Any, new: Any) -> Any:
-    if type(old) is type(new) is tuple and new[: len(old)] == old:
-        return new[len(old) :]
-    return new
+def _of_sequences(annotation: Any) -> bool:
+    """Whether a field is a sequence, or a map to sequences."""
+    origin, parts = shape(annotation)
+    return _of_sequences(parts[1]) if origin is Map else origin is tuple and parts[-1] is Ellipsis
 
 
 def _guards(
@@ -179,20 +180,26 @@ class Follower(Execution):
             name: _Thawing(name, self._place[name], kind, self._keys.get(name, []))
             for name, kind in self._kinds
         }
+        self._rows = {name for name, (kind, _) in self.fields.items() if _of_sequences(kind)}
+        helpers = inspect.getmembers_static(self.protocol, inspect.isfunction)
+        folds = {name: fold for name, x in helpers if self._rows and (fold := resuming(x))}
         about = {"__slots__": ("_snapshot",), "__module__": self.protocol.__module__}
-        self._lazy: Any = type(self.protocol.__name__, (self.protocol,), lazy | about)
+        self._lazy: Any = type(self.protocol.__name__, (self.protocol,), lazy | folds | about)
 
     # ------------------------------------------------------------------------------ states
     def freeze(self, state: Protocol, restarts: int = 0) -> Snapshot:
         frozen: list[Any] = [*getattr(state, "_snapshot", self.fields)]
         for name, value in vars(state).items():
             place = self._place[name]
+            old = frozen[place]
             match value:
                 case Map():
                     entries, keys = value._entries, self._keys[name]
                     if len(entries) != len(keys):
                         return super().freeze(state, restarts)  # which says what is missing
                     frozen[place] = tuple(map(entries.__getitem__, keys))
+                    if name in self._rows and isinstance(old, tuple):
+                        frozen[place] = tuple(map(as_row, frozen[place], old))
                 case Set():
                     frozen[place] = self._held(name, value._elements)
                 case Bag():
@@ -200,7 +207,7 @@ class Follower(Execution):
                 case Network():
                     frozen[place] = self._held(name, value._bag), frozenset(value._queues.items())
                 case _:
-                    frozen[place] = value
+                    frozen[place] = as_row(value, old) if name in self._rows else value
         if self.counts_restarts:
             frozen[len(self.fields) :] = [restarts]
         return Possible(frozen)
@@ -217,13 +224,16 @@ class Follower(Execution):
                 continue
             elif isinstance(value, Map):
                 pairs = enumerate(zip(old, new, strict=True))
-                yield name, {n: _appended(x, y) for n, (x, y) in pairs if x is not y}
+                yield name, {n: self._new(name, x, y) for n, (x, y) in pairs if x is not y}
             elif isinstance(value, Network):
                 part: Network[Any] = Network()
                 part._bag, part._queues = _elements(new).own, value._queues
                 yield name, part
             else:
-                yield name, new.own if isinstance(new, Held) else _appended(old, new)
+                yield name, new.own if isinstance(new, Held) else self._new(name, old, new)
+
+    def _new(self, name: str, old: Any, new: Any) -> Any:
+        return added(old, new) if name in self._rows and new is not None else new
 
     def _held(self, name: str, found: Any) -> Held:
         shared = self._shared[name]
@@ -331,4 +341,7 @@ class Follower(Execution):
         except Disabled:
             return []
         held = held_of(domain)
-        return None if held is None else sorted(choice.among(held), key=repr)
+        if held is None:
+            return None
+        found = list(choice.among(held))
+        return sorted(found, key=repr) if len(found) > 1 else found

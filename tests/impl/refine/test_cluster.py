@@ -23,7 +23,9 @@ from ballotproof.impl.refine.cluster.nearby import Nearby
 from ballotproof.impl.refine.cluster.soak import Run
 from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
 from ballotproof.impl.refine.cluster.workload import Wrong
+from ballotproof.model_check.observed.logs import rows
 from ballotproof.model_check.observed.logs.held import Held
+from ballotproof.spec.raft.membership import Reconfigurable
 
 
 def test_random_runs():
@@ -224,3 +226,35 @@ def test_safety_does_not_depend_on_the_failure_detector(monkeypatch, seed):
     chance = Random(seed)
     monkeypatch.setattr(Detector, "suspects", lambda *_: chance.random() < 0.5)
     assert Run(seed, traced=True).judged()["answers"] > 0
+
+
+def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
+    """Counts the entries that are asked whether they are a configuration, or are copied."""
+    work = Counter()
+
+    def asked(state, v, real=Reconfigurable.is_configuration):
+        work["asked"] += 1
+        return real(state, v)
+
+    def copied(row, real=rows.Row.__iter__):
+        work["copied"] += len(row)
+        return real(row)
+
+    monkeypatch.setattr(rows, "SHORT", 0)
+    monkeypatch.setattr(rows.Row, "__iter__", copied)
+    monkeypatch.setattr(Reconfigurable, "is_configuration", asked)
+    world, totals = World(traced=True), []
+    leader = world.leader()
+    world.until(lambda: len(world.up[leader].node.directory.voters()) == 3)
+    world.call(leader, "cluster/member/remove", ID=(leader + 1) % 3 + 1)
+    for writes in (3, 27):
+        for _ in range(writes):
+            world.call(leader, "kv/put", key=b"a")
+        logs = logs_of(list(world.pages.values()))
+        assert logs["group-0"][0]["constants"]["members"]
+        work.clear()
+        work["entries"] = explained({"group": logs["group-0"]})["client_request"]
+        totals.append(work.copy())
+    more = totals[1] - totals[0]
+    assert more["entries"] >= 27
+    assert (more["asked"], more["copied"]) == (2 * more["entries"], 0)  # appended, then folded

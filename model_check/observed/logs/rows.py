@@ -1,0 +1,185 @@
+"""Sequences that grow with a log, such as the replicated log of a server.
+
+To append to a tuple copies it, and a helper that looks for the latest configuration reads all of
+it; so n entries would cost n². A :class:`Row` is a prefix of a list that only grows, and shares
+that list with the rows that it came from. The list also keeps, for each of its prefixes, the value
+of each helper that folds a sequence (:func:`resuming`).
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from functools import wraps
+from itertools import islice
+from typing import Any
+
+from ....spec.lang.execute import Source
+from ....spec.lang.source import method_ast
+
+__all__ = ["Row", "added", "as_row", "resuming"]
+
+SHORT = 16
+"""Sequences up to this length stay tuples."""
+
+FOLDS: dict[str, Callable[..., Any]] = {f.__name__: f for f in (max, min, sum, any, all)}
+
+
+@dataclass(slots=True)
+class _Stock:
+    """``folded[helper][n]`` is its value of the first n items, in a tuple; empty if none counts."""
+
+    items: list[Any]
+    folded: dict[object, list[tuple[Any, ...]]] = field(default_factory=dict)
+    hashes: dict[int, int] = field(default_factory=dict)
+
+    def fork(self, length: int) -> _Stock:
+        return _Stock(self.items[:length], {f: x[: length + 1] for f, x in self.folded.items()})
+
+
+class Row(tuple[Any, ...]):  # a tuple can have no slots of its own
+    """A tuple in all that a specification can do with one.
+
+    **Cost** O(1) to take a prefix and to append, unless something else was appended there before.
+    """
+
+    stock: _Stock
+    length: int
+
+    @classmethod
+    def of(cls, stock: _Stock, length: int) -> Row:
+        row = cls()
+        row.stock, row.length = stock, length
+        return row
+
+    def __len__(self) -> int:
+        return self.length
+
+    def __iter__(self) -> Iterator[Any]:
+        return islice(self.stock.items, self.length)
+
+    def __getitem__(self, at: Any) -> Any:
+        if not isinstance(at, slice):
+            if not -self.length <= at < self.length:
+                raise IndexError(at)
+            return self.stock.items[at % self.length]
+        places = range(self.length)[at]
+        if places.start == 0 and places.step == 1:
+            return Row.of(self.stock, len(places))
+        return tuple(map(self.stock.items.__getitem__, places))
+
+    def __add__(self, more: tuple[Any, ...]) -> Row:  # type: ignore[override]  # one overload serves
+        stock, new = self.stock, list(more)
+        there = stock.items[self.length : self.length + len(new)]
+        if there != new[: len(there)]:
+            stock, there = stock.fork(self.length), []
+        stock.items += new[len(there) :]
+        return Row.of(stock, self.length + len(new))
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, tuple) or len(other) != self.length:
+            return False
+        return (isinstance(other, Row) and other.stock is self.stock) or [*self] == [*other]
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> int:
+        hashes = self.stock.hashes
+        if self.length not in hashes:
+            hashes[self.length] = hash(tuple(self))
+        return hashes[self.length]
+
+    def __radd__(self, before: tuple[Any, ...]) -> tuple[Any, ...]:
+        return (*before, *self)
+
+
+def _on_a_copy(name: str) -> Callable[..., Any]:
+    method = getattr(tuple, name)
+    return lambda *given: method(*(tuple(x) if isinstance(x, Row) else x for x in given))
+
+
+for _name in ("contains", "repr", "lt", "le", "gt", "ge", "mul", "rmul"):
+    setattr(Row, f"__{_name}__", _on_a_copy(f"__{_name}__"))
+for _name in ("count", "index"):
+    setattr(Row, _name, _on_a_copy(_name))
+
+
+def as_row(new: Any, old: Any) -> Any:
+    """The sequence that takes the place of ``old``, as a row if it is long."""
+    if type(new) is not tuple or len(new) <= SHORT:
+        return new
+    if isinstance(old, Row) and old == new[: len(old)]:
+        return old + new[len(old) :]
+    return Row.of(_Stock(list(new)), len(new))
+
+
+def added(old: tuple[Any, ...], new: tuple[Any, ...]) -> tuple[Any, ...]:
+    """The elements of a sequence, without a beginning that it has in common with the old one."""
+    return new[len(old) :] if new[: len(old)] == old[: len(new)] else new
+
+
+# --------------------------------------------------------------------------------------- folds
+def resuming(helper: Callable[..., Any]) -> Callable[..., Any] | None:
+    """The same helper, which looks at each element of a row once; None unless all that it does is
+    to fold its one parameter, as in ``return max(... for i in range(len(log)) if ...log[i]...)``.
+
+    The terms are computed in a state without fields. If that fails, they depend on the state or
+    make a mistake, and the helper runs as it is written from then on.
+    """
+    if helper.__code__.co_argcount != 2 or FOLDS.keys().isdisjoint(helper.__code__.co_names):
+        return None
+    name = helper.__code__.co_varnames[1]
+    match [x for x in method_ast(helper).body if not _is_docstring(x)]:
+        case [ast.Return(ast.Call(ast.Name(called), [ast.GeneratorExp() as terms], keywords))] if (
+            called in FOLDS
+            and called not in helper.__globals__
+            and all(isinstance(x.value, ast.Constant) for x in keywords)
+            and (one := _one_term(terms, name)) is not None
+        ):
+            fold, term = FOLDS[called], Source((), one)
+        case _:
+            return None
+    stateless = True
+
+    @wraps(helper)
+    def resumed(state: Any, /, *given: Any, **named: Any) -> Any:
+        nonlocal stateless
+        if not (stateless and given and isinstance(row := given[0], Row)):
+            return helper(state, *given, **named)
+        known = row.stock.folded.setdefault(helper, [()])
+        try:
+            for at in range(len(known) - 1, len(row)):
+                new = term.evaluate(helper, object.__new__(type(state)), {name: row, "__at__": at})
+                known.append((fold([*known[-1], *new]),) if new else known[-1])
+        except Exception:
+            stateless = False
+        if not stateless:
+            return helper(state, row)
+        return known[len(row)][0] if known[len(row)] else helper(state, ())
+
+    return resumed
+
+
+def _is_docstring(statement: ast.stmt) -> bool:
+    return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
+
+
+def _one_term(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
+    """The terms for the place ``__at__`` of a sequence, if they look at no other place."""
+    first, *others = terms.generators
+    inside = [x for part in (terms.elt, *first.ifs, *others) for x in ast.walk(part)]
+    names = [x for x in inside if isinstance(x, ast.Name)]
+    uses = sum(x.id == row for x in names)
+    index, domain = ast.unparse(first.target), ast.unparse(first.iter)
+    own = sum(isinstance(x, ast.Subscript) and ast.unparse(x) == f"{row}[{index}]" for x in inside)
+    hidden = any(x.id == index and isinstance(x.ctx, ast.Store) for x in names)
+    if domain == row and not uses:
+        place = f"{row}[__at__],"
+    elif domain == f"range(len({row}))" and uses == own and not hidden:
+        place = "__at__,"
+    else:
+        return None
+    only = ast.comprehension(first.target, ast.parse(place, mode="eval").body, first.ifs, 0)
+    return ast.ListComp(terms.elt, [only, *others])
