@@ -78,7 +78,7 @@ class Chart:
             return None
         reader = Reader(sort, message_fields(behaviour))
         events = list(reader.events(behaviour))
-        nodes: list[Sort | None] = list(reader.nodes(behaviour))
+        nodes: list[Sort | None] = list(reader.nodes(behaviour, events))
         ends = [m.source for e in events for m in (*e.sent, *e.received)]
         if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
             nodes.insert(0, None)
@@ -147,7 +147,7 @@ class Reader:
     sort: type[Sort]
     fields: tuple[str, ...]
 
-    def nodes(self, behaviour: Behaviour) -> list[Sort]:
+    def nodes(self, behaviour: Behaviour, events: Sequence[Event]) -> list[Sort]:
         """Every node: the keys of the maps, and those that steps name."""
         found: set[Sort] = set()
         for value in behaviour.initial.values():
@@ -155,7 +155,7 @@ class Reader:
                 for key in dict(value.items()):
                     parts = key if isinstance(key, tuple) else (key,)
                     found |= {part for part in parts if isinstance(part, self.sort)}
-        for event in self.events(behaviour):
+        for event in events:
             ends = [event.node]
             ends += [end for m in (*event.received, *event.sent) for end in (m.source, m.dest)]
             found |= {end for end in ends if end is not None}
@@ -169,7 +169,8 @@ class Reader:
             records = [
                 x
                 for x in arguments
-                if is_record(x) and any(x in _copies(before[n]) for n in self.fields)
+                if is_record(x)
+                and any(x in before[n] or x in _copies(before[n]) for n in self.fields)
             ]
             node = next((x for x in arguments if isinstance(x, self.sort)), None)
             if node is None:
@@ -194,10 +195,9 @@ class Reader:
 
     def added(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
         for name in self.fields:
-            old, new = _copies(before[name]), _copies(after[name])
-            for x in in_order(new):
-                if is_record(x) and new[x] > old.get(x, 0):
-                    yield x
+            if before[name] is not after[name]:
+                old, new = _copies(before[name]), _copies(after[name])
+                yield from in_order(x for x, n in new.items() if n > old.get(x, 0) and is_record(x))
 
     def source(self, record: Any) -> Sort | None:
         return self._end(record, SOURCES)

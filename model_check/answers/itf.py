@@ -181,6 +181,7 @@ class Codec:
         self.fields = {name: persistence(t)[0] for name, t in fields_of(protocol).items()}
         self._actions = methods_of(protocol, "action")
         self._last: dict[str, tuple[bytes, Any]] = {}
+        self._records: dict[tuple[Any, bytes], Any] = {}
 
     # --------------------------------------------------------------------------- behaviours
     def meta(self, model: Model, *, source: str, engine: str = "", seed: int | None = None) -> Meta:
@@ -276,7 +277,7 @@ class Codec:
             if name not in types:
                 raise UsageError(f"{place}: {action} has no parameter {name}")
             arguments[name] = self.decode(value, types[name], f"{place}.arguments.{name}")
-        return Step(action, arguments, state)
+        return Step(action, {name: arguments[name] for name in types if name in arguments}, state)
 
     def parameter_types(self, action: str) -> dict[str, Any]:
         """The types of an action's parameters, those that the model adds included."""
@@ -286,8 +287,10 @@ class Codec:
             return {name: t for name, t in hints.items() if name != "return"}
         if action == "restart":
             return {"node": node_sort(self.protocol)}
-        if action in ("lose", "duplicate"):
-            kinds = [get_args(t)[0] for t in self.fields.values() if get_origin(t) is Network]
+        fault, _, network = action.partition("_")  # of several networks, it names one
+        if fault in ("lose", "duplicate"):
+            meant = [t for name, t in self.fields.items() if network in ("", name)]
+            kinds = [get_args(t)[0] for t in meant if get_origin(t) is Network]
             if kinds:
                 return {"m": Union[tuple(kinds)]}  # noqa: UP007  # of a list that is computed
         raise UsageError(f"{self.protocol.__name__} has no action {action}")
@@ -308,8 +311,16 @@ class Codec:
 
     # ------------------------------------------------------------------------------ decoding
     def decode(self, raw: Any, t: Any, where: str) -> Any:
-        """The value of type ``t`` that is written as ``raw``. Call inside the universe."""
+        """The value of type ``t`` that is written as ``raw``. Call inside the universe.
+        Each record is made once: a message stands in many states."""
+        if not (isinstance(raw, dict) and "tag" in raw):
+            return self._decode(raw, t, where)
+        key = t, msgspec.json.encode(raw)
+        if key not in self._records:
+            self._records[key] = self._decode(raw, t, where)
+        return self._records[key]
 
+    def _decode(self, raw: Any, t: Any, where: str) -> Any:
         def wrong() -> UsageError:
             return UsageError(f"{where}: expected {type_name(t)}, found {_excerpt(raw)}")
 
@@ -408,7 +419,7 @@ class Codec:
                     return None
             elif getattr(kind, "__record__", False):
                 if kind.__name__ == tag:
-                    return self.decode(raw, kind, where)
+                    return self._decode(raw, kind, where)
             else:
                 others.append(kind)
         if len(others) != 1:

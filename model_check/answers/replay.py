@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import lru_cache
 
 from ...spec.lang import execute
 from ...spec.lang.classes import dataclass
@@ -27,6 +28,9 @@ from .paint import PLAIN, Paint
 from .rendering import render_call
 
 __all__ = ["Replay", "Replayed", "replay"]
+
+REMEMBERED = 1024
+"""So many of the latest states and steps are not judged again when they come once more."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +103,9 @@ class _Replayer:
         self.system = system_of(model, Engine.PYTHON)
         selected = None if model.properties is None else set(model.properties)
         self.claims = Claims(self.system, selected, deadlock=model.deadlock)
+        self.targets = lru_cache(REMEMBERED)(self._targets)
+        self.of_state = lru_cache(REMEMBERED)(self.claims.state)
+        self.of_step = lru_cache(REMEMBERED)(self.claims.step)
 
     def replay(self, behaviour: Behaviour) -> Replay:
         states = [self.initial(behaviour.initial)]
@@ -157,12 +164,17 @@ class _Replayer:
             reasons += [f"  {line}" for line in differences(there, self.shown(state))]
         return Replayed("initial state", False, tuple(reasons), tuple(broken))
 
+    def _targets(
+        self, before: Snapshot, action: str, arguments: tuple[object, ...]
+    ) -> list[Snapshot]:
+        steps = self.execution.steps_of(action, before)
+        return [s.state for s in steps if s.arguments == arguments]
+
     def step(self, before: Snapshot, step: Step, after: Snapshot, *, last: bool) -> Replayed:
-        steps = list(self.execution.successors(before))
-        arguments = tuple(step.arguments.values())
-        same = [s for s in steps if s.action == step.action and s.arguments == arguments]
-        real = any(s.state == after for s in same)
-        broken = self.claims.step(before, after) + self.claims.state(after)
+        same = self.targets(before, step.action, tuple(step.arguments.values()))
+        real = after in same
+        steps = [] if real else list(self.execution.successors(before))
+        broken = self.of_step(before, after) + self.of_state(after)
         if last and self.claims.deadlock:
             broken += self.claims.stuck(after, len(list(self.execution.successors(after))))
         reasons: list[str] = []
@@ -170,7 +182,7 @@ class _Replayer:
             return Replayed("no action", False, self.nearest(steps, step.state), tuple(broken))
         if same and not real:
             reasons.append("the specification leads to another state; here, other than there:")
-            there = self.system.show(same[0].state)
+            there = self.system.show(same[0])
             reasons += [f"  {line}" for line in differences(there, self.shown(step.state))]
         elif not real:
             reasons.append("this is not enabled")

@@ -15,6 +15,8 @@ from hypothesis import strategies as st
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
 from ballotproof.model_check.answers.itf import Codec, Meta, model_of, read_document, write_document
+from ballotproof.model_check.answers.replay import replay
+from ballotproof.model_check.backends.run import PlainPython
 from ballotproof.spec.lang import (
     Bag,
     BagNetwork,
@@ -39,7 +41,7 @@ from ballotproof.spec.lang.network import NetworkModel
 from ballotproof.spec.lang.values import elements
 
 from ..behaviours import broken_lock, lock_model
-from ..lock import Lock
+from ..lock import Client, Lock, Request
 
 
 class Node(Sort): ...
@@ -372,3 +374,33 @@ def test_small_numbers_of_other_tools_are_read() -> None:
         for wrong in (True, 1.5, "3", {"#bigint": "x"}, {"#bigint": ""}, {"#bigint": "1", "a": 2}):
             with pytest.raises(UsageError, match="x: expected int, found"):
                 codec.decode(wrong, int, "x")
+
+
+class Post(Protocol):
+    letters: Network[Request]
+    parcels: Network[Request]
+
+    def init(self) -> None:
+        self.letters = Network()
+        self.parcels = Network()
+
+    @action
+    def post(self, sender: Client, heavy: bool) -> None:
+        require(heavy)
+        self.parcels.send(Request(sender))
+
+
+def test_sorted_keys_and_a_loss_in_one_of_two_networks() -> None:
+    """Arguments go by their names: `jq -S` once made a real step into one that is not enabled."""
+    model = Model(name="m", protocol=Post, sizes={Client: 1}, network=BagNetwork(1, loses=True))
+    system = PlainPython(model)
+    (start,) = system.initial()
+    (sent,) = system.successors(start)
+    (lost,) = system.successors(sent.target)
+    steps = (Step(t.action, system.show_arguments(t), system.show(t.target)) for t in (sent, lost))
+    codec = Codec(Post, system.universe)
+    document = codec.document(Behaviour(system.show(start), tuple(steps)), Meta())
+    document.states = json.loads(json.dumps(document.states, sort_keys=True))
+    found = replay(model, codec.behaviour(document))
+    assert [s.call for s in found.states[1:]] == ["post(c1, True)", "lose_parcels(Request(c1))"]
+    assert found.real
