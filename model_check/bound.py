@@ -134,8 +134,8 @@ def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict
         first = breadth_first(system, Claims(system, ()), Limits(depth=1))
     except MistakeFound:  # of a step beyond those that were asked about
         return verdict
-    evidence = verdict.evidence
-    evidence = replace(evidence, warnings=(*evidence.warnings, *examination.cut_off(first)))
+    evidence, cuts = verdict.evidence, tuple(examination.cut_off(first))
+    evidence = replace(evidence, warnings=evidence.warnings + cuts, cut_off=bool(cuts))
     return Holds(evidence) if first.initial else Unknown(evidence, Why.NOTHING)
 
 

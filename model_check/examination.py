@@ -310,6 +310,7 @@ class Examination:
                 *(self.impossible(a) for a in dead if found.complete and a.name not in written),
                 *(() if found.halted else without_effect(system, found)),
             ),
+            cut_off=any(self.cut_off(found)),
             growing=self.grown(system, found),
         )
 

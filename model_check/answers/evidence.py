@@ -79,7 +79,8 @@ class Evidence:
     cannot judge. ``warnings`` are what is written and had no effect, as the front end and the
     engine tell it. ``not_seen`` counts the blocks of the text that are reached from none of the
     states which were looked at, where these were not all. ``growing`` says in lines what seems to
-    have no bound, so that the search would not end.
+    have no bound, so that the search would not end. ``cut_off``: a constraint allows no state
+    but the initial ones.
     """
 
     model: str
@@ -114,6 +115,7 @@ class Evidence:
     warnings: tuple[NoEffect, ...] = ()
     not_seen: int = 0
     growing: tuple[str, ...] = ()
+    cut_off: bool = False
     seed: int | None = None
     found_by_walk: int | None = None
     versions: Mapping[str, str] = field(default_factory=dict)
@@ -134,7 +136,10 @@ class Evidence:
 
     @property
     def is_vacuous(self) -> bool:
-        """Whether part of the model said or did nothing, as far as a complete search can tell."""
+        """Whether part of the model said or did nothing, as far as a complete search can tell;
+        or is of a kind that a bounded check cannot judge."""
+        if self.gates is not None:
+            return bool(self.warnings or self.unjudged)
         silent = self.dead or self.vacuous or self.warnings or self.claims_nothing
         return self.complete and (bool(silent) or not self.states)
 

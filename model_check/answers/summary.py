@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import shlex
 import textwrap
+from collections import Counter
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -26,6 +27,7 @@ from .verdict import (
     Verdict,
     Violation,
     headline,
+    unearned,
     violations_of,
     word_of,
 )
@@ -77,7 +79,7 @@ class Examined:
 # ------------------------------------------------------------------------------------- phrases
 def role_of(code: ExitCode, verdict: Verdict | None) -> str:
     """How to paint a verdict."""
-    if isinstance(verdict, Holds) and verdict.evidence.claims_nothing:
+    if unearned(verdict):
         return "open"
     if code is ExitCode.HOLDS:
         return "good"
@@ -127,7 +129,7 @@ def line(result: Examined, paint: Paint) -> str:
     verdict = result.outcome.verdict
     evidence = verdict.evidence
     mark = paint("good", "ok   ") if not result.surprising else paint("bad", "FAIL ")
-    if isinstance(verdict, Unknown):
+    if isinstance(verdict, Unknown) or (unearned(verdict) and not result.surprising):
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
     if evidence.gates is None:
@@ -388,7 +390,11 @@ def closing(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
     """The last line of a run over several models."""
     good = sum(not r.surprising for r in results)
     if good == len(results):
-        return paint("good", f"all {len(results)} models yield what they should")
+        said = f"all {len(results)} models yield what they should"
+        verdicts = [r.outcome.verdict for r in results if r.outcome is not None]
+        empty = Counter(headline(v) for v in verdicts if unearned(v))
+        said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
+        return paint("open" if empty else "good", said)
     words = ", ".join(dict.fromkeys(_why(r) for r in results if r.surprising))
     text = f"{len(results) - good} of {count(len(results), 'model')} to look at: {words}"
     return paint("bad", f"{text} (exit code {int(code)})")

@@ -38,6 +38,7 @@ __all__ = [
     "code_of",
     "code_of_kind",
     "headline",
+    "unearned",
     "violations_of",
     "word_of",
     "worst",
@@ -216,11 +217,20 @@ class Unknown(Judged):
 Verdict = Holds | Violated | Deadlocked | AssumptionFalse | Unknown
 
 
+def unearned(verdict: Verdict | None) -> bool:
+    """Whether nothing is broken only because nothing is claimed, or no step is allowed."""
+    return isinstance(verdict, Holds) and (
+        verdict.evidence.claims_nothing or verdict.evidence.cut_off
+    )
+
+
 def headline(verdict: Verdict) -> str:
     """The verdict in a few words, without its bounds."""
     match verdict:
         case Holds(evidence):
-            return "nothing is claimed" if evidence.claims_nothing else "holds"
+            if evidence.claims_nothing:
+                return "nothing is claimed"
+            return "only initial states were explored" if evidence.cut_off else "holds"
         case Violated(_, violations):
             first = violations[0]
             more = f" (and {len(violations) - 1} more)" if len(violations) > 1 else ""

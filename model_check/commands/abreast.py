@@ -17,7 +17,7 @@ import click
 from ...spec.lang.classes import dataclass
 from ..answers.document import word_of
 from ..answers.progress import Progress, duration
-from ..answers.verdict import ExitCode
+from ..answers.verdict import ExitCode, unearned
 from ..frontend.discover import Found
 from ..induction.processes import can_copy, copies
 from .run import Run
@@ -131,11 +131,12 @@ def _judge(run: Run, found: Found) -> Judged:
     with redirect_stdout(said), redirect_stderr(mistakes):
         result = run.examine(found)
         run.tell(result, alone=False)
-    evidence = None if result.outcome is None else result.outcome.verdict.evidence
+    verdict = None if result.outcome is None else result.outcome.verdict
+    evidence = None if verdict is None else verdict.evidence
     return Judged(
         found.module,
         result.code,
-        "error" if result.outcome is None else word_of(result.outcome.verdict),
+        "error" if verdict is None else "vacuous" if unearned(verdict) else word_of(verdict),
         0 if evidence is None else evidence.states,
         0.0 if evidence is None else evidence.seconds,
         said.getvalue(),

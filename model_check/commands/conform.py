@@ -50,6 +50,9 @@ def run_conform(files: Sequence[str], spec: str | None, hidden: int) -> int:
         for reason in found.why:
             click.echo(f"    {reason}")
         return int(ExitCode.SAFETY)
+    if not lines:
+        click.echo("  nothing to explain: the log tells of no step and no state")
+        return int(ExitCode.HOLDS)
     click.echo(
         f"  explained: {count(sum(found.taken.values()), 'step')}, {found.unseen} of them unseen; "
         f"possible states at the end: {found.states}"

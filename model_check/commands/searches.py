@@ -196,6 +196,12 @@ def check(context: click.Context, /, **given: Any) -> None:
     metavar="FILE",
     help="Write the counterexample as an ITF trace (of one model).",
 )
+@click.option(
+    "--strict",
+    is_flag=True,
+    help="Exit code 15 if a claim is left to `check`, a method is called by nobody, or a "
+    "constraint cuts off every step.",
+)
 @OUTPUT
 @DEBUG
 @click.pass_context

@@ -77,9 +77,7 @@ def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Act
         )
     volatile = [f for f in d.declarations if f.persistence is n.Persistence.VOLATILE]
     if not volatile:
-        raise Diagnostic.NOTHING_VOLATILE.error(
-            class_span(d.protocol), model=d.model.name, protocol=name
-        )
+        raise Diagnostic.NOTHING_VOLATILE.error(class_span(d.protocol), protocol=name)
     sort = d.annotations.element(node_sort(d.protocol))
     counter, node = n.Field("restarts", ir.INT, span=span), n.Var("node", sort, span=span)
     zero, one, limit = (n.Literal(i, ir.INT, span=span) for i in (0, 1, d.model.restarts))

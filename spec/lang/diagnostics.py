@@ -134,7 +134,7 @@ class Diagnostic(Enum):
     )
     NOTHING_VOLATILE = (
         "BP122",
-        "the model `{model}` has restarts, but no field of {protocol} is volatile",
+        "a restart would change nothing: no field of {protocol} is volatile",
         "mark what a crash loses: `role: Volatile[Map[Server, Role]]`",
     )
     ASYNC_OR_GENERATOR = (
@@ -719,17 +719,17 @@ class Diagnostic(Enum):
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (
         "BP601",
-        "the model `{model}` does not say how many elements {sort} has",
-        "add `{sort}: 2` to its sizes, or give `--size {sort}=2`",
+        "the size of {sort} is missing",
+        "add `{sort}: 2` to the sizes of the model, or give `--size {sort}=2`",
     )
     EMPTY_SORT = (
         "BP602",
-        "the model `{model}` gives {sort} {size!r} elements",
+        "{sort} cannot have {size!r} elements",
         "a sort has at least one element",
     )
     EMPTY_QUORUM_SYSTEM = (
         "BP603",
-        "the model `{model}` has no quorum in {sort}",
+        "there is no quorum in {sort}",
         "without one nothing is ever decided; name a quorum system that is not empty",
     )
     QUORUM_OUTSIDE = (

@@ -633,7 +633,5 @@ def node_sort(protocol: type[Protocol]) -> type[Sort]:
             raise Diagnostic.VOLATILE_KEY.error(member_span(protocol, name), name=name)
         found = key
     if found is None:
-        raise Diagnostic.NOTHING_VOLATILE.error(
-            class_span(protocol), protocol=protocol.__name__, model="given"
-        )
+        raise Diagnostic.NOTHING_VOLATILE.error(class_span(protocol), protocol=protocol.__name__)
     return found

@@ -171,12 +171,10 @@ class Model:
         """The number of elements of a sort. **Errors** BP601, BP602."""
         size = self.sizes.get(sort)
         if size is None:
-            raise Diagnostic.SORT_WITHOUT_SIZE.error(
-                self.at("sizes"), sort=sort.__name__, model=self.name
-            )
+            raise Diagnostic.SORT_WITHOUT_SIZE.error(self.at("sizes"), sort=sort.__name__)
         if type(size) is not int or size < 1:
             raise Diagnostic.EMPTY_SORT.error(
-                self.at("sizes", sort.__name__), sort=sort.__name__, model=self.name, size=size
+                self.at("sizes", sort.__name__), sort=sort.__name__, size=size
             )
         return size
 
@@ -250,7 +248,7 @@ class Model:
             said = f"{type(error).__name__}: {error}"
             raise Diagnostic.QUORUM_SYSTEM_FAILS.error(at, n=nodes, error=said) from error
         if not sets:
-            raise Diagnostic.EMPTY_QUORUM_SYSTEM.error(at, sort=sort.__name__, model=self.name)
+            raise Diagnostic.EMPTY_QUORUM_SYSTEM.error(at, sort=sort.__name__)
         if outside:
             raise Diagnostic.QUORUM_OUTSIDE.error(at, node=outside[0] + 1, n=nodes)
         return tuple(dict.fromkeys(sets))  # equal members make equal elements: there is one of each

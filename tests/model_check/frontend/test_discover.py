@@ -143,7 +143,7 @@ def test_a_folder_may_be_called_as_a_file(tmp_path: Path) -> None:
 def test_a_protocol_without_models_waits_for_sizes(tmp_path: Path) -> None:
     (found,) = find(written(tmp_path, MINIMAL))
     assert found.model.sizes == {}
-    with pytest.raises(SpecError, match="does not say how many elements Node has"):
+    with pytest.raises(SpecError, match="the size of Node is missing"):
         found.model.universe()
 
 

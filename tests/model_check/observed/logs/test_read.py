@@ -70,3 +70,9 @@ def test_a_number_is_one_however_it_is_written(tmp_path: Path) -> None:
     logs = read_logs([file])
     assert logs.head.sizes == {"Server": 3, "Term": 2}
     assert logs.lines[0].at == 1
+
+
+def test_a_head_alone_is_not_called_explained(tmp_path: Path) -> None:
+    (tmp_path / "s1.ndjson").write_bytes(HEAD)
+    said = CliRunner().invoke(main, ["conform", str(tmp_path / "s1.ndjson")]).output
+    assert said.endswith("nothing to explain: the log tells of no step and no state\n")

@@ -1,0 +1,44 @@
+"""No command says "holds" where nothing is claimed, or a constraint allows no step."""
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+
+TEXT = """
+from ballotproof.spec.lang import *
+
+class Lamp(Protocol):
+    on: bool
+    def init(self) -> None: self.on = False
+    @action
+    def light(self) -> None: self.on = not self.on
+{}
+MODELS = [Model(name=name, protocol=Lamp) for name in "ab"]
+"""
+CUT = """
+    @invariant
+    def either(self) -> bool: return self.on in (False, True)
+    @constraint
+    def dark(self) -> bool: return not self.on
+"""
+
+
+@pytest.mark.parametrize(
+    ("more", "command", "code", "said"),
+    [
+        ("", "check", 0, "but in 2 of them nothing is claimed"),
+        ("", "check --strict", 15, "nothing is claimed"),
+        (CUT, "check", 0, "but in 2 of them only initial states were explored"),
+        (CUT, "bound", 0, "but in 2 of them only initial states were explored"),
+        (CUT, "bound --strict", 15, "dark cuts off every step"),
+        (CUT, "survey", 0, "vacuous  vacuous"),
+    ],
+    ids=lambda x: "cut" if x == CUT else None,
+)
+def test_the_headline_says_why_nothing_is_broken(tmp_path, more, command, code, said):
+    file = tmp_path / "lamp.py"
+    file.write_text(TEXT.format(more), encoding="utf-8")
+    result = CliRunner().invoke(main, [*command.split(), str(file)])
+    assert (result.exit_code, "holds" in result.output) == (code, False)
+    assert said in result.output
