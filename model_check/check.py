@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from difflib import get_close_matches
 from enum import Enum
 from functools import partial
 from typing import TYPE_CHECKING
@@ -20,6 +19,7 @@ from ..spec.lang.model import Violated as ExpectViolated
 from ..spec.lang.protocol import methods_of
 from .answers.bounds import claims_of_long_run
 from .answers.counterexample import Behaviour, behaviour_of
+from .answers.nearest import hint_for
 from .answers.verdict import (
     Holds,
     Unknown,
@@ -81,8 +81,7 @@ def with_options(
         known = property_names(model)
         for name in properties:
             if name not in known:
-                close = get_close_matches(name, known, n=1)
-                hint = f"did you mean {close[0]}?" if close else f"it has {', '.join(known)}"
+                hint = hint_for(name, known, "it has")
                 raise UsageError(f"{model.protocol.__name__} has no property {name}; {hint}")
         model = replace(model, properties=tuple(properties))
         if isinstance(expect, ExpectViolated) and expect.property not in properties:

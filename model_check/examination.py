@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING
 
-from ..spec.lang.classes import dataclass
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.errors import InternalError, SpecError
 from ..spec.lang.model import Model, laws_of
@@ -38,7 +37,7 @@ from .answers.verdict import (
 )
 from .engine import Engine, system_of, universe_of
 from .explore.claims import Claims, Kind
-from .explore.search import Exploration, Finding, MistakeFound, Path, Report, Why
+from .explore.search import Exploration, Finding, MistakeFound, Path, Report, Walks, Why
 from .explore.system import Form, LongRun, NoEffect, State, System
 from .frontend.unused import unused
 
@@ -51,19 +50,6 @@ STATES_FOR_GUARDS = 20_000
 STATES_FOR_GUARDS_IN_HASTE = 2_000
 """Over how many states, evenly spread, the guards of a dead action are counted at most; fewer when
 a limit has ended the search."""
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Walks:
-    """A plan for random walks. **Units** ``steps`` is the length of each at most."""
-
-    MANY: ClassVar[int] = 1 << 40
-    """More walks than can be taken: until a limit of time or states ends them."""
-
-    seed: int
-    number: int = 100
-    steps: int = 100
-    first: int = 0
 
 
 class Mistake(SpecError):

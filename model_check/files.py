@@ -31,6 +31,7 @@ __all__ = [
     "says_more_often",
     "text_of",
     "texts_of",
+    "write_text",
 ]
 
 MARKS = (
@@ -100,6 +101,17 @@ def text_of(path: Path) -> str:
     except OSError as error:
         raise UsageError(f"{path}: {error.strerror or error}") from None
     return decoded(data, path)
+
+
+def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False) -> None:
+    """Write a file in UTF-8, after the ``folders`` that lead to it. **Errors** UsageError."""
+    try:
+        if folders:
+            path.parent.mkdir(parents=True, exist_ok=True)
+        with path.open(mode, encoding="utf-8") as file:
+            file.write(text)
+    except OSError as error:
+        raise UsageError(f"{path}: {error.strerror or error}") from None
 
 
 def decoded(data: bytes, path: Path) -> str:

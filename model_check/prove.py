@@ -24,7 +24,7 @@ from .induction.scope import Scope, scope_of
 from .induction.strategies import first_style, other_styles
 from .induction.witnesses import Witnesses, witnesses
 
-__all__ = ["Proved", "prove"]
+__all__ = ["Proved", "processor_s", "prove"]
 
 KEEP_S = 5.0
 """So often what is proved is written down."""
@@ -120,7 +120,7 @@ def prove(
     **Errors** SpecError for a mistake in the protocol or the proof; InternalError when solvers
     disagree.
     """
-    start_s, before_s = time.monotonic(), _processor_s()
+    start_s, before_s = time.monotonic(), processor_s()
     conditions = conditions_of(proof)
     cells = conditions.selected(selection)
     found = witnesses(conditions)
@@ -161,11 +161,11 @@ def prove(
         partial=bool(selection),
         solver=settings.solver,
         minimal=minimal,
-        cpu_s=_processor_s() - before_s,
+        cpu_s=processor_s() - before_s,
     )
 
 
-def _processor_s() -> float:
+def processor_s() -> float:
     """Of this process, and of those that it has waited for."""
     spent = os.times()
     return spent.user + spent.system + spent.children_user + spent.children_system

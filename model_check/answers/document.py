@@ -17,8 +17,9 @@ import msgspec
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
 from ..explore.fingerprint import Fingerprint
 from .bounds import Bounds
+from .counterexample import Counterexample
 from .expectation import Outcome, shown_expectation
-from .itf import Codec, Document, Meta
+from .itf import Document, document_of
 from .verdict import (
     AssumptionFalse,
     Deadlocked,
@@ -28,7 +29,6 @@ from .verdict import (
     Unknown,
     Verdict,
     Violated,
-    Violation,
     violations_of,
     word_of,
 )
@@ -46,9 +46,10 @@ __all__ = [
     "bounds_answer",
     "error_of",
     "failed_answer",
+    "first_trace",
     "listed_answer",
     "model_answer",
-    "trace_of",
+    "violation_answer",
     "violations_of",
     "word_of",
 ]
@@ -274,7 +275,11 @@ def model_answer(found: Found, outcome: Outcome) -> ModelAnswer:
     """A model that was checked."""
     verdict = outcome.verdict
     evidence = verdict.evidence
-    codec = Codec(found.model.protocol, found.model.universe())
+    violations = []
+    for violation in violations_of(verdict):
+        document = _trace(violation.counterexample, found, evidence)
+        trace = None if document is None else msgspec.Raw(document.encode())
+        violations.append(violation_answer(violation.counterexample, trace))
     return ModelAnswer(
         module=found.module,
         model=found.model.name,
@@ -287,7 +292,7 @@ def model_answer(found: Found, outcome: Outcome) -> ModelAnswer:
         as_expected=outcome.as_expected,
         differences=list(outcome.differences),
         evidence=evidence,
-        violations=[_violation(v, codec, found, evidence) for v in violations_of(verdict)],
+        violations=violations,
     )
 
 
@@ -340,39 +345,31 @@ def bounds_answer(bounds: Bounds) -> BoundsAnswer:
     )
 
 
-def _violation(
-    violation: Violation, codec: Codec, found: Found, evidence: Evidence
-) -> ViolationAnswer:
-    claim = violation.counterexample.claim
-    document = trace_of(violation, codec, found, evidence)
+def violation_answer(broken: Counterexample, trace: msgspec.Raw | None) -> ViolationAnswer:
+    claim = broken.claim
     return ViolationAnswer(
-        kind=violation.kind.value,
-        name=violation.name,
+        kind=claim.kind.value,
+        name=claim.name,
         doc=claim.doc,
         place=claim.place,
         because=list(claim.because),
-        steps=violation.counterexample.steps,
-        cycle=violation.counterexample.cycle,
-        trace=None if document is None else msgspec.Raw(document.encode()),
+        steps=broken.steps,
+        cycle=broken.cycle,
+        trace=trace,
     )
 
 
-def trace_of(
-    violation: Violation, codec: Codec, found: Found, evidence: Evidence
-) -> Document | None:
-    """The behaviour that breaks a claim, as a file that says what it is."""
-    behaviour = violation.counterexample.behaviour
-    if behaviour is None:
+def first_trace(found: Found, verdict: Verdict) -> Document | None:
+    """The first counterexample that has a behaviour, as a file."""
+    traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
+    return next(filter(None, traces), None)
+
+
+def _trace(broken: Counterexample, found: Found, seen: Evidence) -> Document | None:
+    if broken.behaviour is None:
         return None
-    meta = meta_of(found, codec, evidence)
-    meta.claim, meta.kind = violation.name, violation.kind.value
-    meta.description = violation.counterexample.verdict_lines()[0]
-    return codec.document(behaviour, meta)
-
-
-def meta_of(found: Found, codec: Codec, evidence: Evidence) -> Meta:
-    """The protocol and the instance of a file."""
-    return codec.meta(found.model, source=found.source, engine=evidence.engine, seed=evidence.seed)
+    said = {"description": broken.verdict_lines()[0], "engine": seen.engine, "seed": seen.seed}
+    return document_of(found.model, broken.behaviour, found.source, broken.claim, **said)
 
 
 def answer_of(

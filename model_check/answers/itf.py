@@ -43,9 +43,9 @@ from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
-from ..files import refuse_large_trace, text_of
+from ..files import refuse_large_trace, text_of, write_text
 from ..frontend.overrides import network_text, read_network
-from .counterexample import Behaviour, Step
+from .counterexample import Behaviour, Claim, Step
 from .rendering import in_order, parts_of, render
 
 __all__ = [
@@ -53,6 +53,7 @@ __all__ = [
     "Codec",
     "Document",
     "Meta",
+    "document_of",
     "integer",
     "model_of",
     "read_document",
@@ -120,6 +121,10 @@ class Document(msgspec.Struct, kw_only=True):
             content["loop"] = self.loop
         return msgspec.json.encode(content)
 
+    def text(self) -> str:
+        """The same, indented for people."""
+        return msgspec.json.format(self.encode(), indent=1).decode() + "\n"
+
 
 class _Unread(Document, kw_only=True):
     """A file whose states are still text."""
@@ -164,12 +169,20 @@ def read_document(path: Path) -> Document:
 
 
 def write_document(document: Document, path: Path) -> None:
-    """Write the file, indented for people. **Errors** UsageError when it cannot be written."""
-    text = msgspec.json.format(document.encode(), indent=1)
-    try:
-        path.write_bytes(text + b"\n")
-    except OSError as error:
-        raise UsageError(f"{path}: {error.strerror or error}") from None
+    """**Errors** UsageError when the file cannot be written."""
+    write_text(path, document.text())
+
+
+def document_of(
+    model: Model, behaviour: Behaviour, source: str, claim: Claim | None = None, **said: Any
+) -> Document:
+    """A behaviour as a file that names its instance and the claim that it breaks. ``said`` are
+    further fields of :class:`Meta`."""
+    codec = Codec(model.protocol, model.universe())
+    meta = msgspec.structs.replace(codec.meta(model, source=source), **said)
+    if claim is not None:
+        meta.claim, meta.kind = claim.name, claim.kind.value
+    return codec.document(behaviour, meta)
 
 
 class Codec:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from difflib import get_close_matches
 
-__all__ = ["instead"]
+__all__ = ["hint_for", "instead"]
 
 
 def instead(word: str, known: Iterable[str]) -> str:
@@ -22,3 +22,9 @@ def instead(word: str, known: Iterable[str]) -> str:
     if near:
         return f"did you mean `{lower[near[0]]}`?"
     return f"there are {', '.join(known)}" if known else "there are none"
+
+
+def hint_for(word: str, known: Sequence[str], otherwise: str = "there are") -> str:
+    """The same for a name on the command line, where it stands without backquotes."""
+    near = get_close_matches(word, known, n=1)
+    return f"did you mean {near[0]}?" if near else f"{otherwise} {', '.join(known)}"

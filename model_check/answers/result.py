@@ -9,12 +9,13 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError, shown_path
 from ...spec.lang.model import Model
 from ...spec.lang.source import class_ast
+from ..files import write_text
 from ..frontend.discover import SPEC, Found
-from .counterexample import Counterexample
-from .document import trace_of, violations_of
+from .counterexample import Behaviour, Counterexample
+from .document import first_trace, violations_of
 from .drawing import page, part, svg
 from .expectation import outcome_of
-from .itf import Codec, write_document
+from .itf import write_document
 from .paint import PLAIN
 from .player import Story, story_of
 from .summary import Examined, told
@@ -67,9 +68,7 @@ class Result:
         return f"<{self.model.protocol.__name__}: {self.headline}>"
 
     def _repr_html_(self) -> str:
-        found = self.counterexample
-        behaviour = None if found is None else found.behaviour
-        return part(self.headline, behaviour, str(self), self._story())
+        return part(self.headline, self._behaviour, str(self), self._story())
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write a file, by its suffix: ``.html`` is a page with all there is to say, ``.svg`` a
@@ -79,20 +78,16 @@ class Result:
         **Errors** UsageError when there is no counterexample, or the file cannot be written.
         """
         file = Path(path)
-        found = self.counterexample
-        behaviour = None if found is None else found.behaviour
         match file.suffix.lower():
             case ".html" | ".htm":
                 self.write_page(file)
-            case ".svg" | ".json" if behaviour is None:
+            case ".svg" | ".json" if self._behaviour is None:
                 raise UsageError(f"{file}: there is no counterexample to draw; save it as .html")
             case ".svg":
-                assert behaviour is not None
-                _write(file, svg(behaviour))
+                assert self._behaviour is not None
+                write_text(file, svg(self._behaviour))
             case ".json":
-                codec = Codec(self.model.protocol, self.model.universe())
-                evidence = self.verdict.evidence
-                document = trace_of(violations_of(self.verdict)[0], codec, self._found(), evidence)
+                document = first_trace(self._found(), self.verdict)
                 assert document is not None
                 write_document(document, file)
             case _:
@@ -103,9 +98,11 @@ class Result:
 
         **Errors** UsageError when the file cannot be written.
         """
-        found = self.counterexample
-        behaviour = None if found is None else found.behaviour
-        _write(file, page(headline(self.verdict), behaviour, str(self), self._story()))
+        write_text(file, page(headline(self.verdict), self._behaviour, str(self), self._story()))
+
+    @property
+    def _behaviour(self) -> Behaviour | None:
+        return None if self.counterexample is None else self.counterexample.behaviour
 
     def _story(self) -> Story | None:
         found = self.counterexample
@@ -121,10 +118,3 @@ class Result:
             return Found(module.removeprefix(f"{SPEC}."), self.model)
         file, _ = class_ast(protocol)
         return Found(shown_path(file), self.model)
-
-
-def _write(path: Path, text: str) -> None:
-    try:
-        path.write_text(text, encoding="utf-8")
-    except OSError as error:
-        raise UsageError(f"{path}: {error.strerror or error}") from None

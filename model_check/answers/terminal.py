@@ -7,7 +7,7 @@ from typing import TextIO
 
 from .space_time import ASCII, UNICODE, Marks
 
-__all__ = ["marks_for", "width"]
+__all__ = ["can_write", "marks_for", "width"]
 
 
 def width() -> int:
@@ -21,10 +21,13 @@ def width() -> int:
 
 def marks_for(stream: TextIO) -> Marks:
     """The characters for diagrams that a stream can write."""
+    needed = UNICODE.life + UNICODE.event + UNICODE.right + UNICODE.dashes
+    return UNICODE if can_write(stream, needed) else ASCII
+
+
+def can_write(stream: TextIO, text: str) -> bool:
     try:
-        "".join([UNICODE.life, UNICODE.event, UNICODE.right, UNICODE.dashes]).encode(
-            stream.encoding or "ascii"
-        )
+        text.encode(stream.encoding or "ascii")
     except (UnicodeEncodeError, LookupError):
-        return ASCII
-    return UNICODE
+        return False
+    return True

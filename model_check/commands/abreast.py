@@ -10,16 +10,16 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import Future
 from concurrent.futures import wait as wait_for
 from contextlib import redirect_stderr, redirect_stdout
+from functools import partial
 from types import FrameType
 
 import click
 
 from ...spec.lang.classes import dataclass
-from ..answers.document import word_of
 from ..answers.progress import Progress, duration
-from ..answers.verdict import ExitCode, unearned
+from ..answers.verdict import ExitCode, unearned, word_of
 from ..frontend.discover import Found
-from ..induction.processes import can_copy, copies
+from ..induction.processes import begun, can_copy
 from .run import Run
 
 __all__ = ["Judged", "judged"]
@@ -60,11 +60,8 @@ def _in_turn(run: Run, found: Sequence[Found]) -> Iterator[Judged]:
 
 
 def _side_by_side(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
-    global _asked  # noqa: PLW0603  # what the copies start from
-    _asked = run, found
     start_s = time.monotonic()
-    with copies(jobs, patient=True) as pool:
-        waiting = [pool.submit(_one, i) for i in range(len(found))]
+    with begun([partial(_one, run, one) for one in found], jobs, patient=True) as waiting:
         try:
             for number, (one, future) in enumerate(zip(found, waiting, strict=True), start=1):
                 run.progress.phase(f"{number}/{len(found)} {one.identity}")
@@ -84,15 +81,9 @@ def _is_done(one: Future[Judged]) -> bool:
     return one in wait_for([one], timeout=LOOK_S).done
 
 
-_asked: tuple[Run, Sequence[Found]] | None = None
-
-
-def _one(number: int) -> Judged:
+def _one(run: Run, here: Found) -> Judged:
     """One model, in a copy."""
-    assert _asked is not None
-    run, found = _asked
     run.progress = Progress(sys.stderr, quiet=True)
-    here = found[number]
     if _Interruption.met:
         return interrupted(here)
     signal.signal(signal.SIGINT, _Interruption.note)

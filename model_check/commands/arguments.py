@@ -6,12 +6,14 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 import click
+from click.core import ParameterSource
 
 from .shell import Ballotproof
 
 __all__ = [
     "CLAIMS", "DEBUG", "EVERY", "INSTANCE", "LIMITS", "MACHINE", "OUTPUT", "POSITIVE",
     "RESOURCES", "SOLVER", "TARGETS", "Duration", "Memory", "options", "ANEW", "JOBS",
+    "JSON", "PROPERTIES", "file_to_write", "typed",
 ]  # fmt: skip
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -20,6 +22,16 @@ def ask_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
     root = context.find_root().command
     if value and isinstance(root, Ballotproof):
         root.debug = True
+
+
+def typed() -> dict[str, str]:
+    """The parameters of the running command that were given: by name, their flags."""
+    context = click.get_current_context()
+    return {
+        p.name: p.opts[0]
+        for p in context.command.params
+        if p.name and context.get_parameter_source(p.name) is not ParameterSource.DEFAULT
+    }
 
 
 class Duration(click.ParamType[float]):
@@ -74,6 +86,12 @@ def options(*declared: Callable[[F], F]) -> Callable[[F], F]:
         return command
 
     return decorate
+
+
+def file_to_write(flag: str, said: str, metavar: str = "FILE") -> Callable[[F], F]:
+    """An option that names a file to be written, with its help."""
+    kind = click.Path(dir_okay=False, writable=True)
+    return click.option(flag, type=kind, metavar=metavar, help=said)
 
 
 SOLVER = click.option(
@@ -140,15 +158,17 @@ INSTANCE = options(
     ),
 )
 
+PROPERTIES = click.option(
+    "--property",
+    "--invariant",
+    "properties",
+    metavar="NAME",
+    multiple=True,
+    help="Check only this property. May be repeated.",
+)
+
 CLAIMS = options(
-    click.option(
-        "--property",
-        "--invariant",
-        "properties",
-        metavar="NAME",
-        multiple=True,
-        help="Check only this property. May be repeated.",
-    ),
+    PROPERTIES,
     click.option(
         "--deadlock/--no-deadlock",
         default=None,
@@ -225,8 +245,10 @@ EVERY = click.option(
     help="How often the search is put down. [default: 10m; of resume, as before]",
 )
 
+JSON = click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+
 OUTPUT = options(
-    click.option("--json", is_flag=True, help="One JSON document, and nothing else."),
+    JSON,
     click.option("--quiet", "-q", is_flag=True, help="No progress, and no line for each model."),
     click.option(
         "--no-diagram",

@@ -23,7 +23,8 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
 from ..answers.reports import FORMATS, Entry, Place, github, markdown
 from ..answers.verdict import ExitCode, worst
-from ..files import text_of
+from ..explore.resources import processors
+from ..files import text_of, write_text
 from ..frontend.contents import contents, line_of
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import (
@@ -69,7 +70,8 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     """Check and prove all that the project names, what is new first; then write the reports."""
     options = configured(options)
     for file in filter(None, reports.values()):
-        put(Path(file), "", "w")  # no report of an earlier run outlives one that is cut off
+        # No report of an earlier run outlives one that is cut off.
+        write_text(Path(file), "", folders=True)
     kept = answers(enabled=options.cache)
     questions, entries = everything(options)
     if not questions and not entries:
@@ -199,10 +201,9 @@ def unpaired(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
 def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Question, Entry]]:
     """Models side by side; then proofs, each of which has work for all processors."""
     from ..induction.processes import side_by_side  # noqa: PLC0415  # only when something is new
-    from ..induction.prover import jobs_by_default  # noqa: PLC0415  # likewise
     from .entries import examined  # noqa: PLC0415  # likewise
 
-    options = replace(options, jobs=options.jobs or jobs_by_default())
+    options = replace(options, jobs=options.jobs or processors())
     for kind, jobs in (((Found, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
         tasks = [partial(examined, q.found, q.at, options) for q in some]
@@ -228,17 +229,8 @@ def report(entries: list[Entry], reports: Mapping[str, str | None]) -> None:
     the job (``GITHUB_STEP_SUMMARY``). **Errors** UsageError for a file that cannot be written."""
     for form, file in reports.items():
         if file is not None:
-            put(Path(file), FORMATS[form](entries), "w")
+            write_text(Path(file), FORMATS[form](entries), folders=True)
     if os.environ.get("GITHUB_ACTIONS") == "true":
         click.echo(github(entries))
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
-            put(Path(summary), markdown(entries), "a")
-
-
-def put(file: Path, text: str, mode: str) -> None:
-    try:
-        file.parent.mkdir(parents=True, exist_ok=True)
-        with file.open(mode, encoding="utf-8") as written:
-            written.write(text)
-    except OSError as error:
-        raise UsageError(f"{file}: {error.strerror or error}") from None
+            write_text(Path(summary), markdown(entries), "a", folders=True)

@@ -2,24 +2,37 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 
 import click
 
-from ...spec.lang.errors import CheckpointError, InternalError, SpecError, Unsupported, UsageError
+from ...spec.lang.errors import (
+    BallotproofError,
+    CheckpointError,
+    SpecError,
+    Unsupported,
+    UsageError,
+)
 from ..answers.verdict import ExitCode
-from ..explore.search import Limits
+from ..explore.search import Limits, Walks
 from .options import Options
 
-__all__ = ["describe", "limits", "say"]
+__all__ = ["complain", "describe", "limits", "say", "say_json", "walks_of"]
 
 
 def say(lines: Sequence[str] | str) -> None:
     click.echo(lines if isinstance(lines, str) else "\n".join(lines))
 
 
-def describe(error: BaseException) -> tuple[str, int] | None:
-    """An error as text and exit code; None for one that nobody foresaw."""
+def say_json(answer: object) -> None:
+    import msgspec  # noqa: PLC0415  # slow to load
+
+    say(msgspec.json.format(msgspec.json.encode(answer)).decode())
+
+
+def describe(error: BallotproofError) -> tuple[str, ExitCode]:
+    """An error as text and exit code."""
     match error:
         case SpecError():
             return str(error), ExitCode.SPEC
@@ -27,11 +40,22 @@ def describe(error: BaseException) -> tuple[str, int] | None:
             return f"error: {error}", ExitCode.SPEC
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
-        case InternalError():
-            return f"internal error: {error}\nPlease report it.", ExitCode.INTERNAL
         case _:
-            return None
+            return f"internal error: {error}\nPlease report it.", ExitCode.INTERNAL
+
+
+def complain(error: BallotproofError) -> ExitCode:
+    """Write an error to the error stream; its exit code."""
+    text, code = describe(error)
+    click.echo(text, err=True)
+    return code
 
 
 def limits(options: Options) -> Limits:
     return Limits(states=options.max_states, seconds=options.time_s, depth=options.depth)
+
+
+def walks_of(options: Options) -> Walks:
+    seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
+    number = options.walks or (100 if options.time_s is None else Walks.MANY)
+    return Walks(seed=seed, number=number, steps=options.steps, first=options.first)

@@ -25,11 +25,11 @@ from ..compare import Direction, Pair, in_place_of
 from ..explore.search import Limits
 from ..frontend.discover import Found, find
 from ..induction.processes import side_by_side
-from ..induction.prover import jobs_by_default
 from ..induction.variant import standing_of
 from ..keys import Keys, answers
+from .common import describe, say
 from .options import Options
-from .run import describe, instance, say
+from .run import instance
 from .targets import models_of
 
 __all__ = ["run_compare"]
@@ -58,9 +58,7 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     whole = Comparison(base=base.__name__, mine=mine.__name__)
     progress = Progress(sys.stderr, quiet=options.json)
     progress.phase(f"comparing {whole.mine} with {whole.base}")
-    results = list(
-        side_by_side([partial(tried, t) for t in tasks], options.jobs or jobs_by_default())
-    )
+    results = list(side_by_side([partial(tried, t) for t in tasks], options.jobs))
     progress.clear()
     for result in results:
         match result:
@@ -79,7 +77,7 @@ def tried(task: Callable[[], Compared | Standing]) -> Compared | Standing | Fail
     try:
         return task()
     except BallotproofError as error:
-        return describe(error) or (str(error), ExitCode.INTERNAL)
+        return describe(error)
 
 
 # ----------------------------------------------------------------------------- what is meant

@@ -20,8 +20,9 @@ from ..answers.terminal import marks_for, width
 from ..answers.verdict import ExitCode, code_of, headline
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import has_configuration
+from .common import describe
 from .options import Options, ProveOptions
-from .run import describe, searching
+from .run import searching
 
 __all__ = ["examined", "mistaken"]
 
@@ -45,7 +46,7 @@ def examined(found: Found | FoundProof | Path, at: Place, options: Options) -> E
 def mistaken(name: str, at: Place, error: BallotproofError) -> list[Entry]:
     """An entry for each mistake."""
     if not isinstance(error, SpecError):
-        text, code = describe(error) or (str(error), ExitCode.INTERNAL)
+        text, code = describe(error)
         first = text.partition("\n")[0]
         return [Entry(name=name, code=code, headline=first, text=text, at=at, rule="error")]
     return [

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import ast
 import importlib
-from difflib import get_close_matches
 from pathlib import Path
 
 import click
 
 from ...spec.lang.errors import UsageError
+from ..answers.nearest import hint_for
+from ..files import write_text
 from ..frontend.discover import EXAMPLES, example_modules
 
 __all__ = ["run_example"]
@@ -28,20 +29,14 @@ def run_example(name: str | None, *, save: bool) -> int:
         return 0
     wanted = name.removeprefix("examples.").removesuffix(".py")
     if wanted not in known:
-        close = get_close_matches(wanted, known, n=1)
-        advice = f"did you mean {close[0]}?" if close else f"there are {', '.join(known)}"
-        raise UsageError(f"there is no example {name!r}; {advice}")
+        raise UsageError(f"there is no example {name!r}; {hint_for(wanted, known)}")
     text = (folder / f"{wanted}.py").read_text(encoding="utf-8")
     if not save:
         click.echo(text, nl=False)
         return 0
     file = Path(f"{wanted}.py")
-    try:
-        with file.open("x", encoding="utf-8") as written:
-            written.write(text)
-    except FileExistsError:
-        raise UsageError(f"{file} is there already; move it, or go to another folder") from None
-    except OSError as error:
-        raise UsageError(f"{file}: {error.strerror or error}") from None
+    if file.exists():
+        raise UsageError(f"{file} is there already; move it, or go to another folder")
+    write_text(file, text, "x")
     click.echo(f"{file} is written; check it with: ballotproof check {file}")
     return 0

@@ -16,6 +16,7 @@ from ...spec.lang.errors import UsageError
 from ..answers.drawing import document
 from ..answers.player import Explorer, World, element, script, style
 from ..answers.verdict import ExitCode
+from ..files import write_text
 from .options import Options
 from .run import selected
 
@@ -42,10 +43,7 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
             f"the model has more than {MOST:,} states, too many for a page; leave --html out, or "
             "make it smaller with --size or --network"
         )
-    try:
-        Path(html).write_text(page(world), encoding="utf-8")
-    except OSError as error:
-        raise UsageError(f"{html}: {error.strerror or error}") from None
+    write_text(Path(html), page(world))
     click.echo(f"{html} is written: {len(world['places']):,} states; open it in a browser")
     return int(ExitCode.HOLDS)
 

@@ -6,12 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-import msgspec
-
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
-from ..answers.document import trace_of, violations_of
-from ..answers.itf import Codec
+from ..answers.document import first_trace
+from ..answers.itf import document_of
 from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
 from ..check import Walks, check, sample
 from ..explore.search import Limits
@@ -19,8 +17,9 @@ from ..export.dot import MOST_STATES, dot
 from ..export.latex import latex
 from ..frontend.discover import Found
 from ..frontend.read import read
+from .common import say
 from .options import Options
-from .run import instance, say
+from .run import instance
 from .targets import models_of
 
 __all__ = ["run_export"]
@@ -98,14 +97,11 @@ def trace(found: Found, steps: int | None, most: int) -> Written:
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    codec, said = Codec(model.protocol, model.universe()), headline(verdict)
-    traces = (trace_of(v, codec, found, verdict.evidence) for v in violations_of(verdict))
-    document = next((trace for trace in traces if trace is not None), None)
+    document, said = first_trace(found, verdict), headline(verdict)
     if document is None:
         run = sample(model, Walks(seed=0, steps=30 if steps is None else steps))
         if run is None or isinstance(verdict, AssumptionFalse):
             raise UsageError(f"{model.name} has no behaviour: {said}")
-        document = codec.document(run, codec.meta(model, source=found.source, seed=0))
+        document = document_of(model, run, found.source, seed=0)
         said = f"a sample behaviour, since no counterexample was found ({said})"
-    text = msgspec.json.format(document.encode(), indent=1).decode()
-    return {f"{model.protocol.__name__}.itf.json": f"{text}\n"}, [said]
+    return {f"{model.protocol.__name__}.itf.json": document.text()}, [said]

@@ -9,6 +9,7 @@ import click
 
 from ...spec.lang.errors import UsageError
 from ..answers.verdict import ExitCode
+from ..files import write_text
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
 from ..observed.history.objects import OBJECTS, SharedObject
 from ..observed.history.picture import picture
@@ -62,7 +63,7 @@ def run_linearize(
             assert_never(verdict)
     if drawing is not None:
         if isinstance(verdict, NotLinearizable):
-            _write(Path(drawing), picture(verdict, shared))
+            write_text(Path(drawing), picture(verdict, shared))
             click.echo(f"\n  drawn in {drawing}")
         else:
             click.echo("\n  nothing to draw: no violation was found")
@@ -85,10 +86,3 @@ def _told(found: NotLinearizable, shared: SharedObject) -> list[str]:
     lines.append("  answered, and not in it")
     lines += [f"        {op}, client {shown(op.client)}" for op in left]
     return lines
-
-
-def _write(path: Path, text: str) -> None:
-    try:
-        path.write_text(text, encoding="utf-8")
-    except OSError as error:
-        raise UsageError(f"{path}: {error.strerror or error}") from None

@@ -2,34 +2,35 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from difflib import get_close_matches
+from functools import partial
 
 import click
 import msgspec
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import BallotproofError, UsageError
+from ...spec.lang.errors import UsageError
+from ..answers.nearest import hint_for
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress, duration
 from ..answers.summary import columns
 from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..backends.fol.solver import z3_version
-from ..frontend.discover import FoundProof, find_proofs
-from ..induction.mutation.crew import judged
+from ..explore.resources import processors
+from ..frontend.discover import FoundProof
 from ..induction.mutation.judgement import Class, Judge, Judged
 from ..induction.mutation.memory import Remembered
 from ..induction.mutation.mutant import Kind, Mutant
 from ..induction.mutation.mutants import mutants_of
 from ..induction.mutation.search import Effort
-from ..induction.prover import Settings, jobs_by_default
-from ..prove import Proved, prove
-from .run import describe, say
-from .targets import found_by
+from ..induction.processes import side_by_side
+from ..induction.prover import Settings
+from ..prove import Proved, processor_s, prove
+from .attempts import attempted, named_proofs
+from .common import say, say_json
 
 __all__ = ["MutateOptions", "run_mutate"]
 
@@ -81,38 +82,25 @@ class Result:
 
 def run_mutate(options: MutateOptions) -> int:
     """Judge the mutants of all proofs that the targets name. The exit code."""
-    chosen = {
-        f.identity: f for some in found_by(find_proofs, options.targets).values() for f in some
-    }
     progress = Progress(sys.stderr, quiet=options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
     results: list[Result] = []
-    for number, found in enumerate(chosen.values()):
-        progress.phase(found.identity)
-        try:
-            made = _mutated(found, options, progress)
-        except BallotproofError as error:
-            progress.clear()
-            said = describe(error)
-            if len(chosen) == 1 or said is None:
-                raise
-            click.echo(said[0], err=True)
-            codes.append(ExitCode(said[1]))
-            continue
-        progress.clear()
+    work = partial(_mutated, options=options, progress=progress)
+    attempts = attempted(named_proofs(options.targets), work, lambda made: made.code, progress)
+    for number, attempt in enumerate(attempts):
+        found, made = attempt.found, attempt.made
+        codes.append(attempt.code)
         if isinstance(made, Proved):
             click.echo(
                 f"{found.identity}: the proof does not hold as it is, and mutants are compared "
                 f"with it; `ballotproof prove {found.identity}` says what is open",
                 err=True,
             )
-            codes.append(made.code)
-            continue
-        codes.append(made.code)
-        results.append(made)
-        if not options.json:
-            say([*[""] * bool(number and not options.quiet), *_text(made, paint, options)])
+        elif made is not None:
+            results.append(made)
+            if not options.json:
+                say([*[""] * bool(number and not options.quiet), *_text(made, paint, options)])
     code = worst(codes)
     if options.json:
         answer = MutateAnswer(
@@ -120,14 +108,14 @@ def run_mutate(options: MutateOptions) -> int:
             proofs=[_answer(r) for r in results],
             versions={"z3": z3_version()},
         )
-        say(msgspec.json.format(msgspec.json.encode(answer), indent=2).decode())
+        say_json(answer)
     return int(code)
 
 
 def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> Result | Proved:
     """The mutants of one proof; the proof instead, if it does not hold."""
-    start_s = _processor_s()
-    jobs = options.jobs or jobs_by_default()
+    start_s = processor_s()
+    jobs = options.jobs or processors()
     proved = prove(
         found.proof, Settings(jobs=jobs), cache=options.cache,
         report=lambda done, of, name: progress.text(lambda: f"{done} of {of} conditions: {name}"),
@@ -144,13 +132,12 @@ def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> R
     )
     every = list(mutants_of(proved.conditions))
     mutants = _selected(every, proved, options)
-    done: dict[int, Judged] = {}
+    done: list[Judged] = []
     remembered = Remembered(judge, settings, enabled=options.cache)
-    for number, one in judged(remembered, mutants, jobs):
-        done[number] = one
-        progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_counts(done.values())}")
-    in_order = [done[i] for i in range(len(mutants))]
-    return Result(found, mutants, in_order, len(every), _processor_s() - start_s)
+    for one in side_by_side([partial(remembered.judge, m) for m in mutants], jobs):
+        done.append(one)
+        progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_counts(done)}")
+    return Result(found, mutants, done, len(every), processor_s() - start_s)
 
 
 def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -> list[Mutant]:
@@ -160,16 +147,10 @@ def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -
         known = [a.name for a in proved.conditions.spec.actions]
         for name in options.actions:
             if name not in known:
-                near = get_close_matches(name, known, n=1)
-                hint = f"did you mean {near[0]}?" if near else f"it has {', '.join(known)}"
+                hint = hint_for(name, known, "it has")
                 raise UsageError(f"{proved.conditions.spec.name} has no action {name}; {hint}")
         mutants = [m for m in mutants if m.kind.of_action and m.actions & set(options.actions)]
     return mutants[: options.limit]
-
-
-def _processor_s() -> float:
-    """Processor time of this process and of those it has waited for."""
-    return sum(os.times()[:4])  # the fifth is not of processors
 
 
 # ----------------------------------------------------------------------------------------- text

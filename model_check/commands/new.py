@@ -9,7 +9,6 @@ import re
 import sys
 import textwrap
 from collections.abc import Iterable, Iterator
-from difflib import get_close_matches
 from pathlib import Path
 
 import click
@@ -17,6 +16,8 @@ import click
 from ...spec import lang
 from ...spec.lang.errors import UsageError
 from ...spec.lang.protocol import Protocol, methods_of
+from ..answers.nearest import hint_for
+from ..files import write_text
 from ..frontend.discover import find
 
 __all__ = ["run_new"]
@@ -109,8 +110,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         if not name.startswith("_") and not hasattr(method, "__kind__")
     ]
     if change is not None and change not in (rules := [*actions, *helpers]):
-        close = get_close_matches(change, rules, n=1)
-        advice = f"did you mean {close[0]}?" if close else f"there are {', '.join(rules)}"
+        advice = hint_for(change, rules)
         raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}")
     changed = change or next(iter(actions), "init")
     if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:
@@ -149,11 +149,7 @@ def write(files: dict[Path, str]) -> None:
         if file.exists():
             raise UsageError(f"{file} is there already; choose another name, or move it")
     for file, text in files.items():
-        try:
-            with file.open("x", encoding="utf-8") as written:
-                written.write(text)
-        except OSError as error:
-            raise UsageError(f"{file}: {error.strerror or error}") from None
+        write_text(file, text, "x")
 
 
 def variant(name: str, protocol: type[Protocol], action: str) -> str:

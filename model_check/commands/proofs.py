@@ -8,13 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 import click
-from click.core import ParameterSource
 
-from .arguments import (
-    DEBUG,
-    POSITIVE,
-    RESOURCES,
-)
+from .arguments import DEBUG, JOBS, JSON, POSITIVE, RESOURCES, file_to_write, typed
 from .options import Options, ProveOptions
 from .shell import main
 
@@ -79,13 +74,7 @@ from .shell import main
     metavar="K",
     help="With --bounded: where that leaves it open, ask for all behaviours of at most K steps.",
 )
-@click.option(
-    "--jobs",
-    type=click.IntRange(min=0),
-    default=0,
-    metavar="N",
-    help="Processes. [default: one for each processor]",
-)
+@JOBS
 @click.option(
     "--seeds",
     type=click.IntRange(min=0),
@@ -111,11 +100,9 @@ from .shell import main
     is_flag=True,
     help="Not with --bounded: which lemmas can be left out, and what is lost without others.",
 )
-@click.option(
+@file_to_write(
     "--graph",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Not with --bounded: write which lemma supports which; .svg draws one proof, .dot, .json "
+    "Not with --bounded: write which lemma supports which; .svg draws one proof, .dot, .json "
     "and .txt take several.",
 )
 @click.option(
@@ -123,11 +110,10 @@ from .shell import main
     is_flag=True,
     help="Not with --bounded: each condition with its strategy, lemmas, time.",
 )
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @click.option("--quiet", "-q", is_flag=True, help="One line for each proof or instance.")
 @DEBUG
-@click.pass_context
-def prove(context: click.Context, /, **given: Any) -> None:
+def prove(**given: Any) -> int:
     """Prove that a protocol is safe whatever the number of nodes, ballots, terms, values, entries.
 
     A proof is a class that extends the protocol by invariants and ghost fields, and is listed in
@@ -163,20 +149,20 @@ def prove(context: click.Context, /, **given: Any) -> None:
     """
     elsewhere = EVERY_SIZE if given["bounded"] else FINITE
     for name, advice in elsewhere.items():
-        if context.get_parameter_source(name) is not ParameterSource.DEFAULT:
+        if name in typed():
             raise click.UsageError(advice)
     if given["bounded"]:
         if given["solver"] == "both":
             raise click.UsageError("--solver both is not for --bounded; there are z3 and cadical")
         from .prove_bounded import run_bounded  # noqa: PLC0415  # keeps --help quick
 
-        context.exit(run_bounded(Options(**{x: v for x, v in given.items() if x not in elsewhere})))
+        return run_bounded(Options(**{x: v for x, v in given.items() if x not in elsewhere}))
     if given["solver"] == "cadical":
         raise click.UsageError("--solver cadical is for --bounded")
     from .prove import run_prove  # noqa: PLC0415  # keeps --help quick
 
     del given["bounded"]
-    context.exit(run_prove(ProveOptions(**{x: v for x, v in given.items() if x not in elsewhere})))
+    return run_prove(ProveOptions(**{x: v for x, v in given.items() if x not in elsewhere}))
 
 
 FINITE = {
@@ -219,24 +205,17 @@ EVERY_SIZE = {
     "code, where that shows nothing and the invariant is broken]",
 )
 @RESOURCES
-@click.option(
-    "--jobs",
-    type=click.IntRange(min=0),
-    default=0,
-    metavar="N",
-    help="Processes. [default: one for each processor]",
-)
+@JOBS
 @click.option(
     "--cache/--no-cache",
     default=True,
     help="Whether a mutant whose text has not changed is judged as before. [default: cache]",
 )
 @click.option("--details", is_flag=True, help="The behaviour that kills a mutant, step by step.")
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @click.option("--quiet", "-q", is_flag=True, help="No progress, and one line for each proof.")
 @DEBUG
-@click.pass_context
-def mutate(context: click.Context, /, **given: Any) -> None:
+def mutate(**given: Any) -> int:
     """Ask of each initial value, guard, condition, update, message, invariant and law of quorums
     whether it is needed: leave it out, or alter it, and see what becomes of the proof.
 
@@ -258,7 +237,7 @@ def mutate(context: click.Context, /, **given: Any) -> None:
     """
     from .mutate import MutateOptions, run_mutate  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_mutate(MutateOptions(**given)))
+    return run_mutate(MutateOptions(**given))
 
 
 @main.command(short_help="Propose lemmas for a proof whose induction fails.")
@@ -270,11 +249,10 @@ def mutate(context: click.Context, /, **given: Any) -> None:
     help="So many states of each instance must have what is proposed. [default: 1000]",
 )
 @RESOURCES
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @click.option("--quiet", "-q", is_flag=True, help="No progress.")
 @DEBUG
-@click.pass_context
-def suggest(context: click.Context, /, **given: Any) -> None:
+def suggest(**given: Any) -> int:
     """Propose lemmas for a proof, or for a protocol without one, whose induction fails.
 
     A lemma that is missing is false of the state of a counterexample to induction, and true of all
@@ -296,4 +274,4 @@ def suggest(context: click.Context, /, **given: Any) -> None:
     """
     from .suggest import SuggestOptions, run_suggest  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_suggest(SuggestOptions(**given)))
+    return run_suggest(SuggestOptions(**given))

@@ -8,29 +8,28 @@ from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryFile
 
-import click
 import msgspec
 
-from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import BallotproofError, UsageError
+from ...spec.lang.errors import UsageError
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress, duration
 from ..answers.summary import columns
-from ..answers.terminal import width
+from ..answers.terminal import can_write, width
 from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..backends.fol.solver import cvc5_version, z3_version
-from ..frontend.discover import FoundProof, find_proofs, shipped_proofs, slug_of
+from ..explore.resources import processors
+from ..frontend.discover import FoundProof, slug_of
 from ..induction.answer import FailedAnswer, failed, trace
 from ..induction.minimise import Minimal
-from ..induction.prover import RESOURCES, CellResult, Settings, Status, jobs_by_default
+from ..induction.prover import RESOURCES, CellResult, Settings, Status
 from ..induction.support import FORMS, Support, written
 from ..prove import Proved, prove
+from .attempts import Attempt, attempted, named_proofs
+from .common import say, say_json
 from .options import ProveOptions
-from .run import describe, say
-from .targets import found_by
 
-__all__ = ["Attempt", "headline", "proving", "run_prove", "told"]
+__all__ = ["headline", "proving", "run_prove", "told"]
 
 SLOW = 5
 """So many of the slowest conditions are shown."""
@@ -38,7 +37,8 @@ SLOW = 5
 
 def run_prove(options: ProveOptions) -> int:
     """Prove all that the targets name. The exit code."""
-    found = selected(options)
+    named = named_proofs(options.targets, slow=options.every_model)
+    found = [f for f in named if options.every_model or not f.proof.slow] or named
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -48,82 +48,47 @@ def run_prove(options: ProveOptions) -> int:
         make_folder(Path(options.smtlib))
     settings = Settings(
         resources=options.resources or RESOURCES,
-        jobs=options.jobs or jobs_by_default(),
+        jobs=options.jobs or processors(),
         solver=options.solver,
         seeds=options.seeds,
         smtlib=None if options.smtlib is None else Path(options.smtlib),
     )
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
-    attempts: list[Attempt] = []
+    attempts: list[Attempt[Proved]] = []
     for attempt in proving(found, settings, options, progress):
-        if not options.json and attempt.proved is not None:
+        if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
                 say("")
-            say(list(told(attempt.found, attempt.proved, options, paint)))
+            say(list(told(attempt.found, attempt.made, options, paint)))
         attempts.append(attempt)
     code = worst(a.code for a in attempts)
     if graph is not None:
-        write(graph, [support(a.found, a.proved) for a in attempts if a.proved is not None])
+        write(graph, [support(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
-        answers = [answer(a.found, a.proved) for a in attempts if a.proved is not None]
+        answers = [answer(a.found, a.made) for a in attempts if a.made is not None]
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
         errors = [failed(a.found, a.error, a.code) for a in attempts if a.error is not None]
         made = ProveAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
-        say(msgspec.json.format(msgspec.json.encode(made), indent=2).decode())
+        say_json(made)
     elif len(attempts) > 1:
         say(["", *proofs_table(attempts, paint)])
     return int(code)
 
 
-@dataclass(frozen=True)
-class Attempt:
-    """What came of one proof; ``proved`` is None where a mistake kept it from being tried."""
-
-    found: FoundProof
-    proved: Proved | None
-    code: ExitCode
-    error: BallotproofError | None = None
-
-
 def proving(
     found: Sequence[FoundProof], settings: Settings, options: ProveOptions, progress: Progress
-) -> Iterator[Attempt]:
-    """One proof after another. A mistake in one is told at once, and the others go on.
+) -> Iterator[Attempt[Proved]]:
+    """One proof after another, as :func:`.attempts.attempted` gives them."""
 
-    **Errors** those of :func:`..prove.prove` where there is only one and no document to tell of it,
-    or nobody foresaw them.
-    """
-    alone = len(found) == 1
-    for one in found:
-        progress.phase(one.identity)
-        try:
-            proved = prove(
-                one.proof, settings_for(settings, one, alone=alone),
-                selection=options.cells, cache=options.cache, least=options.minimise,
-                report=lambda done, of, name: progress.text(lambda: f"{done} of {of}: {name}"),
-            )  # fmt: skip
-        except BallotproofError as error:
-            progress.clear()
-            said = describe(error)
-            if said is None or (alone and not options.json):
-                raise
-            click.echo(said[0], err=True)
-            yield Attempt(one, None, ExitCode(said[1]), error)
-            continue
-        progress.clear()
-        yield Attempt(one, proved, proved.code)
+    def work(one: FoundProof) -> Proved:
+        return prove(
+            one.proof, settings_for(settings, one, alone=len(found) == 1),
+            selection=options.cells, cache=options.cache, least=options.minimise,
+            report=lambda done, of, name: progress.text(lambda: f"{done} of {of}: {name}"),
+        )  # fmt: skip
 
-
-def selected(options: ProveOptions) -> list[FoundProof]:
-    """The proofs that the targets name, each once. **Errors** UsageError."""
-    if not options.targets:
-        return [f for f in shipped_proofs() if options.every_model or not f.proof.slow]
-    chosen = {
-        f.identity: f for some in found_by(find_proofs, options.targets).values() for f in some
-    }
-    quick = [f for f in chosen.values() if not f.proof.slow]
-    return list(chosen.values()) if options.every_model or not quick else quick
+    return attempted(found, work, lambda made: made.code, progress, keep_errors=options.json)
 
 
 def graph_file(options: ProveOptions, proofs: int) -> Path | None:
@@ -291,18 +256,9 @@ LEGEND = (
 )
 
 
-def plain() -> bool:
-    """Whether the output takes no more than ASCII."""
-    try:
-        "".join(mark for mark, _, _ in MARKS.values()).encode(sys.stdout.encoding or "ascii")
-    except (UnicodeEncodeError, LookupError):
-        return True
-    return False
-
-
 def matrix(p: Proved, paint: Paint) -> Iterator[str]:
     """Claims by actions: a mark for each condition."""
-    column = int(plain())
+    column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
     rows: dict[str, dict[str, Status]] = {}
     actions: dict[str, None] = {}
     for name, r in p.results.items():
@@ -445,20 +401,20 @@ def details(results: Iterable[CellResult]) -> Iterator[str]:
             yield from wrapped("      from ", used.split(", "))
 
 
-def proofs_table(attempts: Sequence[Attempt], paint: Paint) -> list[str]:
+def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]:
     """All proofs: how many conditions are closed, what it took, and in which fragment they lie."""
-    asked = any(a.proved is not None and a.proved.solver == "both" for a in attempts)
-    seeded = any(r.stable for a in attempts if a.proved for r in a.proved.results.values())
+    asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
+    seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())
     head = ["proof", "conditions", "closed", "Z3 asked"]
     head += ["cvc5 agrees"] * asked + ["every seed"] * seeded + ["CPU", "verdict"]
     rows = [head]
     fragments = ["  quantifiers"]
     for a in attempts:
-        if a.proved is None:
+        if a.made is None:
             rows.append([a.found.identity, *[""] * (len(head) - 2), "error"])
             fragments.append("")
             continue
-        results = a.proved.results.values()
+        results = a.made.results.values()
         row = [a.found.identity, f"{len(results):,}", f"{sum(r.status.holds for r in results):,}"]
         row.append(f"{sum(r.status is Status.PROVED for r in results):,}")
         if asked:
@@ -467,14 +423,14 @@ def proofs_table(attempts: Sequence[Attempt], paint: Paint) -> list[str]:
         if seeded:
             tried = [r.stable for r in results if r.stable is not None]
             row.append(f"{sum(n == of for n, of in tried):,} of {len(tried):,}")
-        row += [duration(a.proved.cpu_s), WORDS.get(a.code, "open")]
+        row += [duration(a.made.cpu_s), WORDS.get(a.code, "open")]
         rows.append(row)
-        fragment = a.proved.fragment
+        fragment = a.made.fragment
         fragments.append("  " + (fragment.text() if fragment is not None else "unknown"))
     good = sum(a.code is ExitCode.HOLDS for a in attempts)
     lines = [f"{x}{y}".rstrip() for x, y in zip(columns(rows), fragments, strict=True)]
     if good == len(attempts):
-        scopes = [a.proved.scope for a in attempts if a.proved is not None]
+        scopes = [a.made.scope for a in attempts if a.made is not None]
         whole = all(s is None or not (s.limits or s.absences) for s in scopes)
         how = "for every size" if whole else "as far as each of them says"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
@@ -499,7 +455,7 @@ class CellAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """One condition. ``work`` is in Z3's own measure, ``seconds`` is processor time."""
 
     name: str
-    status: str
+    status: Status
     strategy: str
     lemmas: list[str]
     work: int
@@ -549,20 +505,7 @@ def answer(one: FoundProof, p: Proved) -> ProofAnswer:
     """A proof for programs."""
     broken = p.witnesses.broken
     said = f"breaks {said_broken(p)}"
-    cells = [
-        CellAnswer(
-            name=r.name,
-            status=r.status.value,
-            strategy=r.strategy,
-            lemmas=list(r.lemmas),
-            work=r.work,
-            seconds=r.seconds,
-            reason=r.reason,
-            confirmed=r.confirmed,
-            stable=r.stable,
-        )
-        for r in p.results.values()
-    ]
+    cells = msgspec.convert(list(p.results.values()), list[CellAnswer], from_attributes=True)
     return ProofAnswer(
         module=one.module,
         proof=one.proof.name,

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 import click
-import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
+from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
 from ..answers.paint import paint_for
 from ..answers.verdict import ExitCode, worst
 from ..backends.z3.solver import Name, version
 from ..check import versions
-from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
+from ..frontend.discover import FoundProof
 from ..induction.answer import (
     BoundedAnswer,
     BoundedProofAnswer,
@@ -29,13 +29,12 @@ from ..induction.answer import (
 )
 from ..induction.bounded import Effort, Outcome, bounded_proof
 from ..induction.conditions import Conditions, conditions_of
-from ..induction.processes import can_copy, copies
-from ..induction.prover import jobs_by_default
+from ..induction.processes import side_by_side
+from .attempts import named_proofs
+from .common import complain, describe, say_json
 from .options import Options
-from .run import describe, say
-from .targets import found_by
 
-__all__ = ["chosen_proofs", "run_bounded"]
+__all__ = ["run_bounded"]
 
 CODES = {
     Outcome.INDUCTIVE: ExitCode.HOLDS,
@@ -49,183 +48,104 @@ CODES = {
 }
 
 
-def chosen_proofs(options: Options) -> list[FoundProof]:
-    """The proofs that the targets name, each once; all that are shipped and quick if none is."""
-    if not options.targets:
-        return [f for f in shipped_proofs() if options.every_model or not f.proof.slow]
-    found = {
-        f.identity: f for some in found_by(find_proofs, options.targets).values() for f in some
-    }
-    return list(found.values())
-
-
-def run_bounded(options: Options) -> int:
-    """``ballotproof prove --bounded``."""
-    asked = _Asked(options)
-    for found in chosen_proofs(options):
-        try:
-            asked.add(found)
-        except (SpecError, Unsupported) as error:
-            asked.fail(found, error)
-    for looked in asked.all(options.jobs or jobs_by_default()):
-        if not options.json:
-            looked.say()
-    code = worst(asked.codes)
-    if options.json:
-        say(msgspec.json.format(msgspec.json.encode(asked.answer(code)), indent=2).decode())
-    return int(code)
-
-
 @dataclass(frozen=True, slots=True)
 class _Looked:
     """What is said of one instance: its text, or that of an error, and the same for programs."""
 
-    proof: int
+    proof: str
     code: ExitCode
-    text: tuple[str, ...]
+    text: str
     answer: InstanceAnswer | FailedAnswer
 
-    def say(self) -> None:
-        wrong = isinstance(self.answer, FailedAnswer)
-        click.echo("\n".join(self.text), err=wrong)
 
-
-class _Asked:
-    """The proofs of an invocation, taken apart, and what becomes of each of their instances."""
-
-    def __init__(self, options: Options) -> None:
-        self.options = options
-        self.proofs: list[tuple[FoundProof, Conditions]] = []
-        self.instances: list[tuple[int, Model]] = []
-        self.looked: list[_Looked] = []
-        self.failed: list[FailedAnswer] = []
-
-    def add(self, found: FoundProof) -> None:
-        """A proof, with its instances.
-
-        **Errors** UsageError for a condition or candidate that it does not have, or if it has no
-        instances; SpecError.
-        """
-        options = self.options
-        proof = found.proof
-        if options.candidates:
-            proof = replace(proof, candidates=(*proof.candidates, *options.candidates))
+def run_bounded(options: Options) -> int:
+    """``ballotproof prove --bounded``."""
+    proofs: list[tuple[FoundProof, Conditions]] = []
+    errors: list[FailedAnswer] = []
+    for found in named_proofs(options.targets, slow=options.every_model):
         try:
-            conditions = conditions_of(proof)
-        except SpecError as error:
-            if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
-                raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
-            raise
-        conditions.selected(options.cells)
-        every = proof.instances
-        instances = [m for m in every if options.every_model or not m.slow] or every
-        if not instances:
-            raise UsageError(f"the proof {found.identity} names no instances to look at")
-        self.instances += [(len(self.proofs), m) for m in instances]
-        self.proofs.append((found, conditions))
-
-    def fail(self, found: FoundProof, error: BallotproofError) -> None:
-        """A proof that cannot be taken apart."""
-        text, code = _described(error)
-        click.echo(text, err=True)
-        self.failed.append(failed(found, error, code))
-
-    @property
-    def codes(self) -> list[ExitCode]:
-        """How each instance ended, and each proof that has none for us."""
-        return [*(ExitCode(f.exit_code) for f in self.failed), *(x.code for x in self.looked)]
-
-    def all(self, jobs: int) -> Iterator[_Looked]:
-        """Every instance, in order, in processes that are copies of this one."""
-        for looked in self._looked(min(jobs, len(self.instances))):
-            self.looked.append(looked)
-            yield looked
-
-    def _looked(self, jobs: int) -> Iterator[_Looked]:
-        global _asked  # noqa: PLW0603  # what the copies start from
-        if jobs <= 1 or not can_copy():
-            yield from map(self.look, range(len(self.instances)))
-            return
-        _asked = self
-        with copies(jobs) as pool:
-            waiting = [pool.submit(_one, i) for i in range(len(self.instances))]
-            try:
-                for done in waiting:
-                    yield done.result()
-            finally:
-                for future in waiting:
-                    future.cancel()
-
-    def look(self, number: int) -> _Looked:
-        """One instance. **Errors** InternalError when engines disagree."""
-        options = self.options
-        place, model = self.instances[number]
-        found, conditions = self.proofs[place]
-        start_s = time.process_time()
-        try:
-            made = bounded_proof(
-                conditions,
-                model,
-                solver=Name(options.solver),
-                resources=options.resources,
-                cells=tuple(conditions.selected(options.cells)) if options.cells else None,
-                ctis=options.ctis,
-                effort=_effort(options),
-            )
+            proofs.append((found, _taken_apart(found, options)))
         except (SpecError, Unsupported) as error:
-            said, code = _described(error)
-            return _Looked(place, code, (said,), failed(found, error, code, model))
-        code = CODES[made.outcome]
-        seconds = time.process_time() - start_s
-        head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
-        paint = paint_for(sys.stdout)
-        text = [paint("action", head), *made.text(paint), ""]
-        if options.quiet:
-            text = [f"{made.outcome.value:<33} {head}: {made.matrix.summary()}"]
-        return _Looked(place, code, tuple(text), instance(found, made, code, seconds))
+            errors.append(failed(found, error, complain(error)))
+    tasks = [
+        partial(_look, found, conditions, model, options)
+        for found, conditions in proofs
+        for model in _instances(found, options)
+    ]
+    looked: list[_Looked] = []
+    for one in side_by_side(tasks, options.jobs):
+        looked.append(one)
+        if isinstance(one.answer, FailedAnswer):
+            errors.append(one.answer)
+        if not options.json:
+            click.echo(one.text, err=isinstance(one.answer, FailedAnswer))
+    code = worst([*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)])
+    if options.json:
+        answers = [_answer(found, conditions, looked) for found, conditions in proofs]
+        tools = {**versions(), options.solver: version(Name(options.solver))}
+        say_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
+    return int(code)
 
-    def answer(self, code: ExitCode) -> BoundedAnswer:
-        """All of it, for programs."""
-        by_proof: list[list[InstanceAnswer]] = [[] for _ in self.proofs]
-        errors = list(self.failed)
-        for looked in self.looked:
-            if isinstance(looked.answer, FailedAnswer):
-                errors.append(looked.answer)
-            else:
-                by_proof[looked.proof].append(looked.answer)
-        proofs = [
-            BoundedProofAnswer(
-                module=found.module,
-                proof=found.proof.name,
-                protocol=found.proof.of.__name__,
-                goals=list(conditions.goals),
-                exit_code=int(worst(x.code for x in self.looked if x.proof == place)),
-                instances=by_proof[place],
-            )
-            for place, (found, conditions) in enumerate(self.proofs)
-        ]
-        solver = Name(self.options.solver)
-        return BoundedAnswer(
-            exit_code=int(code),
-            proofs=proofs,
-            errors=errors,
-            versions={**versions(), solver.value: version(solver)},
+
+def _taken_apart(found: FoundProof, options: Options) -> Conditions:
+    """**Errors** UsageError for a condition or candidate that it does not have; SpecError."""
+    proof = found.proof
+    if options.candidates:
+        proof = replace(proof, candidates=(*proof.candidates, *options.candidates))
+    try:
+        conditions = conditions_of(proof)
+    except SpecError as error:
+        if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
+            raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
+        raise
+    conditions.selected(options.cells)
+    return conditions
+
+
+def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
+    """**Errors** UsageError if the proof has none."""
+    every = found.proof.instances
+    if not every:
+        raise UsageError(f"the proof {found.identity} names no instances to look at")
+    return [m for m in every if options.every_model or not m.slow] or every
+
+
+def _look(found: FoundProof, conditions: Conditions, model: Model, options: Options) -> _Looked:
+    """One instance. **Errors** InternalError when engines disagree."""
+    start_s = time.process_time()
+    try:
+        made = bounded_proof(
+            conditions,
+            model,
+            solver=Name(options.solver),
+            resources=options.resources,
+            cells=tuple(conditions.selected(options.cells)) if options.cells else None,
+            ctis=options.ctis,
+            effort=_effort(options),
         )
+    except (SpecError, Unsupported) as error:
+        said, code = describe(error)
+        return _Looked(found.identity, code, said, failed(found, error, code, model))
+    code = CODES[made.outcome]
+    seconds = time.process_time() - start_s
+    head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
+    paint = paint_for(sys.stdout)
+    text = "\n".join([paint("action", head), *made.text(paint), ""])
+    if options.quiet:
+        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}"
+    return _Looked(found.identity, code, text, instance(found, made, code, seconds))
 
 
-_asked: _Asked | None = None
-
-
-def _one(number: int) -> _Looked:
-    """One instance, in a process that is a copy of the one that asked."""
-    assert _asked is not None
-    return _asked.look(number)
-
-
-def _described(error: BallotproofError) -> tuple[str, ExitCode]:
-    said = describe(error)
-    assert said is not None
-    return said[0], ExitCode(said[1])
+def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) -> BoundedProofAnswer:
+    own = [one for one in looked if one.proof == found.identity]
+    return BoundedProofAnswer(
+        module=found.module,
+        proof=found.proof.name,
+        protocol=found.proof.of.__name__,
+        goals=list(conditions.goals),
+        exit_code=int(worst(one.code for one in own)),
+        instances=[one.answer for one in own if isinstance(one.answer, InstanceAnswer)],
+    )
 
 
 def _effort(options: Options) -> Effort:

@@ -18,8 +18,9 @@ from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, code_of_kind, worst
 from ..explore.claims import Kind
 from ..frontend.discover import Found, find_protocol, models_for
+from .common import say
 from .options import Options
-from .run import say, tell_chart
+from .run import tell_chart
 
 __all__ = ["run_replay"]
 

@@ -30,14 +30,14 @@ from ..answers.progress import Progress
 from ..answers.space_time import Marks, space_time
 from ..answers.summary import Examined, closing, line, paragraph, results_table, told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, Verdict, violations_of, worst
+from ..answers.verdict import ExitCode, Verdict, worst
 from ..answers.words import count
-from ..check import Order, Walks, check, sample, simulate, versions, with_options
+from ..check import Order, Walks, by_orbits, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..frontend.discover import SPEC, Found, find, shipped
 from ..frontend.overrides import Overrides, apply
-from .common import describe, limits, say
+from .common import describe, limits, say, walks_of
 from .options import Options
 from .targets import found_by
 
@@ -47,8 +47,6 @@ if TYPE_CHECKING:
 __all__ = [
     "Run",
     "bounding",
-    "describe",
-    "say",
     "run_bound",
     "run_check",
     "run_list",
@@ -206,11 +204,7 @@ def left_of(most: int | None, states: int) -> int | None:
 
 def run_simulate(options: Options) -> int:
     """``ballotproof simulate``."""
-    seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
-    number = options.walks
-    if number is None:
-        number = 100 if options.time_s is None else Walks.MANY
-    walks = Walks(seed=seed, number=number, steps=options.steps, first=options.first)
+    walks = walks_of(options)
     if options.sample:
         return run_sample(options, walks)
 
@@ -289,11 +283,11 @@ class Run:
                     raise UsageError(f"--{option} is for one model, and these are meant: {names}")
             return self.check_all(found, left_out)
         except BallotproofError as error:
-            said = describe(error)
-            if not self.options.json or said is None:
+            if not self.options.json:
                 raise
-            self.document(ExitCode(said[1]), error)
-            return said[1]
+            _, code = describe(error)
+            self.document(code, error)
+            return code
 
     def check_all(self, found: Sequence[Found], left_out: int) -> int:
         alone = self.alone = len(found) == 1
@@ -329,12 +323,10 @@ class Run:
             found = instance(found, self.options)
             verdict = self.verdict(found.model, self.progress)
         except (SpecError, Unsupported) as error:
-            said = describe(error)
-            code = ExitCode.SPEC if said is None else ExitCode(said[1])
             if self.options.json:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
 
-                self.answers.append(failed_answer(found, error, code))
+                self.answers.append(failed_answer(found, error, describe(error)[1]))
             return Examined(found, None, error)
         outcome = outcome_of(
             verdict,
@@ -351,8 +343,7 @@ class Run:
     # ---------------------------------------------------------------------------- output
     def tell(self, result: Examined, *, alone: bool) -> None:
         if result.error is not None:
-            said = describe(result.error)
-            text = str(result.error) if said is None else said[0]
+            text, _ = describe(result.error)
             each = result.error.each if isinstance(result.error, SpecError) else ()
             # A mistake is told once, though it is found with each model.
             new = [t for t in (map(str, each) if len(each) > 1 else [text]) if t not in self._said]
@@ -395,17 +386,11 @@ class Run:
         """The first counterexample as a file."""
         if self.options.itf is None or result.outcome is None:
             return
-        verdict = result.outcome.verdict
-        from ..answers.itf import Codec, write_document  # noqa: PLC0415  # slow to load
+        from ..answers.document import first_trace  # noqa: PLC0415  # slow to load
+        from ..answers.itf import write_document  # noqa: PLC0415  # likewise
 
-        codec = Codec(result.found.model.protocol, result.found.model.universe())
-        for violation in violations_of(verdict):
-            from ..answers.document import trace_of  # noqa: PLC0415  # slow to load
-
-            document = trace_of(violation, codec, result.found, verdict.evidence)
-            if document is not None:
-                write_document(document, Path(self.options.itf))
-                return
+        if document := first_trace(result.found, result.outcome.verdict):
+            write_document(document, Path(self.options.itf))
 
 
 def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
@@ -427,13 +412,12 @@ def run_sample(options: Options, walks: Walks) -> int:
         tell_chart(behaviour, options)
         say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.itf is not None:
-            from ..answers.itf import Codec, write_document  # noqa: PLC0415  # slow to load
+            from ..answers.itf import document_of, write_document  # noqa: PLC0415  # slow to load
 
-            codec = Codec(made.model.protocol, made.model.universe())
-            meta = codec.meta(
-                made.model, source=made.source, engine=options.engine, seed=walks.seed
+            trace = document_of(
+                made.model, behaviour, made.source, engine=options.engine, seed=walks.seed
             )
-            write_document(codec.document(behaviour, meta), Path(options.itf))
+            write_document(trace, Path(options.itf))
     return int(ExitCode.HOLDS)
 
 
@@ -493,7 +477,6 @@ def run_show(options: Options) -> int:
     click.echo(f"# {made.identity}: {bounds_of(made.model, made.model.universe())}", err=True)
     spec = read(made.model.protocol, made.model)
     if options.form == "native":
-        from ..check import Order, by_orbits  # noqa: PLC0415  # only here
         from ..native.readable import readable  # noqa: PLC0415  # brings the compiler
 
         symmetric = by_orbits(made.model, Engine.NATIVE, Order.BREADTH_FIRST)

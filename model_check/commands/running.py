@@ -5,15 +5,9 @@ Nothing else of ours is imported before one runs, so that ``--help`` answers at 
 
 from __future__ import annotations
 
-from typing import Any
-
 import click
 
-from .arguments import (
-    DEBUG,
-    POSITIVE,
-    Duration,
-)
+from .arguments import DEBUG, POSITIVE, Duration, file_to_write
 from .shell import main
 
 CONSISTENCY = (
@@ -46,12 +40,7 @@ CONSISTENCY = (
     metavar="MODEL",
     help=f"The consistency model: {', '.join(CONSISTENCY)}.",
 )
-@click.option(
-    "--picture",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Draw a violation, as an HTML page.",
-)
+@file_to_write("--picture", "Draw a violation, as an HTML page.")
 @click.option("--time", type=Duration(), metavar="TIME", help="Give up after 90, 90s, 5m or 1h.")
 @click.option(
     "--configurations",
@@ -62,18 +51,9 @@ CONSISTENCY = (
     help="Give up after so many partial orders have been tried.",
 )
 @DEBUG
-@click.pass_context
 def linearize(
-    context: click.Context,
-    /,
-    file: str,
-    of: str,
-    model: str,
-    picture: str | None,
-    time: float | None,
-    configurations: int,
-    **_: Any,
-) -> None:
+    file: str, of: str, model: str, picture: str | None, time: float | None, configurations: int
+) -> int:
     """Judge what clients of a running system saw: is the history in FILE linearizable?
 
     FILE has events in Jepsen's words, as JSON objects or as EDN: process, type (invoke, ok, fail,
@@ -95,7 +75,7 @@ def linearize(
     from ..observed.history.linearize import Budget  # noqa: PLC0415
     from .linearize import run_linearize  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_linearize(file, of, picture, Budget(configurations, time), model))
+    return run_linearize(file, of, picture, Budget(configurations, time), model)
 
 
 @main.command(short_help="Replay a log against a specification.")
@@ -110,10 +90,7 @@ def linearize(
     help="So many steps in a row may have left no line.",
 )
 @DEBUG
-@click.pass_context
-def conform(
-    context: click.Context, /, files: tuple[str, ...], spec: str | None, unseen: int, **_: Any
-) -> None:
+def conform(files: tuple[str, ...], spec: str | None, unseen: int) -> int:
     """Could the run that FILES are logs of be a behaviour of the specification?
 
     Each line of a log is a JSON object: a step that was taken, something of the state after it, or
@@ -132,4 +109,4 @@ def conform(
     """
     from .conform import run_conform  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_conform(files, spec, unseen))
+    return run_conform(files, spec, unseen)

@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 import click
-from click.core import ParameterSource
 
 from .arguments import (
     ANEW,
@@ -21,11 +20,14 @@ from .arguments import (
     MACHINE,
     OUTPUT,
     POSITIVE,
+    PROPERTIES,
     RESOURCES,
     SOLVER,
     TARGETS,
     Duration,
     Memory,
+    file_to_write,
+    typed,
 )
 from .options import Options
 from .shell import EXIT_CODES, main
@@ -106,28 +108,19 @@ from .shell import EXIT_CODES, main
     metavar="FILE",
     help="Of a TLA+ module: its configuration. [default: the .cfg of the same name]",
 )
-@click.option(
+@file_to_write(
     "--replay-module",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE.tla",
-    help="Of a TLA+ module: write the counterexample as one that TLC replays, with its .cfg.",
+    "Of a TLA+ module: write the counterexample as one that TLC replays, with its .cfg.",
+    "FILE.tla",
 )
-@click.option(
-    "--itf",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Write the counterexample as an ITF trace (of one model).",
-)
-@click.option(
+@file_to_write("--itf", "Write the counterexample as an ITF trace (of one model).")
+@file_to_write(
     "--html",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Write the answer as a page in which to step through the counterexample (of one model).",
+    "Write the answer as a page in which to step through the counterexample (of one model).",
 )
 @OUTPUT
 @DEBUG
-@click.pass_context
-def check(context: click.Context, /, **given: Any) -> None:
+def check(**given: Any) -> int:
     """Explore every reachable state of the models, and judge all that they claim.
 
     Without a TARGET: all shipped models that are quick. A model that says what it is expected to
@@ -145,11 +138,10 @@ def check(context: click.Context, /, **given: Any) -> None:
     if any(target.lower().endswith(".tla") for target in given["targets"]):
         from .tla import run_tla  # noqa: PLC0415  # brings the parser
 
-        named = [n for n in given if context.get_parameter_source(n) is not ParameterSource.DEFAULT]
-        context.exit(run_tla(Options(**given), named))
+        return run_tla(Options(**given), typed())
     from .run import run_check  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_check(Options(**given)))
+    return run_check(Options(**given))
 
 
 @main.command(epilog=EXIT_CODES, short_help="Ask Z3 about all behaviours of so many steps at once.")
@@ -165,14 +157,7 @@ def check(context: click.Context, /, **given: Any) -> None:
     help="Behaviours of at most K steps.",
 )
 @INSTANCE
-@click.option(
-    "--property",
-    "--invariant",
-    "properties",
-    metavar="NAME",
-    multiple=True,
-    help="Check only this property. May be repeated.",
-)
+@PROPERTIES
 @SOLVER
 @RESOURCES
 @click.option(
@@ -190,12 +175,7 @@ def check(context: click.Context, /, **given: Any) -> None:
     help="Stop when the process has taken 500MiB or 4GiB (exit code 20). "
     "[default: three quarters of what the machine has]",
 )
-@click.option(
-    "--itf",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Write the counterexample as an ITF trace (of one model).",
-)
+@file_to_write("--itf", "Write the counterexample as an ITF trace (of one model).")
 @click.option(
     "--strict",
     is_flag=True,
@@ -204,8 +184,7 @@ def check(context: click.Context, /, **given: Any) -> None:
 )
 @OUTPUT
 @DEBUG
-@click.pass_context
-def bound(context: click.Context, /, **given: Any) -> None:
+def bound(**given: Any) -> int:
     """Ask Z3 whether a behaviour of at most K steps breaks an invariant or step invariant.
 
     All behaviours are one formula, so that no state is visited; a counterexample is the shortest
@@ -220,7 +199,7 @@ def bound(context: click.Context, /, **given: Any) -> None:
     """
     from .run import run_bound  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_bound(Options(**given)))
+    return run_bound(Options(**given))
 
 
 @main.command(epilog=EXIT_CODES, short_help="Explore, ask Z3, and prove: one table.")
@@ -245,8 +224,7 @@ def bound(context: click.Context, /, **given: Any) -> None:
     "--quiet", "-q", is_flag=True, help="Only what is not as it should be, and the table."
 )
 @DEBUG
-@click.pass_context
-def survey(context: click.Context, /, **given: Any) -> None:
+def survey(**given: Any) -> int:
     """Judge what models claim in three ways: every state of each instance is explored, Z3 is
     asked about all behaviours of the first steps, and what has a proof is proved for every size.
 
@@ -261,7 +239,7 @@ def survey(context: click.Context, /, **given: Any) -> None:
     """
     from .survey import run_survey  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_survey(Options(**given)))
+    return run_survey(Options(**given))
 
 
 @main.command(epilog=EXIT_CODES, short_help="Take random walks, for models too large to explore.")
@@ -293,16 +271,10 @@ def survey(context: click.Context, /, **given: Any) -> None:
 @INSTANCE
 @CLAIMS
 @LIMITS
-@click.option(
-    "--itf",
-    type=click.Path(dir_okay=False, writable=True),
-    metavar="FILE",
-    help="Write the counterexample, or the sample, as an ITF trace (of one model).",
-)
+@file_to_write("--itf", "Write the counterexample, or the sample, as an ITF trace (of one model).")
 @OUTPUT
 @DEBUG
-@click.pass_context
-def simulate(context: click.Context, /, **given: Any) -> None:
+def simulate(**given: Any) -> int:
     """Take random walks through the models, and judge all that they claim on the way.
 
     For models too large to be explored. Walks prove nothing, so the best exit code is 14; what they
@@ -320,11 +292,10 @@ def simulate(context: click.Context, /, **given: Any) -> None:
     if any(target.lower().endswith(".tla") for target in given["targets"]):
         from .tla import run_tla  # noqa: PLC0415  # brings the parser
 
-        named = [n for n in given if context.get_parameter_source(n) is not ParameterSource.DEFAULT]
-        context.exit(run_tla(Options(**given), named, "simulate"))
+        return run_tla(Options(**given), typed(), "simulate")
     from .run import run_simulate  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_simulate(Options(**given)))
+    return run_simulate(Options(**given))
 
 
 @main.command(epilog=EXIT_CODES, short_help="Take up a search that was put down.")
@@ -334,8 +305,7 @@ def simulate(context: click.Context, /, **given: Any) -> None:
 @EVERY
 @OUTPUT
 @DEBUG
-@click.pass_context
-def resume(context: click.Context, /, folder: str, **given: Any) -> None:
+def resume(folder: str, **given: Any) -> int:
     """Take up a search that `check --checkpoint` has put down in a directory.
 
     It ends with the figures of one that was never put down, whatever ended it, and whatever the
@@ -351,7 +321,7 @@ def resume(context: click.Context, /, folder: str, **given: Any) -> None:
     """
     from .run import run_resume  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_resume(folder, Options(**given)))
+    return run_resume(folder, Options(**given))
 
 
 @main.command(short_help="Take the steps of an ITF trace again, in plain Python.")
@@ -363,8 +333,7 @@ def resume(context: click.Context, /, folder: str, **given: Any) -> None:
 )
 @OUTPUT
 @DEBUG
-@click.pass_context
-def replay(context: click.Context, /, file: str, protocol: str | None, **given: Any) -> None:
+def replay(file: str, protocol: str | None, **given: Any) -> int:
     """Take the steps of an ITF trace again, as the plain Python that the specification is.
 
     Says of each step whether it is one, and which properties break where.
@@ -380,7 +349,7 @@ def replay(context: click.Context, /, file: str, protocol: str | None, **given: 
     """
     from .replay import run_replay  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_replay(file, protocol, Options(**given)))
+    return run_replay(file, protocol, Options(**given))
 
 
 @main.command(
@@ -399,16 +368,9 @@ def replay(context: click.Context, /, file: str, protocol: str | None, **given: 
 @click.option("--gitlab", metavar="FILE", help="Write a code quality report for GitLab.")
 @click.option("--markdown", metavar="FILE", help="Write a summary to read.")
 @DEBUG
-@click.pass_context
 def ci(
-    context: click.Context,
-    /,
-    junit: str | None,
-    sarif: str | None,
-    gitlab: str | None,
-    markdown: str | None,
-    **given: Any,
-) -> None:
+    junit: str | None, sarif: str | None, gitlab: str | None, markdown: str | None, **given: Any
+) -> int:
     """Check every model and proof in the specifications of a project. Answers are kept, and taken
     again while the protocol, the instance, the options and ballotproof are the same.
 
@@ -429,4 +391,4 @@ def ci(
     from .ci import run_ci  # noqa: PLC0415  # keeps --help quick
 
     reports = {"junit": junit, "sarif": sarif, "gitlab": gitlab, "markdown": markdown}
-    context.exit(run_ci(Options(**given), reports))
+    return run_ci(Options(**given), reports)

@@ -14,7 +14,7 @@ from ... import __version__
 
 __all__ = ["EXIT_CODES", "Ballotproof", "main"]
 
-USAGE, SPEC, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 65, 70, 130, 141
+USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
 STDOUT = 1
 
 YOUNG = 200_000
@@ -62,15 +62,13 @@ class Ballotproof(click.Group):
         import tempfile  # noqa: PLC0415  # like the rest, only when something is wrong
         import traceback  # noqa: PLC0415
 
-        from .common import describe  # noqa: PLC0415  # only when something is wrong
+        from ...spec.lang.errors import BallotproofError  # noqa: PLC0415
+        from .common import complain  # noqa: PLC0415
 
-        said = describe(error)
         if self.debug:
             traceback.print_exception(error)
-        if said is not None:
-            text, code = said
-            click.echo(text, err=True)
-            return code
+        if isinstance(error, BallotproofError):
+            return complain(error)
         with tempfile.NamedTemporaryFile(
             "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"
         ) as report:

@@ -5,11 +5,10 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 
-import click
 import msgspec
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import BallotproofError, UsageError
+from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress
@@ -20,7 +19,8 @@ from ..frontend.discover import FoundProof, find, find_proofs
 from ..induction.prover import Settings
 from ..induction.suggestion.repair import Effort, Suggested, Suggester
 from ..induction.suggestion.text import Candidate, imports, method_of
-from .run import describe, say
+from .attempts import attempted
+from .common import say, say_json
 
 __all__ = ["SuggestOptions", "run_suggest", "text"]
 
@@ -51,32 +51,22 @@ def run_suggest(options: SuggestOptions) -> int:
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
     answers: list[SuggestedAnswer] = []
-    for number, one in enumerate(found.values()):
-        progress.phase(one.identity)
-        try:
-            made = Suggester(
-                one.proof, effort, settings, lambda what: progress.text(lambda: what)
-            ).run()
-        except BallotproofError as error:
-            progress.clear()
-            said = describe(error)
-            if len(found) == 1 or said is None:
-                raise
-            click.echo(said[0], err=True)
-            codes.append(ExitCode(said[1]))
+
+    def work(one: FoundProof) -> Suggested:
+        return Suggester(one.proof, effort, settings, lambda x: progress.text(lambda: x)).run()
+
+    for number, attempt in enumerate(attempted(list(found.values()), work, code_of, progress)):
+        codes.append(attempt.code)
+        if attempt.made is None:
             continue
-        progress.clear()
-        codes.append(code_of(made))
         if options.json:
-            answers.append(answer(one, made))
-            continue
-        if number:
-            say("")
-        say(list(text(one, made, paint)))
+            answers.append(answer(attempt.found, attempt.made))
+        else:
+            say([*[""] * bool(number), *text(attempt.found, attempt.made, paint)])
     code = worst(codes)
     if options.json:
         whole = SuggestAnswer(exit_code=int(code), proofs=answers, versions={"z3": z3_version()})
-        say(msgspec.json.format(msgspec.json.encode(whole), indent=2).decode())
+        say_json(whole)
     return int(code)
 
 

@@ -21,12 +21,16 @@ from ..answers.summary import columns
 from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..bound import only_for_check
+from ..explore.resources import processors
 from ..frontend.discover import SPEC, Found, FoundProof, find_proofs, shipped_proofs
-from ..induction.prover import Settings, jobs_by_default
+from ..induction.prover import Settings
+from ..prove import Proved
 from .abreast import Judged, judged
+from .attempts import Attempt
+from .common import say
 from .options import Options, ProveOptions
-from .prove import Attempt, headline, proving, told
-from .run import bounding, say, searching, selected
+from .prove import headline, proving, told
+from .run import bounding, searching, selected
 
 __all__ = ["run_survey"]
 
@@ -40,7 +44,7 @@ class Row:
 
     explored: list[Judged] = field(default_factory=list)
     bounded: list[Judged] = field(default_factory=list)
-    proofs: list[Attempt] = field(default_factory=list)
+    proofs: list[Attempt[Proved]] = field(default_factory=list)
 
 
 def run_survey(options: Options) -> int:
@@ -52,7 +56,7 @@ def run_survey(options: Options) -> int:
     for one in proofs:
         table.setdefault(row_of(one), Row())
 
-    jobs = jobs_by_default()
+    jobs = processors()
     if not options.targets:
         foretell(len(found), len(proofs), jobs)
     announce("every state of the instances", options, paint)
@@ -102,10 +106,10 @@ def row_of(one: FoundProof) -> str:
     return home.removeprefix(f"{SPEC}.") if not one.module.endswith(".py") else one.module
 
 
-def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt]:
+def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt[Proved]]:
     quiet = ProveOptions(cache=options.cache, quiet=True)
     progress = Progress(sys.stderr, quiet=options.quiet)
-    return proving(proofs, Settings(jobs=jobs_by_default()), quiet, progress)
+    return proving(proofs, Settings(jobs=processors()), quiet, progress)
 
 
 def interrupted(table: Mapping[str, Row]) -> bool:
@@ -136,14 +140,14 @@ def announce(text: str, options: Options, paint: Paint) -> None:
         say(paint("action", text))
 
 
-def tell(attempt: Attempt, options: Options, paint: Paint) -> None:
+def tell(attempt: Attempt[Proved], options: Options, paint: Paint) -> None:
     """A line for a proof; all that can be said of one that fails."""
-    if attempt.proved is None:
+    if attempt.made is None:
         return
     if attempt.code is not ExitCode.HOLDS:
-        say(["", *told(attempt.found, attempt.proved, ProveOptions(), paint), ""])
+        say(["", *told(attempt.found, attempt.made, ProveOptions(), paint), ""])
     elif not options.quiet:
-        say(f"{paint('good', 'ok   ')}  {headline(attempt.found, attempt.proved, paint)}")
+        say(f"{paint('good', 'ok   ')}  {headline(attempt.found, attempt.made, paint)}")
 
 
 # -------------------------------------------------------------------------------- the one table
@@ -175,18 +179,18 @@ def verdicts(results: Sequence[Judged]) -> str:
     return said + "!" * any(r.code is not ExitCode.HOLDS for r in results)
 
 
-def closed(attempt: Attempt) -> str:
+def closed(attempt: Attempt[Proved]) -> str:
     """How many conditions of a proof are closed, of how many."""
-    if attempt.proved is None:
+    if attempt.made is None:
         return "error!"
-    results = attempt.proved.results.values()
+    results = attempt.made.results.values()
     said = f"{sum(r.status.holds for r in results):,} of {len(results):,}"
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
 def seconds(row: Row) -> float:
     """**Units** seconds of wall time."""
-    proofs = [a.proved.seconds for a in row.proofs if a.proved is not None]
+    proofs = [a.made.seconds for a in row.proofs if a.made is not None]
     return sum(r.seconds for r in (*row.explored, *row.bounded)) + sum(proofs)
 
 

@@ -9,8 +9,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal
 
-import msgspec
-
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.expectation import outcome_of
@@ -25,8 +23,9 @@ from ..explore.search import Why
 from ..frontend.discover import Found
 from ..frontend.overrides import network_text, read_network
 from ..sweep import Axis, Grid, Point, Swept, grid_of, out_of_reach, sweep
+from .common import say, say_json
 from .options import Options
-from .run import marks, say
+from .run import marks
 from .targets import models_of
 
 __all__ = ["run_sweep"]
@@ -47,7 +46,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
         missed = out_of_reach(grid.model.protocol, [grid.instance(p) for p in swept.covered])
     code = ending(grid, swept)
     if options.json:
-        say(document(grid, swept, missed, code))
+        say_json(document(grid, swept, missed, code))
         return code
     say([*table(grid, swept), ""])
     if swept.broken is None:
@@ -149,12 +148,12 @@ def warnings(grid: Grid, missed: Sequence[Found]) -> Iterator[str]:
         yield from (f"  {found.module:{widest}}  {needs(grid, found.model)}" for found in missed)
 
 
-def document(grid: Grid, swept: Swept, missed: Sequence[Found], code: ExitCode) -> str:
+def document(grid: Grid, swept: Swept, missed: Sequence[Found], code: ExitCode) -> object:
     def where(point: Point) -> dict[str, object]:
         values = dict(zip((a.name for a in grid.axes), point.values, strict=True))
         return {"values": values, "network": point.network or None}
 
-    made = {
+    return {
         "exit_code": code,
         "properties": list(grid.model.properties or ()),
         "instances": [
@@ -165,4 +164,3 @@ def document(grid: Grid, swept: Swept, missed: Sequence[Found], code: ExitCode) 
         "skipped": [where(point) | {"reason": why} for point, why in swept.skipped.items()],
         "not_covered": {found.module: needs(grid, found.model) for found in missed},
     }
-    return msgspec.json.format(msgspec.json.encode(made)).decode()

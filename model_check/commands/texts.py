@@ -15,6 +15,7 @@ from .arguments import (
     DEBUG,
     INSTANCE,
     JOBS,
+    JSON,
     POSITIVE,
     TARGETS,
     Duration,
@@ -71,7 +72,7 @@ def new(name: str, base: str | None, change: str | None) -> int:
 @click.option("--no-proof", is_flag=True, help="Do not try the proof of BASE on the variant.")
 @JOBS
 @ANEW
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @DEBUG
 def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     """Compare a variant with the protocol that it extends, or with BASE, in each instance of the
@@ -108,7 +109,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
 @click.option(
     "--property", "properties", metavar="NAME", multiple=True, help="Check only this property."
 )
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @DEBUG
 def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **given: Any) -> int:
     """Check the invariants and refinements of a protocol over a grid of sizes, networks and
@@ -134,10 +135,9 @@ def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **g
 
 @main.command("list", short_help="List the models there are.")
 @TARGETS
-@click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+@JSON
 @DEBUG
-@click.pass_context
-def list_(context: click.Context, /, **given: Any) -> None:
+def list_(**given: Any) -> int:
     """List the models there are: their bounds, and what they are expected to yield.
 
     \b
@@ -148,7 +148,7 @@ def list_(context: click.Context, /, **given: Any) -> None:
     """
     from .run import run_list  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_list(Options(**given)))
+    return run_list(Options(**given))
 
 
 @main.command(short_help="Show a specification, or what is made of it.")
@@ -163,8 +163,7 @@ def list_(context: click.Context, /, **given: Any) -> None:
 )
 @INSTANCE
 @DEBUG
-@click.pass_context
-def show(context: click.Context, /, target: str, form: str | None, **given: Any) -> None:
+def show(target: str, form: str | None, **given: Any) -> int:
     """Show a specification: its text, or what the machine makes of it.
 
     \b
@@ -176,7 +175,7 @@ def show(context: click.Context, /, target: str, form: str | None, **given: Any)
     """
     from .run import run_show  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_show(Options(targets=(target,), form=form or "text", **given)))
+    return run_show(Options(targets=(target,), form=form or "text", **given))
 
 
 @main.command(short_help="Walk about in a model: choose each step yourself, in a browser.")
@@ -185,10 +184,7 @@ def show(context: click.Context, /, target: str, form: str | None, **given: Any)
 @click.option("--port", type=click.IntRange(0, 65535), default=0, help="Where to serve it.")
 @INSTANCE
 @DEBUG
-@click.pass_context
-def explore(
-    context: click.Context, /, target: str, html: str | None, port: int, **given: Any
-) -> None:
+def explore(target: str, html: str | None, port: int, **given: Any) -> int:
     """Walk about in a model: choose each step among those that are possible, stop servers and start
     them again, and see which claim breaks. The page is served to this machine only.
 
@@ -200,7 +196,7 @@ def explore(
     """
     from .explore import run_explore  # noqa: PLC0415  # keeps --help quick
 
-    context.exit(run_explore(Options(targets=(target,), **given), html, port))
+    return run_explore(Options(targets=(target,), **given), html, port)
 
 
 @main.command("import", short_help="Write a TLA+ module anew, as a specification in Python.")
@@ -219,10 +215,7 @@ def explore(
     help="Value of a constant: any expression of TLA+. May be repeated.",
 )
 @DEBUG
-@click.pass_context
-def import_(
-    context: click.Context, /, file: str, config: str | None, constants: tuple[str, ...]
-) -> None:
+def import_(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """Write a TLA+ module anew, as a specification in Python with the same states.
 
     From there all else works: proofs, mutants, drawings, running logs held against it. What our
@@ -234,7 +227,7 @@ def import_(
     """
     from .tla import run_import  # noqa: PLC0415  # brings the parser
 
-    context.exit(run_import(file, config, constants))
+    return run_import(file, config, constants)
 
 
 @main.command(short_help="Show the files that the manual speaks of, to begin with.")

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import random
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -18,8 +17,7 @@ from ..answers.verdict import ExitCode, worst
 from ..tla.command import Order, check_file, deeply, examine
 from ..tla.engines import Engine
 from ..tla.model import load
-from ..tla.walks import Walks
-from .common import describe, limits, say
+from .common import complain, describe, limits, say, walks_of
 from .options import Options
 
 __all__ = ["run_import", "run_tla"]
@@ -34,18 +32,16 @@ what is done anyway."""
 
 
 WALKED = {"seed", "walks", "steps", "first"}
-MANY = 1 << 60
-"""So many walks are taken until the time is over."""
 
 
-def run_tla(options: Options, named: Sequence[str], command: str = "check") -> int:
+def run_tla(options: Options, named: Mapping[str, str], command: str = "check") -> int:
     """``ballotproof check Foo.tla``, or ``simulate``; ``named`` are the options that were given."""
     modules = [Path(target) for target in options.targets]
     others = [str(m) for m in modules if m.suffix.lower() != ".tla"]
     if others:
         raise UsageError(f"check {', '.join(others)} by itself, and TLA+ modules by themselves")
     taken = TAKEN | WALKED if command == "simulate" else TAKEN
-    strange = [f"--{name.replace('_', '-')}" for name in named if name not in taken]
+    strange = [flag for name, flag in named.items() if name not in taken]
     if {"workers", "threads"} & set(named):
         raise UsageError(
             "a TLA+ module is searched by one thread; leave out --workers and --threads"
@@ -71,8 +67,7 @@ def as_text(orders: Sequence[Order]) -> ExitCode:
             lines, code = check_file(order, paint_for(sys.stdout))
             say(lines)
         except BallotproofError as error:
-            text, code = described(error)
-            click.echo(text, err=True)
+            code = complain(error)
         codes.append(code)
     return worst(codes)
 
@@ -86,21 +81,10 @@ def as_document(orders: Sequence[Order], command: str) -> ExitCode:
         try:
             answers.append(module_answer(order.module, examine(order)))
         except BallotproofError as error:
-            answers.append(broken_answer(order.module, error, described(error)[1]))
+            answers.append(broken_answer(order.module, error, describe(error)[1]))
     code = worst(ExitCode(answer.exit_code) for answer in answers)
     say(answer_of(command, code, time.monotonic() - start_s, versions(), answers).decode())
     return code
-
-
-def described(error: BallotproofError) -> tuple[str, ExitCode]:
-    text, code = describe(error) or (str(error), ExitCode.SPEC)
-    return text, ExitCode(code)
-
-
-def walks_of(options: Options) -> Walks:
-    seed = random.SystemRandom().randrange(2**32) if options.seed is None else options.seed
-    number = options.walks or (100 if options.time_s is None else MANY)
-    return Walks(seed, number, options.steps, options.first)
 
 
 def order_of(module: Path, options: Options) -> Order:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import field
 from pathlib import Path
 from typing import Any
 
 from ...spec.lang.classes import dataclass
 
-__all__ = ["NO_RESOURCES", "Resources"]
+__all__ = ["NO_RESOURCES", "Resources", "processors"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -42,3 +43,10 @@ class Resources:
 
 
 NO_RESOURCES = Resources()
+
+
+def processors() -> int:
+    """How many threads or processes can run at once."""
+    if hasattr(os, "sched_getaffinity"):
+        return len(os.sched_getaffinity(0))
+    return os.cpu_count() or 1

@@ -7,6 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field
 from enum import Enum
+from typing import ClassVar
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
@@ -23,6 +24,7 @@ __all__ = [
     "Path",
     "Search",
     "Stopped",
+    "Walks",
     "Why",
     "path_of",
 ]
@@ -55,6 +57,19 @@ class Limits:
 
 
 NO_LIMITS = Limits()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Walks:
+    """A plan for random walks. **Units** ``steps`` is the length of each at most."""
+
+    MANY: ClassVar[int] = 1 << 40
+    """More walks than can be taken: until a limit of time or states ends them."""
+
+    seed: int
+    number: int = 100
+    steps: int = 100
+    first: int = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,8 +14,15 @@ from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
 from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour, Claim, Counterexample
-from ..answers.document import BoundsAnswer, ErrorAnswer, ViolationAnswer, bounds_answer, error_of
-from ..answers.itf import Codec
+from ..answers.document import (
+    BoundsAnswer,
+    ErrorAnswer,
+    ViolationAnswer,
+    bounds_answer,
+    error_of,
+    violation_answer,
+)
+from ..answers.itf import document_of
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof
 from .bounded import BoundedProof, Judged
@@ -40,16 +47,6 @@ class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
     claim: str | None
     status: str
     unchanged: bool
-
-
-class ClaimAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """A property that is false, and because of which values."""
-
-    kind: str
-    name: str
-    doc: str
-    place: str | None
-    because: list[str]
 
 
 class ReachAnswer(msgspec.Struct, frozen=True, kw_only=True):
@@ -81,7 +78,7 @@ class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
     condition: str
     initial: bool
-    claim: ClaimAnswer | None
+    claim: Claim | None
     error: ErrorAnswer | None
     trace: msgspec.Raw
     reach: ReachAnswer | None
@@ -166,14 +163,9 @@ def trace(
     source: str, model: Model, behaviour: Behaviour, *, description: str, claim: Claim | None = None
 ) -> msgspec.Raw:
     """A behaviour as an ITF document, with as many restarts allowed as it takes."""
-    restarts = sum(step.action == "restart" for step in behaviour.steps)
-    codec = Codec(model.protocol, model.universe())
-    meta = codec.meta(model, source=source)
-    meta.restarts = max(restarts, model.restarts)
-    meta.description = description
-    if claim is not None:
-        meta.claim, meta.kind = claim.name, claim.kind.value
-    return msgspec.Raw(codec.document(behaviour, meta).encode())
+    restarts = max(model.restarts, sum(step.action == "restart" for step in behaviour.steps))
+    made = document_of(model, behaviour, source, claim, restarts=restarts, description=description)
+    return msgspec.Raw(made.encode())
 
 
 def failed(
@@ -240,7 +232,7 @@ class _Instance:
         return CtiAnswer(
             condition=cti.cell.name,
             initial=initial,
-            claim=None if cti.claim is None else _claim(cti.claim),
+            claim=cti.claim,
             error=None if cti.mistake is None else error_of(cti.mistake),
             trace=self.trace(cti.behaviour, _title(cti.cell, start), cti.claim),
             reach=None if j.reach is None else self.reach(j.reach),
@@ -274,17 +266,9 @@ class _Instance:
         )
 
     def violation(self, found: Counterexample) -> ViolationAnswer:
-        claim = found.claim
         assert found.behaviour is not None
-        return ViolationAnswer(
-            kind=claim.kind.value,
-            name=claim.name,
-            doc=claim.doc,
-            place=claim.place,
-            because=list(claim.because),
-            steps=found.steps,
-            trace=self.trace(found.behaviour, found.verdict_lines()[0], claim),
-        )
+        way = self.trace(found.behaviour, found.verdict_lines()[0], found.claim)
+        return violation_answer(found, way)
 
     def trace(self, behaviour: Behaviour, said: str, claim: Claim | None = None) -> msgspec.Raw:
         return trace(self.source, self.model, behaviour, description=said, claim=claim)
@@ -292,13 +276,3 @@ class _Instance:
 
 def _title(cell: Cell, start: str) -> str:
     return f"{cell.name} fails: a counterexample to induction, from {start}"
-
-
-def _claim(claim: Claim) -> ClaimAnswer:
-    return ClaimAnswer(
-        kind=claim.kind.value,
-        name=claim.name,
-        doc=claim.doc,
-        place=claim.place,
-        because=list(claim.because),
-    )

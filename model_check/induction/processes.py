@@ -11,13 +11,16 @@ import multiprocessing
 import os
 import signal
 import time
-from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor
+from collections.abc import Callable, Generator, Iterator, Sequence
+from concurrent.futures import Future, ProcessPoolExecutor, as_completed
+from contextlib import contextmanager
 from threading import Thread
 from types import FrameType, TracebackType
 from typing import Any, ParamSpec, TypeVar
 
-__all__ = ["can_copy", "copies", "side_by_side"]
+from ..explore.resources import processors
+
+__all__ = ["begun", "can_copy", "copies", "side_by_side"]
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -84,17 +87,33 @@ def _watch(parent: int) -> None:
     os._exit(1)
 
 
-def side_by_side(tasks: Sequence[Callable[[], T]], jobs: int) -> Iterator[T]:
-    """The results of tasks, in their order, of which so many run at a time. Tasks may hold
-    anything; results are plain data, since they pass from one process to another."""
-    jobs = min(jobs, len(tasks))
+def side_by_side(
+    tasks: Sequence[Callable[[], T]], jobs: int, *, in_order: bool = True
+) -> Iterator[T]:
+    """The results of tasks, in their order or as they are done. ``jobs`` of them run at a time; 0
+    means one for each processor. Tasks may hold anything; results are plain data, since they pass
+    from one process to another."""
+    jobs = min(jobs or processors(), len(tasks))
     if jobs < 2 or not can_copy():
         yield from (task() for task in tasks)
         return
+    with begun(tasks, jobs) as waiting:
+        yield from (done.result() for done in (waiting if in_order else as_completed(waiting)))
+
+
+@contextmanager
+def begun(
+    tasks: Sequence[Callable[[], T]], jobs: int, *, patient: bool = False
+) -> Generator[list[Future[T]]]:
+    """The tasks, handed to so many :func:`copies`. After an error no further one is begun."""
     _tasks[:] = tasks
-    with copies(jobs) as pool:
-        for future in [pool.submit(_run, number) for number in range(len(tasks))]:
-            yield future.result()
+    with copies(jobs, patient=patient) as pool:
+        waiting = [pool.submit(_run, number) for number in range(len(tasks))]
+        try:
+            yield waiting
+        except Exception:
+            pool.shutdown(cancel_futures=True)
+            raise
 
 
 _tasks: list[Callable[[], Any]] = []

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import re
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import field, replace
 from enum import Enum
+from functools import partial
 from itertools import chain, islice
 from pathlib import Path
 
@@ -163,8 +163,11 @@ class Prover:
         until_s = time.process_time() + ALONE_S * self._in_haste
         while waiting:
             jobs = min(self.settings.jobs, len(waiting))
-            if jobs > 1 and time.process_time() >= until_s and hasattr(os, "fork"):
-                yield from self._in_processes(waiting, jobs)
+            if jobs > 1 and time.process_time() >= until_s:
+                from .processes import side_by_side  # noqa: PLC0415  # slow to load
+
+                tasks = [partial(self.cell, cell) for cell in waiting]
+                yield from side_by_side(tasks, jobs, in_order=False)
                 return
             yield self.cell(waiting.popleft())
 
@@ -218,19 +221,6 @@ class Prover:
             return []
         here = self.conditions.order[cell.claim]
         return [f"{x}'" for x in self.conditions.by_name if self.rank(x) < here]
-
-    def _in_processes(self, cells: Sequence[Cell], jobs: int) -> Iterator[CellResult]:
-        """The same in processes that are copies of this one; an action stays with one of them."""
-        from concurrent.futures import as_completed  # noqa: PLC0415  # slow to load
-
-        from .processes import copies  # noqa: PLC0415  # slow to load
-
-        global _prover  # noqa: PLW0603  # what the copies start from
-        _prover = self
-        with copies(jobs) as pool:
-            waiting = [pool.submit(_cell, cell.name) for cell in cells]
-            for done in as_completed(waiting):
-                yield done.result()
 
     # ---------------------------------------------------------------------------- one condition
     def without_asking(self, cell: Cell) -> CellResult | None:
@@ -604,19 +594,3 @@ CVC5_STYLES: tuple[tuple[Leaner, tuple[tuple[str, str], ...]], ...] = (
 )
 """How else a condition is put to cvc5, after the way in which Z3 has refuted it. Its own patterns
 are tried beside ours."""
-
-_prover: Prover | None = None
-
-
-def _cell(name: str) -> CellResult:
-    """One condition, in a process that is a copy of the one that asked."""
-    assert _prover is not None
-    cell = next(c for c in _prover.conditions.cells if c.name == name)
-    return _prover.cell(cell)
-
-
-def jobs_by_default() -> int:
-    """As many processes as there are processors to run on."""
-    if hasattr(os, "sched_getaffinity"):
-        return len(os.sched_getaffinity(0))
-    return os.cpu_count() or 1

@@ -11,6 +11,7 @@ from ..answers.document import (
     ModelAnswer,
     ViolationAnswer,
     error_of,
+    violation_answer,
     violations_of,
     why_of,
     word_of,
@@ -35,23 +36,14 @@ def module_answer(module: Path, answer: Answer) -> ModelAnswer:
         exit_code=int(code_of(verdict)),
         why=why_of(verdict),
         evidence=evidence,
-        violations=[violation_answer(v, module, answer) for v in violations_of(verdict)],
+        violations=[_with_trace(v, module, answer) for v in violations_of(verdict)],
     )
 
 
-def violation_answer(violation: Violation, module: Path, answer: Answer) -> ViolationAnswer:
+def _with_trace(violation: Violation, module: Path, answer: Answer) -> ViolationAnswer:
     trace = answer.traces.get(violation.name)
     document = None if trace is None else msgspec.Raw(msgspec.json.encode(itf(trace, module.name)))
-    return ViolationAnswer(
-        kind=violation.kind.value,
-        name=violation.name,
-        doc="",
-        place=violation.counterexample.claim.place,
-        because=[],
-        steps=violation.counterexample.steps,
-        cycle=violation.counterexample.cycle,
-        trace=document,
-    )
+    return violation_answer(violation.counterexample, document)
 
 
 def broken_answer(module: Path, error: BallotproofError, code: ExitCode) -> ModelAnswer:

@@ -6,21 +6,10 @@ import random
 from array import array
 from typing import Any
 
-from ...spec.lang.classes import dataclass
-from ..explore.search import Why
+from ..explore.search import Walks, Why
 from .search import NO_PARENT, Search
 
 __all__ = ["Walks", "Wandering"]
-
-
-@dataclass(frozen=True, slots=True)
-class Walks:
-    """So many walks of so many steps at most; ``first`` is the number of the first."""
-
-    seed: int
-    number: int = 100
-    steps: int = 100
-    first: int = 0
 
 
 class Wandering(Search):

@@ -6,6 +6,7 @@ from os import PathLike
 from pathlib import Path
 
 from .model_check.commands.linearize import _told
+from .model_check.files import write_text
 from .model_check.observed.history.linearize import Linearizable, NotLinearizable, Verdict
 from .model_check.observed.history.objects import SharedObject
 from .model_check.observed.history.operation import History
@@ -69,7 +70,4 @@ class HistoryResult:
             )
         if not isinstance(self.verdict, NotLinearizable):
             raise UsageError(f"{path}: there is nothing to draw; no violation was found")
-        try:
-            Path(path).write_text(picture(self.verdict, self.shared), encoding="utf-8")
-        except OSError as error:
-            raise UsageError(f"{path}: {error.strerror or error}") from None
+        write_text(Path(path), picture(self.verdict, self.shared))

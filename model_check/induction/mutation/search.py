@@ -24,7 +24,7 @@ from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
 from ...answers.counterexample import Claim, Counterexample, behaviour_of
 from ...answers.explanation import claim_of
-from ...answers.itf import Codec
+from ...answers.itf import document_of
 from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
 from ...explore.claims import Claims, Kind
@@ -329,16 +329,14 @@ class _Look:
 
     def told(self, counterexample: Counterexample, *, shortest: bool) -> Broken:
         assert counterexample.behaviour is not None
-        codec = Codec(self.model.protocol, self.model.universe())
         source = f"{self.model.protocol.__module__}::{self.model.protocol.__qualname__}"
-        meta = codec.meta(self.model, source=source)
-        meta.claim, meta.kind = counterexample.claim.name, counterexample.claim.kind.value
-        meta.description = "a behaviour of a mutant"
+        behaviour, said = counterexample.behaviour, "a behaviour of a mutant"
+        trace = document_of(self.model, behaviour, source, counterexample.claim, description=said)
         return Broken(
             claim=counterexample.claim.name,
             steps=counterexample.steps,
             shortest=shortest,
             instance=self.model.name,
             text=tuple(counterexample.text()),
-            trace=msgspec.Raw(codec.document(counterexample.behaviour, meta).encode()),
+            trace=msgspec.Raw(trace.encode()),
         )
