@@ -7,7 +7,6 @@ what must be reachable, is not among the properties that it names.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
 from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
@@ -23,14 +22,12 @@ from .check import Examination, versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first
 from .explore.claims import Claims
-from .explore.search import Exploration, Limits, MistakeFound, Why
+from .explore.search import Exploration, Limits, MistakeFound, Report, Why
 from .explore.system import Form, System
 from .frontend.read import read
 from .native.search.memory import machine_bytes, process_bytes
 
 __all__ = ["bound", "expected_within", "only_for_check"]
-
-Report = Callable[[Exploration], None]
 
 
 def bound(

@@ -5,7 +5,7 @@ This is what the command line calls, and what a test of a user's own protocol ca
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from enum import Enum
 from functools import partial
@@ -30,7 +30,7 @@ from .examination import Examination, Mistake, Walks, versions
 from .explore.breadth_first import breadth_first
 from .explore.claims import Claims
 from .explore.resources import NO_RESOURCES, Resources
-from .explore.search import NO_LIMITS, Exploration, Limits, Why
+from .explore.search import NO_LIMITS, Exploration, Limits, Report, Why
 from .explore.system import Form, State, System
 from .explore.takeover import with_takeover
 
@@ -50,7 +50,6 @@ __all__ = [
     "with_options",
 ]
 
-Report = Callable[[Exploration], None]
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""

@@ -96,8 +96,7 @@ class Examination:
             doc = first_sentences(method) if method is not None else LAW_OF_QUORUMS
             return AssumptionFalse(self.evidence(), name, doc)
         system = system_of(self.model, self.engine)
-        selected = None if self.model.properties is None else set(self.model.properties)
-        claims = Claims(system, selected, deadlock=self.model.deadlock)
+        claims = Claims(system, self.model.properties, deadlock=self.model.deadlock)
         try:
             found = explore(system, claims)
         except MistakeFound as mistake:

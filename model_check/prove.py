@@ -14,7 +14,7 @@ from ..spec.lang.proof import Proof
 from .answers.verdict import ExitCode
 from .backends.fol.fragment import Fragment, fragment_of
 from .backends.fol.terms import Term
-from .induction.cache import Known, memory_of
+from .induction.cache import Known, ProofMemory
 from .induction.conditions import Cell, Conditions, conditions_of
 from .induction.cores import OnDemand
 from .induction.minimise import Minimal, minimise
@@ -124,7 +124,7 @@ def prove(
     conditions = conditions_of(proof)
     cells = conditions.selected(selection)
     found = witnesses(conditions)
-    store = memory_of(conditions, enabled=cache)
+    store = ProofMemory(conditions, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
     prover = Prover(conditions, settings, store.read(), cores)
     results: dict[str, CellResult] = {}

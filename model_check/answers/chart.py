@@ -16,7 +16,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 from .counterexample import Behaviour, Step
-from .rendering import in_flight, in_order, is_record, parts_of, render_call
+from .rendering import copies_in, in_order, is_record, parts_of, render_call
 
 __all__ = ["NOBODY", "Chart", "Event", "Message"]
 
@@ -126,20 +126,8 @@ def message_fields(behaviour: Behaviour) -> tuple[str, ...]:
 
 def _records(state: Mapping[str, Any]) -> Iterator[Any]:
     for value in state.values():
-        if isinstance(value, Set | Bag):
-            yield from value
-        elif isinstance(value, Network):
-            yield from (m for m, _ in in_flight(value))
-
-
-def _copies(value: Any) -> dict[Any, int]:
-    match value:
-        case Network():
-            return dict(in_flight(value))
-        case Bag():
-            return {x: value.count(x) for x in value}
-        case _:
-            return dict.fromkeys(value, 1)
+        if isinstance(value, Set | Bag | Network):
+            yield from copies_in(value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,7 +158,7 @@ class Reader:
                 x
                 for x in arguments
                 if is_record(x)
-                and any(x in before[n] or x in _copies(before[n]) for n in self.fields)
+                and any(x in before[n] or x in copies_in(before[n]) for n in self.fields)
             ]
             node = next((x for x in arguments if isinstance(x, self.sort)), None)
             if node is None:
@@ -196,7 +184,7 @@ class Reader:
     def added(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
         for name in self.fields:
             if before[name] is not after[name]:
-                old, new = _copies(before[name]), _copies(after[name])
+                old, new = copies_in(before[name]), copies_in(after[name])
                 yield from in_order(x for x, n in new.items() if n > old.get(x, 0) and is_record(x))
 
     def source(self, record: Any) -> Sort | None:

@@ -11,10 +11,11 @@ from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
-from .rendering import in_flight, in_order, is_record, parts_of, render, render_key
+from .rendering import copies_in, in_order, is_record, parts_of, render, render_key
 
 __all__ = ["changes", "differences", "initial_lines"]
 
+COLLECTIONS = (Set, frozenset, Bag, Network)
 WHOLE = 32
 """A record that is shown in at most so many characters is shown whole: its parts say less."""
 
@@ -33,14 +34,8 @@ def changes(place: str, old: Any, new: Any) -> Iterator[str]:
             entries = dict(old.items())
             for key, value in new.items():
                 yield from changes(f"{place}[{render_key(key)}]", entries.get(key), value)
-        case ((Set() | frozenset()), (Set() | frozenset())):
-            yield from _elements(place, dict.fromkeys(old, 1), dict.fromkeys(new, 1))
-        case Bag(), Bag():
-            yield from _elements(
-                place, {x: old.count(x) for x in old}, {x: new.count(x) for x in new}
-            )
-        case Network(), Network():
-            yield from _elements(place, dict(in_flight(old)), dict(in_flight(new)))
+        case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
+            yield from _elements(place, copies_in(old), copies_in(new))
         case tuple(), tuple():
             yield from _sequence(place, old, new)
         case _ if is_record(new) and type(old) is type(new) and not _short(old, new):

@@ -119,7 +119,8 @@ class _Explanation:
         self, method: Callable[..., Any], scope: dict[str, Any], *, value: bool
     ) -> str | None:
         """The body of a property or helper, if it is a return after plain assignments."""
-        *before, last = _without_docstring(method_ast(method).body)
+        written = method_ast(method)
+        *before, last = written.body[ast.get_docstring(written) is not None :]
         if not isinstance(last, ast.Return) or last.value is None:
             return None
         namespace = method.__globals__
@@ -210,14 +211,6 @@ class _Explanation:
 
     def shown(self, e: ast.expr, value: bool) -> str:
         return f"`{ast.unparse(e)}` is {str(value).lower()}"
-
-
-def _without_docstring(body: list[ast.stmt]) -> list[ast.stmt]:
-    match body:
-        case [ast.Expr(value=ast.Constant(value=str())), *rest]:
-            return rest
-        case _:
-            return body
 
 
 def _run(e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any]) -> Any:

@@ -531,7 +531,7 @@ def encode(value: Any, t: Any) -> Any:
         case bool():
             return value
         case int():
-            return {"#bigint": str(value)}
+            return _big(value)
         case None:
             return NONE
         case SubsetOf():

@@ -14,7 +14,10 @@ from typing import Any
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf
 
-__all__ = ["in_order", "in_flight", "is_record", "render", "render_call", "render_key", "sort_key"]
+__all__ = [
+    "copies_in", "in_flight", "in_order", "is_record", "parts_of", "render", "render_call",
+    "render_elements", "render_key", "sort_key",
+]  # fmt: skip
 
 
 def is_record(value: object) -> bool:
@@ -71,6 +74,17 @@ def in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
         yield message, counts[message]
 
 
+def copies_in(collection: Any) -> dict[Any, int]:
+    """How often each element is in a set, bag or network."""
+    match collection:
+        case Network():
+            return dict(in_flight(collection))
+        case Bag():
+            return {x: collection.count(x) for x in collection}
+        case _:
+            return dict.fromkeys(collection, 1)
+
+
 def render(value: Any) -> str:
     """The value as a reader of the specification would write it: ``Promise(a1, b0, None)``."""
     match value:
@@ -82,17 +96,12 @@ def render(value: Any) -> str:
             return "{" + ", ".join(map(render, value)) + "}"
         case tuple():
             return "(" + ", ".join(map(render, value)) + (",)" if len(value) == 1 else ")")
-        case frozenset() | Set():
-            return "{" + ", ".join(map(render, in_order(value))) + "}"
-        case Bag():
-            copies = ((x, value.count(x)) for x in in_order(value))
-            return "{" + ", ".join(_copies(x, n) for x, n in copies) + "}"
         case Network() if value._queues:
             queues = sorted(value._queues.items(), key=lambda item: sort_key(item[0]))
             shown = (f"{render(s)}->{render(d)}: {render(queue)}" for (s, d), queue in queues)
             return "{" + ", ".join(shown) + "}"
-        case Network():
-            return "{" + ", ".join(_copies(x, n) for x, n in in_flight(value)) + "}"
+        case frozenset() | Set() | Bag() | Network():
+            return "{" + ", ".join(render_elements(value)) + "}"
         case Map():
             return "{" + ", ".join(f"{render_key(k)}: {render(v)}" for k, v in value.items()) + "}"
         case _ if is_record(value):
@@ -111,5 +120,7 @@ def render_call(name: str, arguments: Iterable[Any]) -> str:
     return f"{name}({', '.join(map(render, arguments))})"
 
 
-def _copies(value: Any, count: int) -> str:
-    return render(value) if count == 1 else f"{render(value)} x{count}"
+def render_elements(collection: Any) -> list[str]:
+    """What is in a set, bag or network, in order, with the copies where there are several."""
+    counts = copies_in(collection)
+    return [render(x) + f" x{counts[x]}" * (counts[x] != 1) for x in in_order(counts)]

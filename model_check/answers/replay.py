@@ -101,8 +101,7 @@ class _Replayer:
         self.model = model
         self.execution = Execution(model)
         self.system = system_of(model, Engine.PYTHON)
-        selected = None if model.properties is None else set(model.properties)
-        self.claims = Claims(self.system, selected, deadlock=model.deadlock)
+        self.claims = Claims(self.system, model.properties, deadlock=model.deadlock)
         self.targets = lru_cache(REMEMBERED)(self._targets)
         self.of_state = lru_cache(REMEMBERED)(self.claims.state)
         self.of_step = lru_cache(REMEMBERED)(self.claims.step)

@@ -165,7 +165,7 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     role = role_of(outcome.code, verdict)
-    lines += facts(paint(role, headline(verdict)), evidence, width, shown_width(headline(verdict)))
+    lines += facts(paint(role, headline(verdict)), evidence, width, len(headline(verdict)))
     if isinstance(verdict, AssumptionFalse):
         lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
         lines.append(
@@ -193,10 +193,6 @@ def told(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> 
     if result.outcome is not None and result.outcome.verdict.evidence.actions:
         lines += ["", *coverage_table(result.outcome.verdict.evidence)]
     return lines
-
-
-def shown_width(text: str) -> int:
-    return len(text)
 
 
 def how(evidence: Evidence) -> str:

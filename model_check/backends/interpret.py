@@ -95,7 +95,6 @@ class Interpreter:
         self.liveness = tuple(self._long_run)
         self._constraints = self._names(Kind.CONSTRAINT)
         self._terminals = self._names(Kind.TERMINAL)
-        self.has_terminal = bool(self._terminals)
         self._of_states, self._of_steps = _Tally(), _Tally()
         self._asked = {
             name: self._remembered(routine, of_steps=name in self.step_invariants)
@@ -537,10 +536,7 @@ def _premises(spec: n.Spec) -> dict[str, n.Expr]:
     found: dict[str, n.Expr] = {}
     for p in spec.of_kind(Kind.INVARIANT):
         alone = inline(replace(spec, actions=(), properties=(p,), refinements=()))
-        (body,) = alone.properties[0].body
-        assert isinstance(body, n.Return)
-        assert body.value is not None
-        condition = premise(body.value)
+        condition = premise(alone.properties[0].value)
         if condition is not None:
             found[p.name] = condition
     return found

@@ -66,7 +66,6 @@ class PlainPython:
         self.liveness = tuple(self._forms)
         self._constraints = self._names("constraint")
         self._terminals = self._names("terminal")
-        self.has_terminal = bool(self._terminals)
         self.actions = (*self.execution.actions, *self._faults())
         self._abstract = {name: self._execution_of(name) for name in self.refinements}
         self._abstract_steps: dict[tuple[str, Snapshot], frozenset[Snapshot]] = {}

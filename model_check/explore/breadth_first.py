@@ -59,16 +59,7 @@ def breadth_first(
 class BreadthFirst(Search):
     orbit: Orbit | None = None
 
-    def __init__(
-        self,
-        system: System,
-        claims: Claims,
-        limits: Limits,
-        *,
-        keep_going: bool,
-        report: Report | None,
-    ) -> None:
-        super().__init__(system, claims, limits, keep_going=keep_going, report=report)
+    def explore(self) -> None:
         self._store = Store()
         self._outside: set[State] = set()
         self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
@@ -76,8 +67,6 @@ class BreadthFirst(Search):
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded = 0
-
-    def explore(self) -> None:
         for state in self.system.initial():
             self._looking_at = state
             if state not in self._store and state not in self._outside:

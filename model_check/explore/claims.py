@@ -5,7 +5,7 @@ All searches judge states and steps here, so that they cannot differ in what the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from enum import Enum
 
 from ...spec.lang.classes import dataclass
@@ -37,10 +37,12 @@ class Claims:
     """The selected properties of a system. ``selected`` of None means all of them."""
 
     def __init__(
-        self, system: System, selected: Collection[str] | None = None, *, deadlock: bool = False
+        self, system: System, selected: Iterable[str] | None = None, *, deadlock: bool = False
     ) -> None:
+        wanted = None if selected is None else set(selected)
+
         def chosen(names: Sequence[str]) -> tuple[str, ...]:
-            return tuple(n for n in names if selected is None or n in selected)
+            return tuple(n for n in names if wanted is None or n in wanted)
 
         self._system = system
         self.invariants = chosen(system.invariants)

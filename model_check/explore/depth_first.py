@@ -50,16 +50,7 @@ NEVER = 2**62
 
 
 class DepthFirst(Search):
-    def __init__(
-        self,
-        system: System,
-        claims: Claims,
-        limits: Limits,
-        *,
-        keep_going: bool,
-        report: Report | None,
-    ) -> None:
-        super().__init__(system, claims, limits, keep_going=keep_going, report=report)
+    def explore(self) -> None:
         self._store = Store()
         self._shortest = array("q")  # by number: the shortest path on which it was expanded
         self._outside: set[State] = set()
@@ -67,8 +58,6 @@ class DepthFirst(Search):
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded: list[State] = []
         self._cut: set[State] = set()  # expanded at the depth limit: not gone on from
-
-    def explore(self) -> None:
         for state in self.system.initial():
             self._explore_from(state)
         if any(self._goes_on(state) for state in self._cut):

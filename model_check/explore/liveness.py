@@ -15,7 +15,7 @@ A behaviour may stop anywhere that fairness lets it, as in TLA: then it stays in
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
@@ -23,14 +23,13 @@ from .claims import Claims, Kind
 from .fairness import Demand
 from .graph import Graph, graph_of
 from .lasso import Lasso, find_lasso
-from .search import Exploration, Finding, Limits, MistakeFound, Path, Stopped, Why, path_of
+from .search import Exploration, Finding, Limits, MistakeFound, Path, Report, Stopped, Why, path_of
 from .system import Form, LongRun, State, System
 
 __all__ = ["breaks", "judge_long_run", "telling_state"]
 
 LOOK_EVERY = 1024
 FALSE, TRUE = 0, 1
-Report = Callable[[Exploration], None]
 
 
 def judge_long_run(
@@ -180,10 +179,7 @@ def breaks(system: System, claim: LongRun, path: Path, loop: int) -> bool:
         case Form.EVENTUALLY:
             return not any(conclusions)
         case Form.LEADS_TO:
-            return any(
-                premise and not any(conclusions[min(i, loop) :])
-                for i, (premise, _) in enumerate(truth)
-            )
+            return telling_state(system, claim, path, loop) is not None
         case Form.ALWAYS_EVENTUALLY:
             return not any(for_ever)
         case Form.EVENTUALLY_ALWAYS:

@@ -22,6 +22,7 @@ __all__ = [
     "Limits",
     "MistakeFound",
     "Path",
+    "Report",
     "Search",
     "Stopped",
     "Walks",
@@ -89,6 +90,13 @@ class Path:
 
     def then(self, step: Transition) -> Path:
         return Path(self.initial, (*self.steps, step))
+
+    def taking(self, system: System, action: str, arguments: tuple[object, ...]) -> Path | None:
+        """With one step more, of this action and these arguments; None if there is none."""
+        for step in system.successors(self.last):
+            if step.action == action and step.arguments == arguments:
+                return self.then(step)
+        return None
 
 
 @dataclass(frozen=True, slots=True)

@@ -79,7 +79,6 @@ class System(Protocol):
     reachables: tuple[str, ...]
     refinements: tuple[str, ...]
     liveness: tuple[str, ...]
-    has_terminal: bool
 
     def initial(self) -> Sequence[State]:
         """The initial states, each once."""

@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
+from typing import NamedTuple
 
 from ...spec.lang.errors import Unsupported
 from .breadth_first import BreadthFirst, Orbit
@@ -80,13 +81,12 @@ class TakenOver(Exception):
         self.result = result
 
 
-class Outcome:
+class Outcome(NamedTuple):
     """What was found, whether the other engine found it, and why not if it could not."""
 
-    def __init__(self, result: Exploration, *, taken_over: bool, refused: str | None) -> None:
-        self.result = result
-        self.taken_over = taken_over
-        self.refused = refused
+    result: Exploration
+    taken_over: bool
+    refused: str | None
 
 
 def with_takeover(

@@ -17,6 +17,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, laws_of
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
+from ..answers.words import count
 from ..backends.z3.solver import Name
 from .conditions import Cell, Conditions
 from .cti import Cti, cti_of, shrunk
@@ -130,10 +131,10 @@ class BoundedProof:
             return
         reach = j.reach
         if reach.way is not None:
-            yield paint("bad", f"This state is reached, in {_steps(reach.steps)}:")
+            yield paint("bad", f"This state is reached, in {count(reach.steps, 'step')}:")
             yield from reach.way.text(paint)
         elif reach.never and reach.apart:
-            few = f"{reach.states:,} state{'s' * (reach.states != 1)}"
+            few = count(reach.states, "state")
             yield (
                 f"This state cannot be reached: sets only grow, and of the {few} with no more in "
                 "them it is none."
@@ -144,7 +145,7 @@ class BoundedProof:
         elif self.seen is not None and self.seen.mistake is None:
             how = f"{reach.states:,} states explored" + ", then formulas" * reach.formulas
             yield (
-                f"This state is not reached within {_steps(reach.steps)} ({how}); "
+                f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
                 "beyond that it is open."
             )
         yield from self._candidates(j)
@@ -164,7 +165,7 @@ class BoundedProof:
             else:
                 yield (
                     f"The candidate `{name}` excludes it, but is no lemma: it is false "
-                    f"after {_steps(false)}."
+                    f"after {count(false, 'step')}."
                 )
         if not j.excluded and (j.reach is None or j.reach.way is None):
             names = ", ".join(f"`{x}`" for x in self.seen.candidates)
@@ -245,10 +246,6 @@ def judge(made: BoundedProof, conditions: Conditions, effort: Effort) -> None:
     for (i, state), reach in zip(states.items(), found.reach, strict=True):
         excluded = reaching.excluded_by(state)
         made.judged[i] = Judged(made.judged[i].cti, reach, excluded)
-
-
-def _steps(number: int) -> str:
-    return f"{number} step{'s' * (number != 1)}"
 
 
 def _worth_showing(failing: Sequence[Cell]) -> list[Cell]:

@@ -13,17 +13,20 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import assert_never
+from typing import Generic, TypeVar, assert_never
 
 import msgspec
 
+from ...spec.lang.model import Model
 from ..backends.fol.signature import Style
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
 from ..native.machine.cache import Cache, folder, key
 from .conditions import Cell, Conditions
 
-__all__ = ["Known", "Memory", "digest", "memory_of"]
+__all__ = ["Kept", "Known", "Memory", "ProofMemory", "digest", "elements_of"]
+
+T = TypeVar("T")
 
 KEPT = 4
 """So many ways are kept of each condition: an edit and its undoing cost one proof."""
@@ -47,32 +50,37 @@ Memory = dict[str, list[Known]]
 """By condition, newest first."""
 
 
-def memory_of(conditions: Conditions, *, enabled: bool = True) -> _Store:
+class Kept(Generic[T]):
+    """Plain data of one kind, by name, in a folder of the cache."""
+
+    def __init__(self, what: str, kind: type[T], *, enabled: bool) -> None:
+        place = folder() if enabled else None
+        if place is not None and place.name == "native":  # that of machine code: stand beside it
+            place = place.parent
+        self._cache = Cache(None if place is None else place / what)
+        self._kind = kind
+
+    def get(self, name: str) -> T | None:
+        """None also for what is damaged, or of another version."""
+        try:
+            return msgspec.json.decode(self._cache.get(name) or b"", type=self._kind)
+        except msgspec.MsgspecError:
+            return None
+
+    def put(self, name: str, value: T) -> None:
+        self._cache.put(name, msgspec.json.encode(value))
+
+
+class ProofMemory:
     """What is remembered of a proof."""
-    place = folder() if enabled else None
-    if place is not None:
-        place = place.parent / "proofs" if place.name == "native" else place / "proofs"
-    protocol = conditions.proof.protocol
-    name = key([protocol.__module__, protocol.__qualname__, conditions.proof.name])
-    return _Store(Cache(place), name)
 
-
-class _Store:
-    """The entry of one proof."""
-
-    def __init__(self, cache: Cache, name: str) -> None:
-        self._cache = cache
-        self._name = name
+    def __init__(self, conditions: Conditions, *, enabled: bool = True) -> None:
+        protocol = conditions.proof.protocol
+        self._name = key([protocol.__module__, protocol.__qualname__, conditions.proof.name])
+        self._kept = Kept("proofs", Memory, enabled=enabled)
 
     def read(self) -> Memory:
-        """Everything kept; nothing if it cannot be read."""
-        kept = self._cache.get(self._name)
-        if kept is None:
-            return {}
-        try:
-            return msgspec.json.decode(kept, type=dict[str, list[Known]])
-        except msgspec.MsgspecError:
-            return {}
+        return self._kept.get(self._name) or {}
 
     def write(self, found: Mapping[str, Known]) -> None:
         """Add what was proved now."""
@@ -80,7 +88,14 @@ class _Store:
         for cell, known in found.items():
             others = [k for k in memory.get(cell, []) if k.digest != known.digest]
             memory[cell] = [known, *others][:KEPT]
-        self._cache.put(self._name, msgspec.json.encode(memory))
+        self._kept.put(self._name, memory)
+
+
+def elements_of(model: Model) -> str:
+    """The elements, quorums and constants of an instance, as part of a name."""
+    universe = model.universe()
+    pools = sorted((s.__name__, tuple(map(repr, p))) for s, p in universe.elements.items())
+    return repr((pools, sorted((x, repr(v)) for x, v in universe.constants.items())))
 
 
 def digest(

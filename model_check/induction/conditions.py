@@ -192,7 +192,7 @@ def conditions_of(proof: Proof) -> Conditions:
     extended = replace(extended, properties=left)
     invariants = extended.of_kind(n.PropertyKind.INVARIANT)
     steps = extended.of_kind(n.PropertyKind.STEP_INVARIANT)
-    goals = _goals(proof, original, extended)
+    goals = _goals(proof, original)
     _check_lemmas(proof, extended, (*invariants, *candidates), steps)
     return Conditions(
         proof=proof,
@@ -224,7 +224,7 @@ def _belongs(p: n.Property, spec: n.Spec) -> bool:
     return any(q.name == p.name for q in spec.properties)
 
 
-def _goals(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[str, ...]:
+def _goals(proof: Proof, original: n.Spec) -> tuple[str, ...]:
     """The claims of the protocol that the proof is about."""
     kinds = (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
     claimed = [p.name for p in original.properties if p.kind in kinds]

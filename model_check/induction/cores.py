@@ -12,16 +12,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
-from importlib.util import find_spec
 
-import msgspec
-
-from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ..backends.z3.solver import Name, version
-from ..native.machine.cache import Cache, folder, key
+from ..native.machine.cache import key
+from .cache import Kept, elements_of
 from .conditions import Cell, Conditions, Part
-from .finite import Finite, Standing, instance_of
+from .finite import Finite, Standing, instance_of, laid_out, quickest
 
 __all__ = ["Cores", "NotInductive", "OnDemand", "cores", "cores_on"]
 
@@ -40,9 +37,8 @@ class OnDemand:
 
     def __init__(self, conditions: Conditions, *, cache: bool = True) -> None:
         self.conditions = conditions
-        self.solver = Name.CADICAL if find_spec("pysat") else Name.Z3
-        place = folder() if cache else None
-        self._store = Cache(None if place is None else place.parent / "cores")
+        self.solver = quickest()
+        self._store = Kept("cores", tuple[str, ...], enabled=cache)
         self._finite: Finite | None = None
         self._impossible = not conditions.proof.instances
 
@@ -54,19 +50,15 @@ class OnDemand:
         if self._impossible or cell.part in (Part.INITIATION, Part.IMPLIED):
             return None
         name = self._name(cell)
-        found = self._store.get(name)
-        if found is not None:
-            try:
-                return msgspec.json.decode(found, type=tuple[str, ...])
-            except msgspec.MsgspecError:
-                pass  # damaged: made anew
+        if (found := self._store.get(name)) is not None:
+            return found
         finite = self.finite()
         if finite is None:
             return None
         match finite.stands(cell):
             case Standing.HOLDS:
                 made = _fewer(finite, cell, finite.core(cell))
-                self._store.put(name, msgspec.json.encode(made))
+                self._store.put(name, made)
                 return made
             case Standing.FAILS:
                 raise NotInductive(
@@ -79,14 +71,10 @@ class OnDemand:
     def finite(self) -> Finite | None:
         """The instance, encoded when it is first asked for; None if it cannot be."""
         if self._finite is None and not self._impossible:
-            model = self.conditions.proof.instances[0]
-            resources = FINITE if self.solver is Name.Z3 else None
-            try:
-                self._finite = Finite(
-                    self.conditions, model, solver=self.solver, resources=resources
-                )
-            except (Unsupported, SpecError):
-                self._impossible = True
+            self._finite = laid_out(
+                self.conditions, self.conditions.proof.instances[0], self.solver
+            )
+            self._impossible = self._finite is None
         return self._finite
 
     def _name(self, cell: Cell) -> str:
@@ -103,10 +91,6 @@ class OnDemand:
                 f"{self.solver.value} {version(self.solver)}",
             ]
         )
-
-
-FINITE = 20_000_000
-"""The most work for one question about an instance, in Z3's measure."""
 
 
 def cores(
@@ -136,8 +120,7 @@ def cores(
 def _kept(
     conditions: Conditions, model: Model, solver: Name, resources: int | None, *, cache: bool
 ) -> Cores:
-    place = folder() if cache else None
-    store = Cache(None if place is None else place.parent / "cores")
+    store = Kept("cores", Cores, enabled=cache)
     name = key(
         [
             "cores 1",
@@ -148,24 +131,17 @@ def _kept(
             f"{solver.value} {version(solver)}",
         ]
     )
-    found = store.get(name)
-    if found is not None:
-        try:
-            return msgspec.json.decode(found, type=dict[str, tuple[str, ...] | None])
-        except msgspec.MsgspecError:
-            pass  # of another version, or damaged: made anew
+    if (found := store.get(name)) is not None:
+        return found
     made = cores_on(Finite(conditions, model, solver=solver, resources=resources))
-    store.put(name, msgspec.json.encode(made))
+    store.put(name, made)
     return made
 
 
 def _instance(conditions: Conditions, model: Model) -> str:
     """All that an instance is made of."""
     instance = instance_of(conditions.proof, model)
-    universe = instance.universe()
-    pools = {s.__name__: tuple(map(repr, pool)) for s, pool in universe.elements.items()}
-    constants = sorted((x, repr(v)) for x, v in universe.constants.items())
-    return repr((pools, constants, instance.lengths, instance.integers, str(instance.network)))
+    return repr((elements_of(instance), instance.lengths, instance.integers, str(instance.network)))
 
 
 def cores_on(finite: Finite, cells: Iterable[Cell] | None = None) -> Cores:

@@ -291,13 +291,9 @@ class _Replay:
 
     def _arguments(self, found: Found) -> tuple[object, ...]:
         assert found.cell.action is not None
+        given = zip(found.cell.action.parameters, found.arguments, strict=True)
         with self.finite.codec.universe:
-            return tuple(self._decoded(found))
-
-    def _decoded(self, found: Found) -> Iterator[object]:
-        assert found.cell.action is not None
-        for p, v in zip(found.cell.action.parameters, found.arguments, strict=True):
-            yield self.finite.codec.decode(p.sort, v)
+            return tuple(self.finite.codec.decode(p.sort, v) for p, v in given)
 
     def _disagree(self, found: Found) -> InternalError:
         return InternalError(

@@ -15,9 +15,10 @@ from collections.abc import Iterable, Sequence
 from copy import copy
 from dataclasses import replace
 from enum import Enum
+from importlib.util import find_spec
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import InternalError
+from ...spec.lang.errors import InternalError, SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
@@ -31,7 +32,20 @@ from ..backends.z3.solver import Answer, Name, solver_of
 from ..ir import nodes as n
 from .conditions import Cell, Conditions, Part
 
-__all__ = ["Choice", "Encoded", "Finite", "Found", "Standing", "instance_of"]
+__all__ = [
+    "Choice",
+    "Encoded",
+    "Finite",
+    "Found",
+    "Standing",
+    "instance_of",
+    "laid_out",
+    "quickest",
+]
+
+
+MOST_WORK = 20_000_000
+"""For one question about an instance, in Z3's measure."""
 
 
 class Standing(Enum):
@@ -152,13 +166,8 @@ class Finite:
     # ----------------------------------------------------------------------------- encoding
     def claim(self, p: n.Property, state: Guarded, after: Guarded | None = None) -> Literal:
         """That a claim is true of a state (or step), and reads nothing that is not there."""
-        value = self.evaluator.truth(returned(p), state, after)
-        return self.circuit.both(value, self.circuit.no(self._mistakes()))
-
-    def _mistakes(self) -> Literal:
-        made = self.circuit.any(self.evaluator.mistakes)
-        self.evaluator.mistakes.clear()
-        return made
+        value = self.evaluator.truth(p.value, state, after)
+        return self.circuit.both(value, self.circuit.no(self.evaluator.mistaken()))
 
     def encoded(self, action: n.Action) -> Encoded:
         """The action out of the free state, encoded when it is first asked for."""
@@ -168,61 +177,24 @@ class Finite:
         return found
 
     def _encode(self, action: n.Action) -> Encoded:
-        outcomes = list(self.evaluator.outcomes(action, self.before, self._alike))
-        mistake = self._mistakes()
+        if action.name == self.spec.init.name:
+            before, outcomes = None, self.evaluator.initial()
+        else:
+            before = self.before
+            outcomes = list(self.evaluator.outcomes(action, before, self._alike))
+        mistake = self.evaluator.mistaken()
         only = len(outcomes) == 1
-        selectors = [o.enabled if only else self.circuit.input() for o in outcomes]
-        clauses = [
-            [self.circuit.no(s), o.enabled]
-            for s, o in zip(selectors, outcomes, strict=True)
-            if not only
-        ]
+        chosen = [(o.enabled if only else self.circuit.input(), o) for o in outcomes]
+        selectors = [s for s, _ in chosen]
+        clauses = [[self.circuit.no(s), o.enabled] for s, o in chosen if not only]
         self.solver.require([*clauses, *at_most_one(self.circuit, selectors)])
-        after = {
-            f.name: self.evaluator.values.updated(
-                [(s, o.state[f.name]) for s, o in zip(selectors, outcomes, strict=True)],
-                self.before[f.name],
-                f.sort,
-            )
-            for f in self.spec.fields
-        }
-        return Encoded(
-            action,
-            tuple(Choice(o.arguments, s) for s, o in zip(selectors, outcomes, strict=True)),
-            self.circuit.any(selectors),
-            after,
-            mistake,
-        )
+        after = self.evaluator.one_of(chosen, before)
+        choices = tuple(Choice(o.arguments, s) for s, o in chosen)
+        return Encoded(action, choices, self.circuit.any(selectors), after, mistake)
 
     def initial(self) -> Encoded:
         """The initial states."""
-        init = self.spec.init
-        found = self._encoded.get(id(init))
-        if found is None:
-            found = self._encoded[id(init)] = self._encode_initial(init)
-        return found
-
-    def _encode_initial(self, init: n.Action) -> Encoded:
-        outcomes = self.evaluator.initial()
-        mistake = self._mistakes()
-        only = len(outcomes) == 1
-        selectors = [o.enabled if only else self.circuit.input() for o in outcomes]
-        clauses = [
-            [self.circuit.no(s), o.enabled] for s, o in zip(selectors, outcomes, strict=True)
-        ]
-        self.solver.require(at_most_one(self.circuit, selectors))
-        if not only:
-            self.solver.require(clauses)
-        after = {
-            f.name: self.evaluator.values.mux(
-                [(s, o.state[f.name]) for s, o in zip(selectors, outcomes, strict=True)],
-                f.sort,
-            )
-            for f in self.spec.fields
-        }
-        choices = tuple(Choice(o.arguments, s) for s, o in zip(selectors, outcomes, strict=True))
-        taken = self.circuit.any(selectors)
-        return Encoded(init, choices, taken, after, mistake)
+        return self.encoded(self.spec.init)
 
     def broken(self, cell: Cell) -> tuple[Literal, ...]:
         """The literals that together say: the cell's step is taken, and its claim is false."""
@@ -240,12 +212,11 @@ class Finite:
                     return (FALSE,)
                 return made.taken, no(made.mistake), no(self._after(cell, made))
             case Part.DEFINED if cell.goal is not None:
-                self.evaluator.truth(returned(cell.goal), self.before)
-                return (self._mistakes(),)
+                self.evaluator.truth(cell.goal.value, self.before)
+                return (self.evaluator.mistaken(),)
             case Part.DEFINED:
                 assert cell.action is not None
-                initial = cell.action.name == self.spec.init.name
-                return ((self.initial() if initial else self.encoded(cell.action)).mistake,)
+                return (self.encoded(cell.action).mistake,)
             case Part.IMPLIED:
                 return (no(self.hypotheses[cell.claim]),)
 
@@ -301,6 +272,13 @@ class Finite:
             case Answer.UNKNOWN:
                 return Standing.UNKNOWN
 
+    def enabled(self, action: n.Action) -> Answer:
+        """Whether some state with the invariant enables an action."""
+        taken = self.encoded(action).taken
+        if taken == FALSE:
+            return Answer.UNSATISFIABLE
+        return self.solver.ask(taken, *self.hypotheses.values())
+
     def core(self, cell: Cell, names: Iterable[str] | None = None) -> frozenset[str]:
         """The hypotheses that the solver needed for a cell, right after it was found to hold."""
         if FALSE in self.broken(cell):
@@ -317,9 +295,7 @@ class Finite:
         if cell.part is Part.INITIATION or cell.row == self.spec.init.name:
             return Found(cell, None, self._taken(self.initial()))
         before = self.free.read(self.before, true)
-        if cell.action is None:
-            return Found(cell, before, ())
-        if cell.part is Part.DEFINED:
+        if cell.action is None or cell.part is Part.DEFINED:
             return Found(cell, before, ())
         return Found(cell, before, self._taken(self.encoded(cell.action)))
 
@@ -330,9 +306,16 @@ class Finite:
         raise InternalError("engines disagree: a step is taken, and no choice of it is")
 
 
-def returned(p: n.Property) -> n.Expr:
-    """The value of a property, which after ``inline`` is a single Return."""
-    (statement,) = p.body
-    assert isinstance(statement, n.Return)
-    assert statement.value is not None
-    return statement.value
+def quickest() -> Name:
+    """The solver for instances, where nobody has chosen one."""
+    return Name.CADICAL if find_spec("pysat") else Name.Z3
+
+
+def laid_out(conditions: Conditions, model: Model, solver: Name) -> Finite | None:
+    """An instance with a limit of work; None where it bounds too little, or is too large."""
+    try:
+        return Finite(
+            conditions, model, solver=solver, resources=MOST_WORK if solver is Name.Z3 else None
+        )
+    except (Unsupported, SpecError):
+        return None

@@ -83,14 +83,10 @@ def _same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spe
     for e in walk.everything_in(body):
         if isinstance(e, n.Field) and e.name in ghosts:
             raise Diagnostic.GHOST_READ.error(e.span, name=e.name, action=new.name)
-    parameters = [(p.sort, p.drawn) for p in old.parameters]
-    renamed = {p.name: f"parameter {i}" for i, p in enumerate(new.parameters)}
-    before = {p.name: f"parameter {i}" for i, p in enumerate(old.parameters)}
-    if (
-        [(p.sort, p.drawn) for p in new.parameters] != parameters
-        or [p.name for p in new.parameters] != [p.name for p in old.parameters]
-        or _canonical(body, renamed) != _canonical(erased(old.body, ghosts), before)
-    ):
+    # Parameters keep their names, which no local may take.
+    own = {p.name: p.name for p in old.parameters}
+    heads = [[(p.name, p.sort, p.drawn) for p in a.parameters] for a in (old, new)]
+    if heads[0] != heads[1] or _canonical(body, own) != _canonical(erased(old.body, ghosts), own):
         raise Diagnostic.GHOST_CHANGES_ACTION.error(new.span, action=new.name, protocol=of.name)
 
 
@@ -113,22 +109,16 @@ def erased(body: Block, ghosts: frozenset[str]) -> Block:
 
 
 def _without_ghosts(body: Block, ghosts: frozenset[str]) -> Block:
-    made: list[n.Stmt] = []
-    for s in body:
+    def kept(s: n.Stmt) -> n.Stmt | None:
         match s:
             case n.Assign() if s.field in ghosts:
-                continue
-            case n.Branch():
-                then, orelse = _without_ghosts(s.then, ghosts), _without_ghosts(s.orelse, ghosts)
-                if then or orelse:
-                    made.append(replace(s, then=then, orelse=orelse))
-            case n.Loop():
-                inner = _without_ghosts(s.body, ghosts)
-                if inner:
-                    made.append(replace(s, body=inner))
+                return None
+            case n.Branch(then=(), orelse=()) | n.Loop(body=()):
+                return None
             case _:
-                made.append(s)
-    return tuple(made)
+                return s
+
+    return walk.rewritten(kept, body)
 
 
 def _without_repetition(body: Block) -> Block:
@@ -153,22 +143,9 @@ def _without_repetition(body: Block) -> Block:
 def _without_unused(body: Block) -> Block:
     """The block without locals that nothing mentions."""
     used = walk.variables(body)
-
-    def pruned(block: Block) -> Block:
-        made: list[n.Stmt] = []
-        for s in block:
-            match s:
-                case n.Let() if s.name not in used:
-                    continue
-                case n.Branch():
-                    made.append(replace(s, then=pruned(s.then), orelse=pruned(s.orelse)))
-                case n.Loop():
-                    made.append(replace(s, body=pruned(s.body)))
-                case _:
-                    made.append(s)
-        return tuple(made)
-
-    return pruned(body)
+    return walk.rewritten(
+        lambda s: None if isinstance(s, n.Let) and s.name not in used else s, body
+    )
 
 
 def _canonical(body: Block, names: Mapping[str, str] | None = None) -> Block:
@@ -177,41 +154,22 @@ def _canonical(body: Block, names: Mapping[str, str] | None = None) -> Block:
     for name in walk.names_bound(body):
         renaming.setdefault(name, f"local {len(renaming)}")
 
+    def new(name: str) -> str:
+        return renaming.get(name, name)
+
     def renamed(e: n.Expr) -> n.Expr:
-        match e:
-            case n.Var():
-                return replace(e, name=renaming.get(e.name, e.name))
+        match e := walk.map_children(renamed, e):
+            case n.Var() | n.Bind():
+                return replace(e, name=new(e.name))
             case n.Fold():
-                made = walk.map_children(renamed, e)
-                assert isinstance(made, n.Fold)
-                generators = tuple(
-                    replace(g, name=renaming.get(g.name, g.name)) for g in made.generators
-                )
-                return replace(made, generators=generators)
+                generators = tuple(replace(g, name=new(g.name)) for g in e.generators)
+                return replace(e, generators=generators)
             case n.MapOf():
-                value = renamed(e.value)
-                return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
-            case n.Bind():
-                value, inner = renamed(e.value), renamed(e.body)
-                return replace(e, name=renaming.get(e.name, e.name), value=value, body=inner)
+                return replace(e, names=tuple(map(new, e.names)))
             case _:
-                return walk.map_children(renamed, e)
+                return e
 
     def statement(s: n.Stmt) -> n.Stmt:
-        match s:
-            case n.Let() | n.Choose():
-                made = walk.map_statement(renamed, s)
-                assert isinstance(made, n.Let | n.Choose)
-                return replace(made, name=renaming.get(s.name, s.name))
-            case n.Branch():
-                then = tuple(statement(x) for x in s.then)
-                orelse = tuple(statement(x) for x in s.orelse)
-                return replace(s, test=renamed(s.test), then=then, orelse=orelse)
-            case n.Loop():
-                inner = tuple(statement(x) for x in s.body)
-                name = renaming.get(s.name, s.name)
-                return replace(s, name=name, domain=renamed(s.domain), body=inner)
-            case _:
-                return walk.map_statement(renamed, s)
+        return replace(s, name=new(s.name)) if isinstance(s, n.Let | n.Choose | n.Loop) else s
 
-    return tuple(statement(s) for s in body)
+    return walk.rewritten(statement, (walk.map_statement(renamed, s) for s in body))

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-
 from ..ir import nodes as n
 from ..ir.sorts import SetSort
+from ..ir.walk import statements_in
 
 __all__ = ["growing"]
 
@@ -18,24 +17,10 @@ def growing(spec: n.Spec) -> frozenset[str]:
     """
     sets = {f.name for f in spec.fields if isinstance(f.sort, SetSort)}
     for action in spec.actions:
-        for assign in _assignments(action.body):
-            if assign.field in sets and not _keeps(assign.field, assign.value):
-                sets.discard(assign.field)
+        for s in statements_in(action.body):
+            if isinstance(s, n.Assign) and not _keeps(s.field, s.value):
+                sets.discard(s.field)
     return frozenset(sets)
-
-
-def _assignments(body: Sequence[n.Stmt]) -> Iterator[n.Assign]:
-    for s in body:
-        match s:
-            case n.Assign():
-                yield s
-            case n.Branch():
-                yield from _assignments(s.then)
-                yield from _assignments(s.orelse)
-            case n.Loop():
-                yield from _assignments(s.body)
-            case _:
-                pass
 
 
 def _keeps(field: str, e: n.Expr) -> bool:

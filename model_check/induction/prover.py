@@ -520,8 +520,8 @@ class Prover:
         A style may leave something out, so that a model which cvc5 finds refutes nothing.
         """
         main = main_style(self.conditions)
-        for leaner, options in CVC5_STYLES:
-            style = replace(main, named=False, laws=leaner.laws, closed=leaner.closed)
+        for laws, shut, options in CVC5_STYLES:
+            style = replace(main, named=False, laws=laws, closed=shut)
             lowering = self.lowering(style)
             replies = (
                 ask_cvc5(lowering.signature, problem, resources=CVC5_RESOURCES, options=options)
@@ -579,18 +579,7 @@ CVC5_WAYS: tuple[tuple[tuple[str, str], ...], ...] = (
 """How cvc5 is asked, one way after another, each for so much work in its own measure."""
 
 
-@dataclass(frozen=True, slots=True)
-class Leaner:
-    """A style that says less: of quorums, or of what can be closed."""
-
-    laws: bool
-    closed: str = ""
-
-
-CVC5_STYLES: tuple[tuple[Leaner, tuple[tuple[str, str], ...]], ...] = (
-    (Leaner(laws=False), (("user-pat", "interleave"),)),
-    (Leaner(laws=False, closed="all"), (("user-pat", "interleave"),)),
-    (Leaner(laws=True), ()),
-)
-"""How else a condition is put to cvc5, after the way in which Z3 has refuted it. Its own patterns
-are tried beside ours."""
+OWN_PATTERNS = (("user-pat", "interleave"),)
+CVC5_STYLES = ((False, "", OWN_PATTERNS), (False, "all", OWN_PATTERNS), (True, "", ()))
+"""How else a condition is put to cvc5, after the way in which Z3 has refuted it: with the laws of
+quorums or not, with what closed, and whether its own patterns are tried beside ours."""

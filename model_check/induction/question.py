@@ -80,13 +80,6 @@ class Lowering:
         made: R = self._made[key]
         return made
 
-    def _body(self, p: n.Property) -> n.Expr:
-        """A claim as one expression."""
-        (returned,) = self._seal(p).body
-        assert isinstance(returned, n.Return)
-        assert returned.value is not None
-        return returned.value
-
     @cached_property
     def assumptions(self) -> tuple[Term, ...]:
         """What the protocol assumes of its constants and quorums; nothing if the style says so."""
@@ -94,14 +87,16 @@ class Lowering:
             return ()
         env = Env({}, {})
         return tuple(
-            self.evaluator.formula(self._body(p), env) for p in self.conditions.assumptions
+            self.evaluator.formula(self._seal(p).value, env) for p in self.conditions.assumptions
         )
 
     def hypothesis(self, name: str) -> Term:
         """An invariant in the state before."""
         if name not in self._hypotheses:
             p = self.conditions.by_name[name]
-            self._hypotheses[name] = self.evaluator.formula(self._body(p), Env({}, self.before))
+            self._hypotheses[name] = self.evaluator.formula(
+                self._seal(p).value, Env({}, self.before)
+            )
         return self._hypotheses[name]
 
     def cases(self, action: n.Action) -> list[Case]:
@@ -145,15 +140,17 @@ class Lowering:
     def _after(self, name: str, case: Case) -> Term:
         """An invariant in the state after."""
         return self.evaluator.formula(
-            self._body(self.conditions.by_name[name]), Env({}, case.fields)
+            self._seal(self.conditions.by_name[name]).value, Env({}, case.fields)
         )
 
     def _goal(self, cell: Cell, goal: n.Property, case: Case) -> Term:
         """The claim after the step; a step invariant has to be defined as well."""
         if cell.part is not Part.STEP:
-            return self.evaluator.formula(self._body(goal), Env({}, case.fields))
+            return self.evaluator.formula(self._seal(goal).value, Env({}, case.fields))
         env = Env({}, self.before, case.fields)
-        held, obligations = self._collected(lambda: self.evaluator.formula(self._body(goal), env))
+        held, obligations = self._collected(
+            lambda: self.evaluator.formula(self._seal(goal).value, env)
+        )
         return t.both((*obligations, held))
 
     def _changed(self, cell: Cell, goal: Term) -> Term:
@@ -185,7 +182,7 @@ class Lowering:
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = self._body(cell.goal)
+            body = self._seal(cell.goal).value
             _, obligations = self._collected(
                 lambda: self.evaluator.formula(body, Env({}, self.before))
             )

@@ -105,15 +105,13 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         """Whether an arrow goes with the order."""
         return self.order[lemma] < self.order[claim]
 
-    def _forward(self, arrow: tuple[str, str]) -> bool:
-        return self.forward(*arrow)
-
     def layers(self) -> list[list[str]]:
         """The claims, each in the layer after the last of the lemmas before it that it rests on,
         and what rests on none in the layer before the first that rests on it; in a layer in the
         order in which arrows cross least, as far as a few sweeps find it."""
         depth = dict.fromkeys(self.order, 0)
-        arrows = sorted(filter(self._forward, self.arrows), key=lambda a: self.order[a[1]])
+        forward = (arrow for arrow in self.arrows if self.forward(*arrow))
+        arrows = sorted(forward, key=lambda a: self.order[a[1]])
         for lemma, claim in arrows:
             depth[claim] = max(depth[claim], depth[lemma] + 1)
         first: dict[str, int] = {}

@@ -56,8 +56,7 @@ def vacuity_of(finite: Finite) -> Vacuity:
     contradiction = finite.solver.ask(*hypotheses) is Answer.UNSATISFIABLE
     dead, unknown = [], []
     for action in finite.spec.actions:
-        taken = finite.encoded(action).taken
-        answer = Answer.UNSATISFIABLE if taken == FALSE else finite.solver.ask(taken, *hypotheses)
+        answer = finite.enabled(action)
         if answer is Answer.UNSATISFIABLE:
             dead.append(action.name)
         elif answer is Answer.UNKNOWN:

@@ -21,7 +21,7 @@ from ...spec.lang.protocol import Protocol
 from ..answers.comparison import Standing
 from ..frontend.discover import PROOFS, shipped_proofs
 from ..ir import nodes as n
-from .cache import memory_of
+from .cache import ProofMemory
 from .conditions import Cell, Conditions, conditions_of
 from .prover import CellResult, Prover, Settings, Status
 from .strategies import FIRST, Strategy
@@ -70,8 +70,8 @@ def standing_of(
     untouched = _untouched(before, after) if shipped else []
     cells = [cell for cell in after.cells if cell.name not in untouched]
     start_s = time.process_time()
-    store = memory_of(after, enabled=cache)
-    memory = memory_of(before, enabled=cache).read() | store.read()
+    store = ProofMemory(after, enabled=cache)
+    memory = ProofMemory(before, enabled=cache).read() | store.read()
     prover = _Hurried(after, Settings(), memory)
     results = prover.in_rounds(cells, start_s + seconds)
     store.write({name: r.known for name, r in results.items() if r.known is not None})

@@ -675,6 +675,14 @@ class Property(Node):
         """The sort of what the body returns."""
         return TupleSort((BOOL, BOOL)) if self.kind is PropertyKind.LEADS_TO else BOOL
 
+    @property
+    def value(self) -> Expr:
+        """The claim as one expression, which it is after the pass ``inline``."""
+        (returned,) = self.body
+        assert isinstance(returned, Return)
+        assert returned.value is not None
+        return returned.value
+
 
 @dataclass(frozen=True, slots=True)
 class Refinement(Node):

@@ -24,6 +24,7 @@ __all__ = [
     "map_children",
     "map_statement",
     "names_bound",
+    "rewritten",
     "statements_in",
     "variables",
 ]
@@ -124,6 +125,17 @@ def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
             return replace(s, args=tuple(map(f, s.args)))
         case n.Return():
             return s if s.value is None else replace(s, value=f(s.value))
+
+
+def rewritten(f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]) -> tuple[n.Stmt, ...]:
+    """A block with ``f`` applied to every statement, inner ones first; None drops one."""
+
+    def inside(s: n.Stmt) -> n.Stmt:
+        if isinstance(s, n.Branch):
+            return replace(s, then=rewritten(f, s.then), orelse=rewritten(f, s.orelse))
+        return replace(s, body=rewritten(f, s.body)) if isinstance(s, n.Loop) else s
+
+    return tuple(made for s in body if (made := f(inside(s))) is not None)
 
 
 def statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:

@@ -67,7 +67,6 @@ class Pair:
     def agree_on_names(self) -> None:
         for names in ("actions", "invariants", "step_invariants", "reachables", "refinements"):
             assert sorted(getattr(self.fast, names)) == sorted(getattr(self.plain, names))
-        assert self.fast.has_terminal == self.plain.has_terminal
 
     def agree_initially(self) -> None:
         mine = {self.fast.decode(s) for s in self.fast.initial()}

@@ -64,7 +64,6 @@ class Graph:
         self.step_invariants = tuple(self._bad_steps)
         self.reachables = tuple(self._true_in)
         self.refinements = tuple(self._bad_images)
-        self.has_terminal = bool(terminal)
 
     def initial(self) -> Sequence[State]:
         return list(self._initial)

@@ -18,7 +18,13 @@ from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ..chart import NOBODY, Chart, Event, Message
 from ..counterexample import Behaviour, Claim
-from ..rendering import in_flight, in_order, is_record, parts_of, render, render_key
+from ..rendering import (
+    is_record,
+    parts_of,
+    render,
+    render_elements,
+    render_key,
+)
 
 __all__ = ["Story", "story_of"]
 
@@ -161,18 +167,10 @@ def _lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
         case Map():
             for key, entry in value.items():
                 yield f"{name}[{render_key(key)}]", render(entry)
-        case Set() | frozenset():
-            yield name, [render(x) for x in in_order(value)]
-        case Bag():
-            yield name, [_copies(x, value.count(x)) for x in in_order(value)]
-        case Network():
-            yield name, [_copies(x, count) for x, count in in_flight(value)]
+        case Set() | frozenset() | Bag() | Network():
+            yield name, render_elements(value)
         case _:
             yield name, render(value)
-
-
-def _copies(value: Any, count: int) -> str:
-    return render(value) if count == 1 else f"{render(value)} x{count}"
 
 
 def _own(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:

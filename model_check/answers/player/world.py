@@ -67,8 +67,7 @@ class Explorer:
         self.title = title
         self.model = model
         self.system = system_of(model, Engine.INTERPRET)
-        selected = None if model.properties is None else set(model.properties)
-        self.claims = Claims(self.system, selected, deadlock=model.deadlock)
+        self.claims = Claims(self.system, model.properties, deadlock=model.deadlock)
         self.docs = {
             name: (method.__doc__ or "").strip().partition("\n")[0]
             for kind in ("invariant", "step_invariant", "refines")

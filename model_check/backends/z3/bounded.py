@@ -86,7 +86,7 @@ def bounded(
         if properties is None or p.name in properties
     ]
     result = BoundedResult(claims=[p.name for p in claims])
-    unrolling.mistakes()
+    unrolling.evaluator.mistaken()
     for step in range(depth + 1):
         if step:
             unrolling.step()
@@ -102,7 +102,7 @@ def bounded(
             for f in plain.fields
             if f.name != RESTARTS
         ]
-        mistake = solver.circuit.any([mistake, unrolling.mistakes(), *too_far])
+        mistake = solver.circuit.any([mistake, unrolling.evaluator.mistaken(), *too_far])
         anything = solver.circuit.any([mistake, *(b for _, b in bad)])
         answer = solver.ask(anything) if anything != FALSE else Answer.UNSATISFIABLE
         result.gates, result.seconds = solver.gates, time.monotonic() - start_s
@@ -187,10 +187,6 @@ def _paths(system: Interpreter, taken: list[Selected], after: Path | None) -> It
 
 def _taken(system: Interpreter, path: Path, choice: Selected) -> Path | None:
     try:
-        steps = system.successors(path.last)
+        return path.taking(system, choice.action, choice.arguments)
     except SpecError as error:
         raise MistakeFound(error, path) from error
-    for transition in steps:
-        if transition.action == choice.action and transition.arguments == choice.arguments:
-            return path.then(transition)
-    return None

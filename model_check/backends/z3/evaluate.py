@@ -6,7 +6,7 @@ chosen by the test.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import assert_never
 
 from ....spec.lang.classes import dataclass
@@ -17,10 +17,9 @@ from ...ir.sorts import (
     INT,
     BagSort,
     MapSort,
-    RecordSort,
     SetSort,
     Sort,
-    UnionSort,
+    records_of,
 )
 from ..codec import Value
 from .circuit import FALSE, TRUE, Literal
@@ -47,6 +46,23 @@ class Evaluator(Expressions):
         """Every way to start."""
         blank = {f.name: self._blank(f.sort) for f in self.spec.fields}
         return list(self.outcomes(self.spec.init, blank))
+
+    def mistaken(self) -> Literal:
+        """That something evaluated since the last call makes a mistake at run time."""
+        made = self.circuit.any(self.mistakes)
+        self.mistakes.clear()
+        return made
+
+    def one_of(self, options: Sequence[tuple[Literal, Outcome]], before: State | None) -> State:
+        """The state after the outcome whose literal is true; that ``before``, if none is."""
+        after = {}
+        for f in self.spec.fields:
+            values = [(taken, outcome.state[f.name]) for taken, outcome in options]
+            if before is None:
+                after[f.name] = self.values.mux(values, f.sort)
+            else:
+                after[f.name] = self.values.updated(values, before[f.name], f.sort)
+        return after
 
     def _blank(self, sort: Sort) -> Guarded:
         """A place for a value that ``init`` will give."""
@@ -119,13 +135,8 @@ class Evaluator(Expressions):
 
     def _fits(self, value: Value, sort: Sort) -> bool:
         """Whether a drawn record is of the parameter's classes."""
-        match sort:
-            case RecordSort():
-                return bool(self.codec.records[value[0]] == sort)
-            case UnionSort():
-                return self.codec.records[value[0]] in sort.records
-            case _:
-                return True
+        records = records_of(sort)
+        return not records or self.codec.records[value[0]] in records
 
     def _statement(
         self, s: n.Stmt, names: dict[str, Guarded], state: State, enabled: Literal

@@ -81,8 +81,10 @@ class Unrolling:
         before = self.state
         self.solver.require([[x] for x in self.constraints()])
         for p in self.spec.of_kind(n.PropertyKind.CONSTRAINT):
-            before = self._within(_returned(p), before)
-        outcomes = [(a.name, o) for a in self.spec.actions for o in self._outcomes(a, before)]
+            before = self._within(p.value, before)
+        outcomes = [
+            (a.name, o) for a in self.spec.actions for o in self.evaluator.outcomes(a, before)
+        ]
         layer = self._layer(outcomes, before)
         self.layers.append(layer)
         return layer
@@ -90,7 +92,7 @@ class Unrolling:
     def constraints(self) -> list[Literal]:
         """For each constraint, that the last state lies within it."""
         found = self.spec.of_kind(n.PropertyKind.CONSTRAINT)
-        return [self.evaluator.truth(_returned(p), self.state) for p in found]
+        return [self.evaluator.truth(p.value, self.state) for p in found]
 
     def _within(self, constraint: n.Expr, state: State) -> State:
         """A state of which the constraint is known to be true, without the values of a field, or of
@@ -130,28 +132,15 @@ class Unrolling:
         self.evaluator.mistakes[:] = before
         return dict.fromkeys(left, TRUE) if len(left) == 1 else left
 
-    def _outcomes(self, action: n.Action, state: State) -> Sequence[Outcome]:
-        return list(self.evaluator.outcomes(action, state))
-
     def _layer(self, outcomes: list[tuple[str, Outcome]], before: State | None) -> Layer:
-        mistake = self.circuit.any(self.evaluator.mistakes)
-        self.evaluator.mistakes.clear()
+        mistake = self.evaluator.mistaken()
         only = before is None and len(outcomes) == 1
         chosen = [(TRUE if only else self.circuit.input(), name, o) for name, o in outcomes]
         clauses = [[self.circuit.no(s), o.enabled] for s, _, o in chosen]
         self.solver.require([*clauses, *at_most_one(self.circuit, [s for s, _, _ in chosen])])
-        options = [(s, o.state) for s, _, o in chosen]
-        state = {f: self._next(options, before, f) for f in self._sorts}
+        state = self.evaluator.one_of([(s, o) for s, _, o in chosen], before)
         choices = tuple(Selected(name, o.arguments, s) for s, name, o in chosen)
         return Layer(choices, state, mistake)
-
-    def _next(
-        self, options: list[tuple[Literal, State]], before: State | None, name: str
-    ) -> Guarded:
-        sort = self._sorts[name]
-        if before is None:
-            return self.evaluator.values.mux([(s, x[name]) for s, x in options], sort)
-        return self.evaluator.values.updated([(s, x[name]) for s, x in options], before[name], sort)
 
     def taken(self) -> list[Selected]:
         """What the last assignment found does: the initial choice, if there was one, then the steps
@@ -166,20 +155,6 @@ class Unrolling:
         before = self.layers[-2].state if len(self.layers) > 1 else self.state
         if p.kind is n.PropertyKind.STEP_INVARIANT:
             moved = self.circuit.any(c.selector for c in self.layers[-1].choices)
-            true = self.evaluator.truth(_returned(p), before, self.state, where=moved)
+            true = self.evaluator.truth(p.value, before, self.state, where=moved)
             return self.circuit.both(moved, self.circuit.no(true))
-        return self.circuit.no(self.evaluator.truth(_returned(p), self.state))
-
-    def mistakes(self) -> Literal:
-        """That something evaluated since the last call makes a mistake at run time."""
-        made = self.circuit.any(self.evaluator.mistakes)
-        self.evaluator.mistakes.clear()
-        return made
-
-
-def _returned(p: n.Property) -> n.Expr:
-    """The value of a property, which after ``inline`` is a single Return."""
-    (statement,) = p.body
-    assert isinstance(statement, n.Return)
-    assert statement.value is not None
-    return statement.value
+        return self.circuit.no(self.evaluator.truth(p.value, self.state))

@@ -127,14 +127,10 @@ def _here(e: n.Expr) -> Iterator[Altered[n.Expr]]:
                     yield _dropped(made, part, e)
         case n.Implies() if not _tells_a_record(e.left):
             yield _dropped(e.right, e.left, e)
-        case n.Lt():
-            weaker = n.Le(e.left, e.right, span=e.span)
-            spot = _spot(Kind.COMPARISON, e.span, e)
-            yield Altered(weaker, Kind.COMPARISON, _becomes(e, weaker), e.span, spot)
-        case n.Le():
-            stricter = n.Lt(e.left, e.right, span=e.span)
-            spot = _spot(Kind.COMPARISON, e.span, e)
-            yield Altered(stricter, Kind.COMPARISON, _becomes(e, stricter), e.span, spot)
+        case n.Lt() | n.Le():
+            other = (n.Le if isinstance(e, n.Lt) else n.Lt)(e.left, e.right, span=e.span)
+            what = f"{show_expr(e)} became {show_expr(other)}"
+            yield Altered(other, Kind.COMPARISON, what, e.span, _spot(Kind.COMPARISON, e.span, e))
         case n.Fold():
             for i, g in enumerate(e.generators):
                 if g.where is None or isinstance(g.where, n.And) or _tells_a_record(g.where):
@@ -183,10 +179,6 @@ def _tells_a_record(e: n.Expr) -> bool:
     """Whether a condition says of which class a record is: what comes after it relies on that as
     on a type."""
     return isinstance(e, n.IsRecord) or (isinstance(e, n.Not) and _tells_a_record(e.of))
-
-
-def _becomes(before: n.Expr, after: n.Expr) -> str:
-    return f"{show_expr(before)} became {show_expr(after)}"
 
 
 def _place(span: Span, outer: Span) -> Span:

@@ -17,6 +17,7 @@ import msgspec
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.model import Model
+from ...answers.words import count
 from ..cache import Memory
 from ..conditions import Conditions
 from ..prover import CellResult, Settings
@@ -147,7 +148,7 @@ class Judge:
 
     def killed(self, mutant: Mutant, found: Broken) -> Judged:
         """A behaviour that breaks a claim."""
-        steps = f"{found.steps} step{'s' * (found.steps != 1)}"
+        steps = count(found.steps, "step")
         after = f"after {steps}" if found.shortest else f"after {steps} (perhaps fewer)"
         lemma = found.claim and found.claim not in mutant.conditions.goals
         what = f"the lemma {found.claim}" if lemma else found.claim

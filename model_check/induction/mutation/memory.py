@@ -6,13 +6,10 @@ as they stand in the mutant, the instances, the limits, the solver, and this pro
 
 from __future__ import annotations
 
-from functools import cache
-from pathlib import Path
-
-import msgspec
-
 from ...backends.fol.solver import z3_version
-from ...native.machine.cache import Cache, folder, key
+from ...native.machine.cache import key
+from ...native.program.programs import own_text
+from ..cache import Kept, elements_of
 from ..prover import Settings
 from .judgement import Judge, Judged
 from .mutant import Mutant
@@ -25,21 +22,15 @@ class Remembered:
 
     def __init__(self, judge: Judge, settings: Settings, *, enabled: bool = True) -> None:
         self._judge = judge
-        place = folder() if enabled else None
-        self._cache = Cache(None if place is None else place.parent / "mutants")
-        instances = []
-        for m in (*judge.models, *judge.larger, *judge.finite_models):
-            universe = m.universe()
-            pools = {s.__name__: tuple(map(repr, pool)) for s, pool in universe.elements.items()}
-            constants = sorted((x, repr(v)) for x, v in universe.constants.items())
-            instances.append(repr((m.name, pools, constants, m.lengths, m.integers)))
+        self._kept = Kept("mutants", Judged, enabled=enabled and bool(own_text()))
+        models = (*judge.models, *judge.larger, *judge.finite_models)
         self._common = [
             "mutant 2",
-            program(),
+            own_text(),
             z3_version(),
             repr(judge.effort),
             repr((settings.resources, settings.solver, judge.induction.solver)),
-            *instances,
+            *(repr((m.name, elements_of(m), m.lengths, m.integers)) for m in models),
         ]
 
     def judge(self, mutant: Mutant) -> Judged:
@@ -47,20 +38,8 @@ class Remembered:
         c = mutant.conditions
         claims = (c.invariants, c.steps, c.assumptions, c.goals, sorted(c.proof.lemmas.items()))
         name = key([*self._common, mutant.kind.value, mutant.place, repr(c.spec), repr(claims)])
-        found = self._cache.get(name)
-        if found is not None:
-            try:
-                return msgspec.json.decode(found, type=Judged)
-            except msgspec.MsgspecError:
-                pass  # damaged: judged anew
-        judged = self._judge.judge(mutant)
-        self._cache.put(name, msgspec.json.encode(judged))
+        judged = self._kept.get(name)
+        if judged is None:
+            judged = self._judge.judge(mutant)
+            self._kept.put(name, judged)
         return judged
-
-
-@cache
-def program() -> str:
-    """The hash of all modules that a judgement depends on."""
-    root = Path(__file__).resolve().parents[3]
-    files = sorted([*(root / "model_check").rglob("*.py"), *(root / "spec" / "lang").glob("*.py")])
-    return key(f.read_text(encoding="utf-8") for f in files)

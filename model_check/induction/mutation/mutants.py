@@ -17,7 +17,6 @@ from ...ir import nodes as n
 from ...ir.sorts import SubsetSort
 from ...ir.wellformed import Stage, wellformed
 from ..conditions import Conditions
-from ..finite import returned
 from .alterations import Spot, everywhere, of_block, of_claim, of_expression
 from .initial import of_initial
 from .mutant import Kind, Mutant
@@ -47,7 +46,7 @@ def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
     every = {a.name: list(of_block(a.body)) for a in written}
     within = {name: {a.spot for a in found} for name, found in every.items()}
     claimed = [
-        (p, {a.spot for a in of_expression(returned(p))})
+        (p, {a.spot for a in of_expression(p.value)})
         for p in spec.properties
         if p.kind is not n.PropertyKind.ASSUMPTION
     ]
@@ -66,7 +65,7 @@ def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
                         bodies[x.name] = accepted(everywhere(of_block, x.body, a.spot), x.body)
                 for p, spots in claimed:
                     if a.spot in spots:
-                        before = returned(p)
+                        before = p.value
                         after = everywhere(of_expression, before, a.spot)
                         claims[p.name] = accepted(after, before)
             made = _altered(conditions, bodies, claims)
@@ -115,7 +114,7 @@ def _of_invariant(conditions: Conditions, p: n.Property) -> Iterator[Mutant]:
     if len(conditions.invariants) + len(conditions.steps) > 1:
         without = _with(conditions, p, None)
         yield Mutant(Kind.INVARIANT, p.name, p.name, p.span, without, claims=claims)
-    value = returned(p)
+    value = p.value
     seen = {value}
     for a in of_claim(value):
         claim = accepted(a.made, value)

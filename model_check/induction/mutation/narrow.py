@@ -50,24 +50,16 @@ def forgetful(spec: n.Spec) -> n.Spec | None:
     networks = {f.name for f in spec.fields if f.network is n.Network.SET}
     if not networks:
         return None
-    actions = tuple(replace(a, body=_forgetting(a.body, networks)) for a in spec.actions)
-    return replace(spec, actions=actions)
 
-
-def _forgetting(body: tuple[n.Stmt, ...], networks: set[str]) -> tuple[n.Stmt, ...]:
-    def one(s: n.Stmt) -> n.Stmt:
+    def forgetting(s: n.Stmt) -> n.Stmt:
         match s:
             case n.Assign(value=n.With(element=m, sort=sort)) if s.field in networks:
                 return replace(s, value=n.SetOf((m,), sort, span=s.value.span))
-            case n.Branch():
-                then, orelse = _forgetting(s.then, networks), _forgetting(s.orelse, networks)
-                return replace(s, then=then, orelse=orelse)
-            case n.Loop():
-                return replace(s, body=_forgetting(s.body, networks))
             case _:
                 return s
 
-    return tuple(map(one, body))
+    actions = tuple(replace(a, body=walk.rewritten(forgetting, a.body)) for a in spec.actions)
+    return replace(spec, actions=actions)
 
 
 def in_full(system: Interpreter, path: Path) -> Path | None:
@@ -78,13 +70,8 @@ def in_full(system: Interpreter, path: Path) -> Path | None:
         return None
     made = Path(initial[0])
     for step in path.steps:
-        same = (
-            t
-            for t in system.successors(made.last)
-            if (t.action, t.arguments) == (step.action, step.arguments)
-        )
-        found = next(same, None)
-        if found is None:
+        longer = made.taking(system, step.action, step.arguments)
+        if longer is None:
             return None
-        made = made.then(found)
+        made = longer
     return made

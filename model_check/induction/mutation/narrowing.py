@@ -18,6 +18,7 @@ from ...ir.sorts import Sort, records_of
 from ...ir.walk import (
     children,
     everything_in,
+    expressions_of,
     fields_read,
     map_children,
     map_statement,
@@ -101,35 +102,25 @@ class _Reading:
 
     def statement(self, s: n.Stmt, known: Facts) -> Facts:
         """What is known after a statement."""
+        for e in expressions_of(s):
+            self.expression(e, known)
         match s:
             case n.Require():
-                self.expression(s.condition, known)
                 return known | true_of(s.condition, truth=True)
             case n.Branch():
-                self.expression(s.test, known)
                 then = self.block(s.then, known | true_of(s.test, truth=True))
                 orelse = self.block(s.orelse, known | true_of(s.test, truth=False))
                 return then & orelse
             case n.Loop():
-                self.expression(s.domain, known)
                 here = _without(known, s.body)
                 self.block(s.body, here)
                 return here
             case n.Let():
-                self.expression(s.value, known)
                 return _assigned(known, s.name, n.Var(s.name, s.value.sort), s.value)
             case n.Assign():
-                self.expression(s.value, known)
                 return _assigned(known, s.field, n.Field(s.field, s.value.sort), s.value)
-            case n.Choose():
-                self.expression(s.domain, known)
-            case n.Perform():
-                for e in s.args:
-                    self.expression(e, known)
-            case n.Return():
-                if s.value is not None:
-                    self.expression(s.value, known)
-        return known
+            case _:
+                return known
 
     # ------------------------------------------------------------------------ expressions
     def expression(self, e: n.Expr, known: Facts) -> None:

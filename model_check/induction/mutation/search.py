@@ -31,6 +31,7 @@ from ...explore.claims import Claims, Kind
 from ...explore.search import Exploration, Finding, Limits, MistakeFound, Path
 from ...explore.shorten import shorten
 from ...ir import nodes as n
+from ..cache import elements_of
 from ..conditions import Conditions, specification
 from ..finite import instance_of
 from ..ghosts import ghost_fields
@@ -104,8 +105,8 @@ def instances_of(proof: Proof, *, slow: bool = False) -> list[Model]:
     models = getattr(module, "MODELS", ())
     own = [m for m in models if isinstance(m, Model) and m.protocol is proof.of and m.slow == slow]
     kept = [m for m in proof.instances if m.slow == slow]
-    theirs = {_pools(m): m for m in map(partial(_as_proved, proof), kept)}
-    found = {_pools(m): m for m in reversed([_as_proved(proof, m) for m in own])}
+    theirs = {elements_of(m): m for m in map(partial(_as_proved, proof), kept)}
+    found = {elements_of(m): m for m in reversed([_as_proved(proof, m) for m in own])}
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
     return [m for m in every if all(laws_of(m.protocol, m.universe()).values())]
@@ -133,13 +134,6 @@ def _as_proved(proof: Proof, model: Model) -> Model:
         return made
     sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
     return replace(made, name=sizes)  # its own name speaks of another network, or of restarts
-
-
-def _pools(model: Model) -> str:
-    """The elements and constants of an instance."""
-    universe = model.universe()
-    pools = sorted((s.__name__, tuple(map(repr, p))) for s, p in universe.elements.items())
-    return repr((pools, sorted((x, repr(v)) for x, v in universe.constants.items())))
 
 
 def loosened(model: Model, mutant: Mutant) -> Model | None:

@@ -9,17 +9,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from importlib.util import find_spec
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model
-from ...backends.z3.circuit import FALSE
 from ...backends.z3.solver import Answer, Name
 from ..cache import Memory
 from ..conditions import Cell, Conditions, Part
-from ..cores import FINITE, OnDemand
-from ..finite import Finite, Standing
+from ..cores import OnDemand
+from ..finite import Finite, Standing, laid_out, quickest
 from ..prover import CellResult, Prover, Settings, Status
 from ..strategies import FIRST, Strategy, main_style
 from .mutant import Kind, Mutant
@@ -86,7 +83,7 @@ class Induction:
         self.settings = settings
         self.memory = memory
         self.results = results
-        self.solver = Name.CADICAL if find_spec("pysat") else Name.Z3
+        self.solver = quickest()
         self._finites: dict[str, Finite] = {}
         self.last = [m for m in map(_wider, models) if m is not None]
         self.last += [m for m in conditions.proof.instances if m.slow]
@@ -97,24 +94,17 @@ class Induction:
         where the instance bounds too little, or is too large."""
         if mutant.kind is Kind.LAW:
             loose = loosened(model, mutant)
-            return None if loose is None else self._made(mutant.conditions, loose, self.solver)
+            return None if loose is None else laid_out(mutant.conditions, loose, self.solver)
         return self._varied(mutant, model, self.solver)
 
     def _varied(self, mutant: Mutant, model: Model, solver: Name) -> Finite | None:
         base = self._finites.get(model.name)
         if base is None or base.encodings > VARIATIONS:
-            base = self._made(self.whole, model, solver)
+            base = laid_out(self.whole, model, solver)
             if base is None:
                 return None
             self._finites[model.name] = base
         return base.varied(mutant.conditions)
-
-    def _made(self, conditions: Conditions, model: Model, solver: Name) -> Finite | None:
-        resources = FINITE if solver is Name.Z3 else None
-        try:
-            return Finite(conditions, model, solver=solver, resources=resources)
-        except (Unsupported, SpecError):
-            return None
 
     def never_enabled(self, mutant: Mutant, name: str) -> bool:
         """Whether no state with the invariant enables an action, in any instance."""
@@ -123,11 +113,7 @@ class Induction:
             if finite is None:
                 return False
             action = next(a for a in finite.spec.actions if a.name == name)
-            taken = finite.encoded(action).taken
-            hypotheses = finite.hypotheses.values()
-            if taken != FALSE and (
-                finite.solver.ask(taken, *hypotheses) is not Answer.UNSATISFIABLE
-            ):
+            if finite.enabled(action) is not Answer.UNSATISFIABLE:
                 return False
         return True
 
@@ -243,16 +229,14 @@ class Induction:
     def unproved(self, mutant: Mutant, memory: Memory) -> str | None:
         """The first condition that is not proved for every size; None if all are."""
         conditions = mutant.conditions
-        open_cells: list[str] = []
 
         def note(result: CellResult) -> None:
             if not result.status.holds:
-                open_cells.append(result.name)
-                raise _Open
+                raise _Open(result.name)
 
         prover = Prover(conditions, self.settings, memory, OnDemand(conditions, cache=False))
         try:
             prover.prove(mutant.cells, note)
-        except _Open:
-            return open_cells[0]
+        except _Open as first:
+            return str(first)
         return None

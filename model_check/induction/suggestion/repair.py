@@ -15,7 +15,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field
-from importlib.util import find_spec
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import UsageError
@@ -24,12 +23,12 @@ from ....spec.lang.proof import Proof
 from ...answers.words import count
 from ...backends.run import execution_of
 from ...backends.z3.circuit import FALSE
-from ...backends.z3.solver import Answer, Name
+from ...backends.z3.solver import Answer
 from ..cache import Memory
 from ..conditions import Cell, Conditions, Part, conditions_of
 from ..cores import OnDemand
 from ..cti import shrunk
-from ..finite import Finite, Standing
+from ..finite import Finite, Standing, quickest
 from ..minimise import Minimiser
 from ..mutation.search import instances_of, smaller
 from ..prover import CellResult, Prover, Settings
@@ -107,7 +106,7 @@ class Suggester:
         self.conditions = conditions_of(proof)
         self.model: Model = min(proof.instances, key=lambda m: m.slow)
         self.existing = [p.name for p in self.conditions.invariants]
-        self.solver = Name.CADICAL if find_spec("pysat") else Name.Z3
+        self.solver = quickest()
 
     # ------------------------------------------------------------------------------ the search
     def run(self) -> Suggested:
@@ -358,7 +357,6 @@ class Suggester:
     def minimiser(self, conditions: Conditions, *, bounded: bool) -> Minimiser:
         kept = frozenset({*self.existing, *(p.name for p in self.conditions.steps)})
         cores = OnDemand(conditions, cache=False)
-        cores.solver = self.solver
         return Minimiser(conditions, self.settings, {}, cores, kept, bounded)
 
     def every_size(self, made: Suggested, chosen: Mapping[str, Candidate]) -> None:

@@ -14,6 +14,7 @@ checker has to see that something is not None, a helper takes it as a parameter.
 from __future__ import annotations
 
 import itertools
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from ....spec.lang.classes import dataclass
@@ -376,5 +377,4 @@ def _quorums(spec: n.Spec, scope: Scope) -> Iterator[Literal]:
 
 
 def _speaks_of(text: str, name: str) -> bool:
-    words = "".join(c if c.isalnum() or c in "_." else " " for c in text).split()
-    return any(word == name or word.startswith(f"{name}.") for word in words)
+    return re.search(rf"(?<![\w.]){name}\b", text) is not None
