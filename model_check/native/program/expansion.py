@@ -197,27 +197,28 @@ def ordered(n, left, tmp):
     return 0
 
 def routed(left, box, sent, meta, tmp):
-    """Put those of the doubtful records that belong to other shards into their boxes; how many
+    """Move those of the records in TURNS that belong to other shards into their boxes; how many
     stay. What this shard has known needs no owner."""
     shards = ld(meta, SHARDS)
     me = ld(meta, SHARD)
     mine = 0
     x = 0
     while x < left:
-        k = ld(tmp, DOUBTFUL + x)
+        k = ld(tmp, TURNS + x)
         owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
-        sto(tmp, DOUBTFUL + mine, k)
-        sto(tmp, TURNS + x - mine, k | owner << 32)
+        sto(tmp, TURNS + mine, k)
+        sto(tmp, AGAIN + x - mine, k | owner << 32)
         mine = mine + (owner == me)
         x = x + 1
     row = ld(meta, ROW)
     x = 0
     while x < left - mine:
-        owner = ld(tmp, TURNS + x) >> 32
+        owner = ld(tmp, AGAIN + x) >> 32
         n = ld(sent, row * (shards + APART) + owner)
         k = ((row * shards + owner) * ld(meta, BOX) + n) * R
         prefetch(box, k + 32)
-        send(tmp, ld(tmp, TURNS + x) & NUMBER, box, k)
+        send(tmp, ld(tmp, AGAIN + x) & NUMBER, box, k)
+        sto(tmp, (ld(tmp, AGAIN + x) & NUMBER) + HASH, 0)
         sto(sent, row * (shards + APART) + owner, n + 1)
         sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
         x = x + 1
@@ -256,9 +257,9 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
         left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
+        ordered(n, left, tmp)
         if ld(meta, SHARDS) > 1:
             left = routed(left, box, sent, meta, tmp)
-        ordered(n, left, tmp)
         r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r

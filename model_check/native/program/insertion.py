@@ -211,14 +211,14 @@ def screened(rec, news, meta, tmp):
         x = x + 1
     return 1
 
-def passed(par, meta, cnt, rec, left, news, tmp):
+def passed(par, meta, cnt, rec, news, tmp):
     """Count all new states at once, if none of them stops the search; whether that was so."""
     inside = ld(meta, INSIDE)
     if ld(meta, DEEPER) == 0 or inside + news > ld(meta, LIMIT):
         return 0
     n = 0
     x = 0
-    while x < left:
+    while n < news:
         k = ld(tmp, DOUBTFUL + x)
         sto(tmp, DOUBTFUL + n, k)
         n = n + ld(rec, k + HASH)
@@ -267,14 +267,15 @@ def one_by_one(par, meta, cnt, rec, news, tmp):
     return IS_EDGE
 
 def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
-    """Keep and judge what is new among the records that DOUBTFUL lists, in the order in which TURNS
-    does; a status. Unless that is EDGE, the table may name states that are not counted."""
+    """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
+    the table may name states that are not counted. DOUBTFUL lists the same records in any order,
+    and perhaps others, with 0 for a hash."""
     news = entered(st, par, act, tab, meta, rec, left, more, tmp)
     settled = ld(meta, SETTLED)
     status = IS_EDGE
     if settled < NEVER:
         sto(meta, COUNT, ld(meta, COUNT) + news)
-    elif not (TUNED and passed(par, meta, cnt, rec, left, news, tmp)):
+    elif not (TUNED and passed(par, meta, cnt, rec, news, tmp)):
         status = one_by_one(par, meta, cnt, rec, news, tmp)
     shift = ld(meta, BEFORE) - ld(meta, FRESH)
     end = ld(meta, COUNT) - (status == IS_BROKEN)

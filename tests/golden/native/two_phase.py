@@ -749,14 +749,14 @@ def screened(rec, news, meta, tmp):
         x = x + 1
     return 1
 
-def passed(par, meta, cnt, rec, left, news, tmp):
+def passed(par, meta, cnt, rec, news, tmp):
     """Count all new states at once, if none of them stops the search; whether that was so."""
     inside = ld(meta, INSIDE)
     if ld(meta, DEEPER) == 0 or inside + news > ld(meta, LIMIT):
         return 0
     n = 0
     x = 0
-    while x < left:
+    while n < news:
         k = ld(tmp, DOUBTFUL + x)
         sto(tmp, DOUBTFUL + n, k)
         n = n + ld(rec, k + HASH)
@@ -805,14 +805,15 @@ def one_by_one(par, meta, cnt, rec, news, tmp):
     return IS_EDGE
 
 def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
-    """Keep and judge what is new among the records that DOUBTFUL lists, in the order in which TURNS
-    does; a status. Unless that is EDGE, the table may name states that are not counted."""
+    """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
+    the table may name states that are not counted. DOUBTFUL lists the same records in any order,
+    and perhaps others, with 0 for a hash."""
     news = entered(st, par, act, tab, meta, rec, left, more, tmp)
     settled = ld(meta, SETTLED)
     status = IS_EDGE
     if settled < NEVER:
         sto(meta, COUNT, ld(meta, COUNT) + news)
-    elif not (TUNED and passed(par, meta, cnt, rec, left, news, tmp)):
+    elif not (TUNED and passed(par, meta, cnt, rec, news, tmp)):
         status = one_by_one(par, meta, cnt, rec, news, tmp)
     shift = ld(meta, BEFORE) - ld(meta, FRESH)
     end = ld(meta, COUNT) - (status == IS_BROKEN)
@@ -1035,27 +1036,28 @@ def ordered(n, left, tmp):
     return 0
 
 def routed(left, box, sent, meta, tmp):
-    """Put those of the doubtful records that belong to other shards into their boxes; how many
+    """Move those of the records in TURNS that belong to other shards into their boxes; how many
     stay. What this shard has known needs no owner."""
     shards = ld(meta, SHARDS)
     me = ld(meta, SHARD)
     mine = 0
     x = 0
     while x < left:
-        k = ld(tmp, DOUBTFUL + x)
+        k = ld(tmp, TURNS + x)
         owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
-        sto(tmp, DOUBTFUL + mine, k)
-        sto(tmp, TURNS + x - mine, k | owner << 32)
+        sto(tmp, TURNS + mine, k)
+        sto(tmp, AGAIN + x - mine, k | owner << 32)
         mine = mine + (owner == me)
         x = x + 1
     row = ld(meta, ROW)
     x = 0
     while x < left - mine:
-        owner = ld(tmp, TURNS + x) >> 32
+        owner = ld(tmp, AGAIN + x) >> 32
         n = ld(sent, row * (shards + APART) + owner)
         k = ((row * shards + owner) * ld(meta, BOX) + n) * R
         prefetch(box, k + 32)
-        send(tmp, ld(tmp, TURNS + x) & NUMBER, box, k)
+        send(tmp, ld(tmp, AGAIN + x) & NUMBER, box, k)
+        sto(tmp, (ld(tmp, AGAIN + x) & NUMBER) + HASH, 0)
         sto(sent, row * (shards + APART) + owner, n + 1)
         sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
         x = x + 1
@@ -1094,9 +1096,9 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
         left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
+        ordered(n, left, tmp)
         if ld(meta, SHARDS) > 1:
             left = routed(left, box, sent, meta, tmp)
-        ordered(n, left, tmp)
         r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r
