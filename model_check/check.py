@@ -31,7 +31,7 @@ from .explore.breadth_first import breadth_first
 from .explore.claims import Claims
 from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import NO_LIMITS, Exploration, Limits, Report, Why
-from .explore.system import Form, State, System
+from .explore.system import Form, System
 from .explore.takeover import with_takeover
 
 if TYPE_CHECKING:
@@ -165,7 +165,10 @@ def check(
         found = visit(system, claims)
         if claims.liveness and found.complete and (keep_going or not found.findings):
             if engine is Engine.NATIVE:
-                found.expanded = states_again(system, found, limits)
+                again = states_again(system, found, limits)
+                if again.stopped is not None:  # of some of the states, nothing can be said
+                    return replace(found, stopped=again.stopped)
+                found.expanded = again.expanded
             from .explore.fairness import demands_of  # noqa: PLC0415  # for the long run
             from .explore.liveness import judge_long_run  # noqa: PLC0415  # for the long run
 
@@ -274,7 +277,7 @@ def refuse_fingerprints(resources: Resources, long_run: Sequence[str]) -> None:
         )
 
 
-def states_again(system: System, found: Exploration, limits: Limits) -> Sequence[State]:
+def states_again(system: System, found: Exploration, limits: Limits) -> Exploration:
     """All states, for the long run, from the interpreter: machine code keeps them in a form of its
     own, and a sample in this one. **Errors** InternalError when there are more, or less."""
     again = breadth_first(system, Claims(system, ()), limits)
@@ -283,7 +286,7 @@ def states_again(system: System, found: Exploration, limits: Limits) -> Sequence
             f"engines disagree: {found.states:,} states in machine code, and {again.states:,} in "
             "the interpreter"
         )
-    return again.expanded
+    return again
 
 
 def by_orbits(model: Model, engine: Engine, order: Order) -> bool:

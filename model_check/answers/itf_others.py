@@ -43,6 +43,8 @@ __all__ = ["behaviour_of_others", "is_of_others"]
 
 def is_of_others(document: Document) -> bool:
     """Whether no step of a trace says which action it is."""
+    if len(document.states) == 1 and "::" in document.meta.source and document.meta.model:
+        return False  # one of ours that has no step
     said = (raw.get("#meta") for raw in document.states)
     return bool(document.states) and not any(isinstance(x, dict) and "action" in x for x in said)
 

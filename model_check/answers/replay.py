@@ -111,14 +111,16 @@ class _Replayer:
         before = self.snapshot(behaviour.initial, 0)
         snapshots = [before]
         restarts = 0
-        for number, step in enumerate(behaviour.steps, start=1):
+        for step in behaviour.steps:
             restarts += step.action == "restart"
             after = self.snapshot(step.state, restarts)
-            last = number == len(behaviour.steps)
-            states.append(self.step(before, step, after, last=last))
+            states.append(self.step(before, step, after))
             if behaviour.loop is not None:
                 snapshots.append(after)
             before = after
+        if self.claims.deadlock:
+            stuck = self.claims.stuck(before, len(self.system.successors(before)))
+            states[-1] = replace(states[-1], broken=(*states[-1].broken, *stuck))
         loop = behaviour.loop
         if loop is None:
             return Replay(tuple(states))
@@ -169,13 +171,11 @@ class _Replayer:
         steps = self.execution.steps_of(action, before)
         return [s.state for s in steps if s.arguments == arguments]
 
-    def step(self, before: Snapshot, step: Step, after: Snapshot, *, last: bool) -> Replayed:
+    def step(self, before: Snapshot, step: Step, after: Snapshot) -> Replayed:
         same = self.targets(before, step.action, tuple(step.arguments.values()))
         real = after in same
         steps = [] if real else list(self.execution.successors(before))
         broken = self.of_step(before, after) + self.of_state(after)
-        if last and self.claims.deadlock:
-            broken += self.claims.stuck(after, len(list(self.execution.successors(after))))
         reasons: list[str] = []
         if not step.action:
             return Replayed("no action", False, self.nearest(steps, step.state), tuple(broken))

@@ -355,7 +355,7 @@ class Run:
         if not alone:
             if not self.options.quiet:
                 say(line(result, self.paint))
-            if not result.surprising or result.outcome is None:
+            if not (result.surprising or self.options.coverage) or result.outcome is None:
                 return
         tell = told if alone else paragraph
         shown = tell(result, self.paint, width=width(), marks=marks(self.options))

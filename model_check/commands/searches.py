@@ -139,6 +139,9 @@ def check(**given: Any) -> int:
         from .tla import run_tla  # noqa: PLC0415  # brings the parser
 
         return run_tla(Options(**given), typed())
+    for name, flag in typed().items():
+        if name in ("config", "replay_module"):
+            raise click.UsageError(f"{flag} is for TLA+ modules; name Foo.tla, or leave it out")
     from .run import run_check  # noqa: PLC0415  # keeps --help quick
 
     return run_check(Options(**given))

@@ -58,7 +58,7 @@ class DepthFirst(Search):
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded: list[State] = []
         self._cut: set[State] = set()  # expanded at the depth limit: not gone on from
-        for state in self.system.initial():
+        for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
         if any(self._goes_on(state) for state in self._cut):
             raise Stopped(Why.DEPTH)
@@ -76,10 +76,12 @@ class DepthFirst(Search):
         return path_of(self.system, states) if states else None
 
     def _explore_from(self, initial: State) -> None:
-        if initial in self._store or initial in self._outside:
-            return
         self._looking_at = initial
-        if not self._meet(initial, self.claims.initial):
+        if initial in self._store or initial in self._outside:  # a step has led there
+            self.found(self.claims.initial(initial), lambda: Path(initial))
+        else:
+            self._meet(initial, self.claims.initial)
+        if initial in self._outside:
             return
         self.result.initial += 1
         pending = [self._expand(initial)]
@@ -119,7 +121,7 @@ class DepthFirst(Search):
         self._shortest[number] = len(self._trail)
         if self.limits.depth is not None and len(self._trail) >= self.limits.depth:
             self._cut.add(state)
-            return iter(())
+            return (step for step in steps if not self.system.within(step.target))  # only judged
         self._cut.discard(state)
         return iter(steps)
 

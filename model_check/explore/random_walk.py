@@ -84,7 +84,7 @@ class RandomWalks(Search):
         self._taken = []
         if state not in self._seen:
             self._enter(state)
-            self._found(self.claims.initial(state))
+        self._found(self.claims.initial(state))  # also if a step has led there before
         if not self._seen[state]:
             return
         for _ in range(self.length):

@@ -191,6 +191,8 @@ class _Reader:
 
     def of_fold(self, e: n.Fold, scope: Locals) -> Change:
         """A comprehension: which bindings there are, and what it makes of each."""
+        if e.default is not None and self.change(e.default, scope):
+            return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
             bindings |= self.change(g.domain, inner)
@@ -219,4 +221,8 @@ class _Reader:
 def _may_fail(e: n.Expr) -> bool:
     """Whether an expression has a part that is a mistake for some values."""
     partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod)
-    return any(isinstance(x, partial) for x in walk.everything_in(e))
+    return any(
+        isinstance(x, partial)
+        or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
+        for x in walk.everything_in(e)
+    )

@@ -251,8 +251,8 @@ class _Replay:
         return shown
 
     def _initial(self, found: Found) -> Cti:
-        assert found.cell.goal is not None
-        for state in self.system.execution.initial():
+        """**Errors** SpecError when ``init`` itself makes a mistake."""
+        for state in list(self.system.execution.initial()):
             behaviour = Behaviour(self._show(state), ())
             try:
                 if not self.system.execution.holds(found.cell.claim, state):

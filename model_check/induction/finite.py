@@ -293,7 +293,7 @@ class Finite:
         """What breaks a cell, right after it was found to fail."""
         true = self.solver.true
         if cell.part is Part.INITIATION or cell.row == self.spec.init.name:
-            return Found(cell, None, self._taken(self.initial()))
+            return Found(cell, None, ())
         before = self.free.read(self.before, true)
         if cell.action is None or cell.part is Part.DEFINED:
             return Found(cell, before, ())

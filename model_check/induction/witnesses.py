@@ -112,6 +112,8 @@ class _Walker:
         return self.wanted <= self.found.fired.keys() or bool(self.found.broken)
 
     def walk(self) -> None:
+        if not self.system.initial():
+            return
         chance = random.Random(0)
         for states, walks in ((LEAST, FEW_WALKS), (STATES, WALKS)):
             self.breadth_first(states)

@@ -124,6 +124,8 @@ class Model:
             object.__setattr__(self, "span", called_from())
         if isinstance(self.fairness, Iterable):
             object.__setattr__(self, "fairness", tuple(self.fairness))
+        if isinstance(self.properties, Iterator):  # would be empty from the second look on
+            object.__setattr__(self, "properties", tuple(self.properties))
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Where an argument of the model is written, or one entry of an argument that is a dict."""

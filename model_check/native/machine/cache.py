@@ -35,6 +35,9 @@ MOST_BYTES = 256 << 20
 ABANDONED_S = 3600.0
 """A temporary file this old belongs to a writer that was killed."""
 
+TEMPORARY = "tmp-ballotproof-"
+"""How its name begins: the folder may hold the temporary files of others too."""
+
 DIGEST = 32
 OBJECT, PROGRAM = ".o", ".program"
 """How the names of entries end, by their kind."""
@@ -109,7 +112,7 @@ class Cache:
             import tempfile  # noqa: PLC0415  # only when something is new
 
             self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-            handle, temporary = tempfile.mkstemp(dir=self.folder)
+            handle, temporary = tempfile.mkstemp(prefix=TEMPORARY, dir=self.folder)
         except OSError:
             return
         try:
@@ -134,7 +137,7 @@ class Cache:
                         at = entry.stat(follow_symlinks=False)
                         if entry.name.endswith((OBJECT, PROGRAM)):
                             entries.append((at.st_mtime, at.st_size, entry.path))
-                        elif entry.name.startswith("tmp") and at.st_mtime < long_ago_s:
+                        elif entry.name.startswith(TEMPORARY) and at.st_mtime < long_ago_s:
                             os.unlink(entry.path)
         except OSError:
             return

@@ -271,3 +271,16 @@ def test_a_sort_is_bounded_by_way_of_constants_or_quorums(law: str, limits: dict
 def test_shipped_proofs_cover_every_network(name: str) -> None:
     text = CliRunner().invoke(main, ["prove", name, "--quiet"]).output
     assert "proved for every size if quorums meet;" in text
+
+
+@pytest.mark.parametrize(
+    "guard",
+    [
+        "max((1 for x in self.inside), default=sum(1 for m in self.network)) == 0",
+        "Ping(n, n) in self.network or max(1 for x in self.inside) == 1",
+    ],
+)
+def test_a_maximum_hides_no_absence(guard) -> None:
+    parts = {"ask": f"require({guard})", "hear": "pass", "enter": EFFECTS[0]}
+    with loaded(HEAD.format(**parts, first=SENT[0], second=SENT[0])) as (model,):
+        assert len(absences(inline(inline_effects(read(model.protocol, model))), ())) == 1

@@ -182,7 +182,7 @@ def test_what_was_not_used_for_longest_goes_first(tmp_path: Path) -> None:
 
 
 def test_files_of_killed_writers_are_removed_in_time(tmp_path: Path) -> None:
-    old, new = tmp_path / "tmpold", tmp_path / "tmpnew"
+    old, new = tmp_path / "tmp-ballotproof-old", tmp_path / "tmp-ballotproof-new"
     for file in (old, new):
         file.write_bytes(b"half")
     os.utime(old, (1_000, 1_000))
@@ -244,3 +244,11 @@ def test_without_the_cache_nothing_is_written(tmp_path: Path) -> None:
     )
     assert run.returncode == 0
     assert not kept.exists()
+
+
+def test_temporary_files_of_others_stay(tmp_path: Path) -> None:
+    theirs = tmp_path / "tmp_notes.txt"
+    theirs.touch()
+    os.utime(theirs, (1_000, 1_000))
+    Cache(tmp_path).put("a", b"code")
+    assert theirs.exists()
