@@ -35,33 +35,26 @@ def allowed_in(module: str) -> set[str]:
 
 
 @cache
-def import_statements(source: str) -> list[tuple[ast.stmt, bool]]:
-    """Each with whether only a type checker reads it."""
-
-    def inside(node: ast.AST, for_types: bool) -> Iterator[tuple[ast.stmt, bool]]:
+def import_statements(source: str) -> list[ast.stmt]:
+    def inside(node: ast.AST) -> Iterator[ast.stmt]:
         if isinstance(node, ast.Import | ast.ImportFrom):
-            yield node, for_types
-        checking = isinstance(node, ast.If) and getattr(node.test, "id", "") == "TYPE_CHECKING"
+            yield node
         for block in ("body", "handlers", "cases", "orelse", "finalbody"):
             for child in getattr(node, block, ()):
-                yield from inside(child, for_types or (checking and block == "body"))
+                yield from inside(child)
 
-    return list(inside(ast.parse(source), False))
+    return list(inside(ast.parse(source)))
 
 
-def imports(
-    source: str, module: str, *, package: bool, types: bool = True
-) -> Iterator[tuple[int, str]]:
+def imports(source: str, module: str, *, package: bool) -> Iterator[tuple[int, str]]:
     """Line and name of all that a module imports of ours, without the leading `ballotproof.`.
 
     A name that a `from` takes is part of the answer, as it may be a module. An absolute import
     is answered as `absolute NAME`.
     """
     here = ["ballotproof", *module.split(".")]
-    for node, for_types in import_statements(source):
+    for node in import_statements(source):
         match node:
-            case _ if for_types and not types:
-                continue
             case ast.Import(names=names):
                 found = [(0, alias.name) for alias in names]
             case ast.ImportFrom(module=base, names=names, level=level):

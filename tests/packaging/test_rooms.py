@@ -21,7 +21,6 @@ ROAD = (
     "backends.z3",
     "engine",
     "answers",
-    "tla",
     "native.machine",
     "native.lower",
     "native.program",
@@ -54,9 +53,8 @@ def room_of(module: str) -> str:
 
 
 @cache
-def arrows(*, types: bool = True) -> dict[str, set[str]]:
-    """Each module of `model_check`, and which others it imports; with `types`, also those that are
-    imported for their types alone."""
+def arrows() -> dict[str, set[str]]:
+    """Each module of `model_check`, and which others it imports, be it for types alone."""
     root = PACKAGE / "model_check"
     files = {
         ".".join(path.relative_to(root).with_suffix("").parts): path for path in root.rglob("*.py")
@@ -68,7 +66,7 @@ def arrows(*, types: bool = True) -> dict[str, set[str]]:
         package = name.endswith("__init__")
         module = name.removesuffix(".__init__")
         taken = set()
-        for _, target in imports(text, f"model_check.{module}", package=package, types=types):
+        for _, target in imports(text, f"model_check.{module}", package=package):
             inside = target.removeprefix("model_check.")
             if inside == target:
                 continue
@@ -102,9 +100,8 @@ def test_the_road_is_all_there() -> None:
 
 
 def test_no_modules_need_each_other() -> None:
-    """Two classes of one room may name each other's types."""
     try:
-        TopologicalSorter(arrows(types=False)).prepare()
+        TopologicalSorter(arrows()).prepare()
     except CycleError as error:
         pytest.fail(" imports ".join(error.args[1]))
 

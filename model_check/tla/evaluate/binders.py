@@ -4,24 +4,22 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .. import syntax as s
 from ..errors import TlaError
 from ..names import Local, Scope
 from .frames import Frame
 from .levels import mentions
+from .reader import Reader
 from .sets import MANY, LazySet
 from .values import function
-
-if TYPE_CHECKING:
-    from .expressions import Expressions
 
 __all__ = ["BINDERS", "bind", "rule_of"]
 
 
 def bind(
-    x: Expressions, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
+    x: Reader, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[tuple[ast.expr, ast.expr]], Scope]:
     """For each bound name or pattern, what is assigned to and the set it runs over; and the scope
     in which the names are known."""
@@ -44,11 +42,11 @@ def bind(
     return found, scope.inside(names)
 
 
-def store_all(x: Expressions, codes: Sequence[str]) -> ast.expr:
+def store_all(x: Reader, codes: Sequence[str]) -> ast.expr:
     return ast.Tuple([x.code.store(c) for c in codes], ast.Store(), **x.code.where)
 
 
-def elements(x: Expressions, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+def elements(x: Reader, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
     """A set to go through: a small constant one in order, so that each run takes the same way; a
     range of numbers need not become one."""
     known = x.known(e, scope)
@@ -62,13 +60,13 @@ def elements(x: Expressions, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
 
 
 def generators(
-    x: Expressions, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
+    x: Reader, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
     found, inside = bind(x, bounds, scope, frame, e)
     return [ast.comprehension(target, over, [], 0) for target, over in found], inside
 
 
-def quantified(x: Expressions, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
+def quantified(x: Reader, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal(e)
     over, inside = generators(x, e.bounds, scope, frame, e)
@@ -76,7 +74,7 @@ def quantified(x: Expressions, e: s.Quantified, scope: Scope, frame: Frame) -> a
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
 
 
-def choose(x: Expressions, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
+def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
     """Of what is chosen, only the ``field`` is used, if there is one."""
     if e.bound.domain is None:
         return x.code.call("anything_else", x.code.constant(f"{e.at.line}:{e.at.column + 1}"))
@@ -88,7 +86,7 @@ def choose(x: Expressions, e: s.Choose, scope: Scope, frame: Frame, field: str =
     return x.code.call("chosen", line, over, test, x.code.constant(field))
 
 
-def predicate(x: Expressions, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+def predicate(x: Reader, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
     """``lambda x: body``, also for a pattern."""
     codes = {name: x.code.fresh(name) for name in bound.names}
     inside = scope.inside({name: Local(code) for name, code in codes.items()})
@@ -96,7 +94,7 @@ def predicate(x: Expressions, bound: s.Bound, body: s.Expr, scope: Scope, frame:
     return x.code.call("spread", test) if bound.tuple else test
 
 
-def filtered(x: Expressions, e: s.Filter, scope: Scope, frame: Frame) -> ast.expr:
+def filtered(x: Reader, e: s.Filter, scope: Scope, frame: Frame) -> ast.expr:
     assert e.bound.domain is not None
     known = x.known(e.bound.domain, scope)
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
@@ -107,13 +105,13 @@ def filtered(x: Expressions, e: s.Filter, scope: Scope, frame: Frame) -> ast.exp
     return x.code.call("set_of", x.code.comprehension(load(x, target.target), [target]))
 
 
-def image(x: Expressions, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
+def image(x: Reader, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
     over, inside = generators(x, e.bounds, scope, frame, e)
     body = x.expression(e.body, inside, frame)
     return x.code.call("set_of", x.code.comprehension(body, over))
 
 
-def function_literal(x: Expressions, e: s.FunctionLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def function_literal(x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame) -> ast.expr:
     """``[x \\in S |-> e]``: a tuple if S is 1..n, which is mostly known beforehand."""
     code = x.code
     known = domain_known(x, e, scope)
@@ -133,7 +131,7 @@ def function_literal(x: Expressions, e: s.FunctionLiteral, scope: Scope, frame: 
     return code.call("function", code.entries(key, body, over))
 
 
-def domain_known(x: Expressions, e: s.FunctionLiteral, scope: Scope) -> Any:
+def domain_known(x: Reader, e: s.FunctionLiteral, scope: Scope) -> Any:
     """The domain, if it is one constant set."""
     if len(e.bounds) != 1 or len(e.bounds[0].names) != 1 or e.bounds[0].domain is None:
         return None
@@ -141,14 +139,14 @@ def domain_known(x: Expressions, e: s.FunctionLiteral, scope: Scope) -> Any:
     return None if known is None else known[0]
 
 
-def load(x: Expressions, target: Any) -> ast.expr:
+def load(x: Reader, target: Any) -> ast.expr:
     if isinstance(target, ast.Tuple):
         return x.code.tuple([load(x, i) for i in target.elts])
     return x.code.name(target.id)
 
 
 def rule_of(
-    x: Expressions, e: s.FunctionLiteral, scope: Scope, frame: Frame
+    x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
 ) -> tuple[ast.expr, ast.expr]:
     """The domain of a function, and what it does with an argument."""
     code = x.code
@@ -175,43 +173,41 @@ def rule_of(
     return parts[0] if len(parts) == 1 else code.call("Products", *parts), code.call("spread", rule)
 
 
-def function_set(x: Expressions, e: s.FunctionSet, scope: Scope, frame: Frame) -> ast.expr:
+def function_set(x: Reader, e: s.FunctionSet, scope: Scope, frame: Frame) -> ast.expr:
     parts = (x.expression(p, scope, frame) for p in (e.domain, e.range))
     return x.code.call("Functions", *parts)
 
 
-def fields(
-    x: Expressions, e: s.RecordLiteral | s.RecordSet, scope: Scope, frame: Frame
-) -> ast.expr:
+def fields(x: Reader, e: s.RecordLiteral | s.RecordSet, scope: Scope, frame: Frame) -> ast.expr:
     keys: list[ast.expr | None] = [x.code.constant(name) for name, _ in e.fields]
     values = [x.expression(value, scope, frame) for _, value in e.fields]
     kind = "Function" if isinstance(e, s.RecordLiteral) else "Records"
     return x.code.call(kind, ast.Dict(keys, values, **x.code.where))
 
 
-def set_literal(x: Expressions, e: s.SetLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def set_literal(x: Reader, e: s.SetLiteral, scope: Scope, frame: Frame) -> ast.expr:
     items = [x.expression(i, scope, frame) for i in e.items]
     return x.code.call("set_of", x.code.tuple(items))
 
 
-def tuple_literal(x: Expressions, e: s.TupleLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def tuple_literal(x: Reader, e: s.TupleLiteral, scope: Scope, frame: Frame) -> ast.expr:
     return x.code.tuple([x.expression(i, scope, frame) for i in e.items])
 
 
-def index(x: Expressions, e: s.Index, scope: Scope, frame: Frame) -> ast.expr:
+def index(x: Reader, e: s.Index, scope: Scope, frame: Frame) -> ast.expr:
     of = x.expression(e.function, scope, frame)
     keys = [x.expression(a, scope, frame) for a in e.args]
     return x.code.call("apply", of, keys[0] if len(keys) == 1 else x.code.tuple(keys))
 
 
-def dot(x: Expressions, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
+def dot(x: Reader, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
     if isinstance(e.record, s.Choose) and x.choices is not None:
         chosen = choose(x, e.record, scope, frame, e.field)
         return x.code.call("apply", chosen, x.code.constant(e.field))
     return x.code.call("apply", x.expression(e.record, scope, frame), x.code.constant(e.field))
 
 
-def excepted(x: Expressions, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
+def excepted(x: Reader, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
     """``[f EXCEPT ![a].b = e]``: one update after the other."""
     found = x.expression(e.function, scope, frame)
     for update in e.updates:
@@ -226,12 +222,12 @@ def excepted(x: Expressions, e: s.Except, scope: Scope, frame: Frame) -> ast.exp
     return found
 
 
-def conditional(x: Expressions, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
+def conditional(x: Reader, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
     test = x.truth(e.test, scope, frame)
     return x.code.conditional(test, *(x.expression(p, scope, frame) for p in (e.then, e.orelse)))
 
 
-def case(x: Expressions, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
+def case(x: Reader, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     found = x.code.call("no_case") if e.other is None else x.expression(e.other, scope, frame)
     for test, value in reversed(e.arms):
         found = x.code.conditional(
@@ -240,11 +236,11 @@ def case(x: Expressions, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     return found
 
 
-def operator(x: Expressions, e: s.Lambda, scope: Scope, frame: Frame) -> ast.expr:
+def operator(x: Reader, e: s.Lambda, scope: Scope, frame: Frame) -> ast.expr:
     return x.function(e, scope, len(e.names), frame)
 
 
-BINDERS: dict[type[Any], Callable[[Expressions, Any, Scope, Frame], ast.expr]] = {
+BINDERS: dict[type[Any], Callable[[Reader, Any, Scope, Frame], ast.expr]] = {
     s.Quantified: quantified,
     s.Choose: choose,
     s.Filter: filtered,

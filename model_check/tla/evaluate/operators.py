@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable
 from functools import reduce
 from operator import or_
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .. import syntax as s
 from ..errors import EvaluationError
@@ -15,6 +15,7 @@ from . import strict
 from .frames import Frame, early
 from .haste import work
 from .natives import REGISTERS, choose
+from .reader import Reader
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .values import (
     Function,
@@ -29,9 +30,6 @@ from .values import (
     same,
     show,
 )
-
-if TYPE_CHECKING:
-    from .expressions import Expressions
 
 __all__ = ["ANY", "BUILT_IN", "HELPERS"]
 
@@ -165,7 +163,7 @@ HELPERS: dict[str, Any] = {
 
 
 # ------------------------------------------------------------------------------------- code
-Make = Callable[["Expressions", s.Apply, Scope, Frame], ast.expr]
+Make = Callable[["Reader", s.Apply, Scope, Frame], ast.expr]
 ELEMENT = s.Apply("the element")
 
 
@@ -177,7 +175,7 @@ def called(name: str) -> Make:
 
 
 def compared(op: Callable[[], ast.cmpop]) -> Make:
-    def make(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+    def make(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
         left, right = (x.number(a, scope, frame) for a in e.args)
         return x.code.compare(left, op(), right)
 
@@ -185,14 +183,14 @@ def compared(op: Callable[[], ast.cmpop]) -> Make:
 
 
 def computed(op: Callable[[], ast.operator]) -> Make:
-    def make(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+    def make(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
         left, right = (x.number(a, scope, frame) for a in e.args)
         return x.code.binary(left, op(), right)
 
     return make
 
 
-def member(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+def member(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     """``x \\in S``, where S need not be made if it says what its elements are."""
     code = x.code
     item, over = e.args
@@ -207,7 +205,7 @@ def member(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     return code.call("member", x.expression(item, scope, frame), x.expression(over, scope, frame))
 
 
-def described(x: Expressions, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
+def described(x: Reader, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
     """What it takes for ELEMENT to be in ``{f \\in [S -> T] : P}`` or ``UNION {[S -> T] : ...}``,
     and in the like: they are types, and far too large to be listed."""
     match e:
@@ -235,21 +233,21 @@ def opposite(make: Make) -> Make:
     return lambda x, e, scope, frame: x.code.unary(ast.Not(), make(x, e, scope, frame))
 
 
-def junction(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+def junction(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     parts = [x.truth(a, scope, frame) for a in e.args]
     return x.code.both(parts) if e.name == "/\\" else x.code.either(parts)
 
 
-def implied(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+def implied(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     left, right = (x.truth(a, scope, frame) for a in e.args)
     return x.code.either([x.code.unary(ast.Not(), left), right])
 
 
-def negated(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+def negated(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     return x.code.unary(ast.Not(), x.truth(e.args[0], scope, frame))
 
 
-def minus(x: Expressions, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+def minus(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
     return x.code.unary(ast.USub(), x.number(e.args[0], scope, frame))
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..evaluate.levels import NEXT, NOW, mentions
@@ -23,11 +22,9 @@ from .code import (
 from .fields import Store
 from .sets import Loops
 from .statements import Assertion, Branch, Draw, Line, Statement, Write, reaches
+from .texts import Texts
 from .types import BOOL, INT, NEVER, Never, Type, beyond, placed
 from .words import attribute
-
-if TYPE_CHECKING:
-    from .expressions import Texts
 
 __all__ = ["Method", "Methods", "enabled"]
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..evaluate.values import in_order
@@ -17,10 +16,8 @@ from ..names import Scope
 from .code import FALSE, OR, Code, compared, joined, negated, number
 from .context import Helper
 from .sets import Loops
+from .texts import Texts
 from .types import BOOL, INT, NEVER, Never, Type, beyond, only, typed
-
-if TYPE_CHECKING:
-    from .expressions import Texts
 
 __all__ = ["chosen", "extreme"]
 

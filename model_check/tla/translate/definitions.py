@@ -8,8 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from dataclasses import replace
 
 from .. import syntax as s
 from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED
@@ -19,15 +18,13 @@ from . import bags
 from .choice import extreme
 from .code import FALSE, TRUE, Code, Table, Thing, mentioned
 from .context import Helper
-from .idioms import bag_operator, extreme_of, summand, uses
+from .idioms import bag_operator, extreme_of, is_recursive, summand, uses
 from .sets import Loops
 from .statements import Order
-from .types import INT, NEVER, Never, Type, beyond, is_open
+from .texts import Recursion, Texts
+from .types import INT, Never, Type, beyond, is_open
 
-if TYPE_CHECKING:
-    from .expressions import Texts
-
-__all__ = ["Recursion", "applied", "folded", "is_recursive", "summed"]
+__all__ = ["applied", "folded", "summed"]
 
 SHORT = 60
 """A local definition with a text up to this length is written out where it is used."""
@@ -36,21 +33,6 @@ MANY_PARTS = 2_000
 multiply with each definition that hands it on."""
 MOST_ROUNDS = 8
 FIRST_DEPTH = 4
-
-
-@dataclass(slots=True)
-class Recursion:
-    """A helper that is being written and may call itself. ``fixed`` are the operators and functions
-    that it is written for; ``types`` those of its other parameters."""
-
-    fixed: dict[str, Meaning]
-    types: dict[str, Type]
-    result: Type = NEVER
-
-    @property
-    def marks(self) -> tuple[str, str]:
-        """What stands for its name and its further parameters until they are known."""
-        return f"\1{id(self)}\1", f"\2{id(self)}\2"
 
 
 def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
@@ -156,21 +138,6 @@ def lifted(
 
 
 # --------------------------------------------------------------------------------- recursion
-def is_recursive(defined: Defined) -> bool:
-    definition = defined.definition
-    found = [defined] if definition.parameters else []
-    for each in found:  # grows while it is read
-        for name in {x.name for x in uses(each.definition.body) if not x.path}:
-            other = each.scope.find(name)
-            if isinstance(other, Defined) and other.scope is defined.scope:
-                if name == definition.name and (each is defined or is_called(each, name)):
-                    return True
-                found += [other] * (other not in found and bool(other.definition.parameters))
-    return False
-
-
-def is_called(by: Defined, name: str) -> bool:
-    return any(x.name == name and x.args for x in uses(by.definition.body))
 
 
 def recursion(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Code:

@@ -1,169 +1,31 @@
-"""Expressions of TLA+ as typed text: names, definitions, records and functions."""
+"""Expressions of TLA+ as typed text: each kind by its rule, here or in the modules beside."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import TlaError
-from ..evaluate.levels import children, mentions
-from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, in_order
-from ..model import Formula, unfold
-from ..names import Defined, Local, Meaning, Native, Scope, Substituted, Variable
+from ..evaluate.values import ModelValue
+from ..names import Defined, Local, Native, Scope, Substituted, Variable
 from . import choice, definitions, operators, sets
-from .code import Code, Table, Thing, mentioned, negated
-from .fields import Fields
-from .library import definition_of
+from .code import Code, Table, Thing, negated
+from .texts import Texts
 from .types import (
     BOOL,
     EMPTY,
     INT,
-    Never,
-    Type,
-    Types,
     beyond,
-    family,
-    is_open,
     only,
-    placed,
     typed,
 )
-from .values import Values
 from .words import attribute
 
-__all__ = ["Texts"]
-
-DEEPEST = 60
-LONGEST = 20_000
-MOST_PARTS = 30_000
-"""Of one claim or conjunct: what is written out in place can double with each definition."""
+__all__ = ["Translator"]
 
 
-class Texts(Values):
-    """``state`` is whose variables are meant: ``self``, ``after``, or ``next`` for the values that
-    an action has given so far, which are ``nexts``; or ``middle`` for those after the first of two
-    actions in a row."""
-
-    def __init__(self, machine: Machine, types: Types, fields: Fields) -> None:
-        super().__init__(types, fields.names)
-        self.names = fields.names
-        self.machine, self.fields = machine, fields
-        self.levels = machine.x.levels
-        self.things: dict[Meaning, Thing] = {}
-        self.state = "self"
-        self.nexts: Mapping[str, Callable[[], Thing]] | None = None
-        self.middle: Mapping[str, Callable[[], Thing]] = {}
-        self.recursions: Mapping[Defined, definitions.Recursion] = {}
-        self.instances: set[Meaning | None] = set()  # bound names that have one value for now
-        self.in_place: set[object] = set()  # definitions that are no helpers
-        self.operators: dict[Defined, Defined] = {}  # of definitions of functions
-        self.asserts: dict[Span, None] = {}  # those that are left out
-        self.spelled: s.Expr | None = None
-        self.work = 0
-        self.notes: set[str] = set()
-
-    @contextmanager
-    def seen(self, state: str) -> Iterator[None]:
-        before, self.state = self.state, state
-        try:
-            yield
-        finally:
-            self.state = before
-
-    def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
-        names = {name: Local(name) for name in things}
-        self.things.update({names[name]: thing for name, thing in things.items()})
-        return scope.inside(names)
-
-    def known(self, e: s.Expr, scope: Scope) -> Value:
-        """The value of a constant expression; None of any other."""
-        return (self.machine.x.known(e, scope) or (None,))[0]
-
-    def opened(self, e: s.Expr, scope: Scope) -> Formula:
-        """What stands behind names without arguments."""
-        for _ in range(DEEPEST):
-            if not isinstance(e, s.Apply) or e.args:
-                break
-            if (inner := unfold(self.levels.find(e, scope)[0], e, scope)) is None:
-                break
-            e, scope = inner
-        return e, scope
-
-    def unfolded(self, e: s.Apply, scope: Scope) -> Formula | None:
-        """What stands behind a name with its arguments, unless it calls itself."""
-        meaning = self.levels.find(e, scope)[0]
-        if isinstance(meaning, Native):
-            meaning = definition_of(e.name, meaning)
-        if isinstance(meaning, Defined) and definitions.is_recursive(meaning):
-            return None
-        if not (isinstance(meaning, Substituted) and e.args):
-            return unfold(meaning, e, scope)
-        inner, args = meaning.expression, [Substituted(a, scope) for a in e.args]
-        if isinstance(inner, s.Lambda):
-            return inner.body, meaning.scope.inside(dict(zip(inner.names, args, strict=True)))
-        assert isinstance(inner, s.Apply)
-        given = {f"{i}": a for i, a in enumerate(args)}
-        return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.inside(given)
-
-    def operated(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
-        given = {f"{i}": x for i, x in enumerate(args)}
-        inside = self.bind(Scope({"op": Substituted(op, scope)}), given)
-        return self.of(s.Apply("op", tuple(map(s.Apply, given))), inside)
-
-    def settled(self) -> None:
-        """**Errors** for what only wider types could have given a meaning."""
-        if self.spelled is not None:
-            with placed(self.spelled):
-                raise beyond("a string as a sequence of letters")
-
-    def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
-        """The value that a constant expression has in this model."""
-        if self.levels.of(e, scope):
-            return None
-        try:
-            made = self.literal(self.machine.value(e, scope))
-        except TlaError:
-            return None
-        self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
-        return made
-
-    # ------------------------------------------------------------------------- expressions
-    def of(self, e: s.Expr, scope: Scope) -> Thing:
-        with placed(e):
-            self.work += 1
-            if self.work > MOST_PARTS:
-                raise beyond("an expression that is very long when it is written out")
-            try:
-                made = self.written(e, scope)
-            except Never:
-                if self.spelling:
-                    self.spelling, self.spelled = False, e
-                raise
-            except TlaError:
-                if found := self.fixed(e, scope):
-                    return found
-                raise
-            if isinstance(made, Table):
-                return made
-            if len(made.text) > LONGEST:
-                raise beyond("an expression that is very long when it is written out")
-            if made.value is None and made.type != BOOL and not self.levels.of(e, scope):
-                value = self.known(e, scope)
-                return replace(made, value=value) if isinstance(value, int | frozenset) else made
-            return made
-
-    def code(self, e: s.Expr, scope: Scope) -> Code:
-        with placed(e):
-            return self.plain(self.of(e, scope))
-
-    def test(self, e: s.Expr, scope: Scope) -> Code:
-        return self.present(self.code(e, scope))
-
+class Translator(Texts):
     def written(self, e: s.Expr, scope: Scope) -> Thing:
         match e:
             case s.Number(value) | s.String(value):
@@ -253,29 +115,6 @@ class Texts(Values):
             self.of(e.function, scope), self.key([self.code(x, scope) for x in e.args])
         )
 
-    def domains(self, e: s.Expr, scope: Scope) -> tuple[Code, ...]:
-        """The domain of a function, as the factors of a product."""
-        inner, around = self.opened(e, scope)
-        if isinstance(inner, s.Apply) and inner.name == "\\X":
-            return tuple(self.test(part, around) for part in inner.args)
-        value = self.known(e, scope)
-        kinds = set(map(type, value)) if isinstance(value, frozenset) else set()
-        if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
-            self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
-            return (self.enumeration(value),)
-        return (self.test(e, scope),)
-
-    def enumeration(self, values: frozenset[Value]) -> Code:
-        """Names and numbers, as the processes of a PlusCal algorithm are."""
-        lessons = self.types.lessons
-        sorts = [sort for sort in map(self.types.sort_of, values) if sort]
-        if sorts or values & lessons.nones:
-            lessons.nones -= values
-            lessons.no_nones |= values
-            raise self.types.no_sort(*sorts)
-        self.types.join(*[typed("label", x) for x in values])
-        return self.set_of([self.label(x) for x in in_order(values)])
-
     def function(self, e: s.FunctionLiteral, scope: Scope) -> Table:
         first, state = e.bounds[0], self.state
         names = [name for bound in e.bounds for name in bound.names]
@@ -309,7 +148,6 @@ class Texts(Values):
             return self.either(self.inside(key, self.domain(f)), lambda: made, lambda: f)
         return made
 
-    # ------------------------------------------------------------------------------- names
     def applied(self, e: s.Apply, scope: Scope) -> Thing:
         meaning, _ = self.levels.find(e, scope)
         match meaning:
@@ -349,93 +187,3 @@ class Texts(Values):
             if only(self.element(made)).kind in ("int", "sort", "label"):
                 return self.constant(e.name, made.type, value)
         return made
-
-    def variable(self, name: str, keys: tuple[str, ...] = (), depth: int = 0) -> Thing:
-        state = self.state
-        if state in ("next", "middle"):
-            given = self.nexts if state == "next" else self.middle
-            if not given or name not in given:
-                raise beyond("a variable that is read before it has a value")
-            with self.seen("self"):
-                return given[name]()
-        text = f"{state}.{name}" + (f"[{', '.join(keys)}]" if keys else "")
-        if depth == len(self.fields.keys[name]):
-            type_ = self.types.join(self.fields.types[name])
-            return self.narrowed(
-                Code(text, type_, how=("field", text), loose=self.fields.is_set(name, self.types))
-            )
-        domains = self.fields.keys[name][depth]
-
-        def entry(key: Code) -> Thing:
-            with self.seen(state):
-                return self.variable(name, (*keys, *self.keyed(key, domains)), depth + 1)
-
-        return Table(domains, entry, ("field", text))
-
-    def keyed(self, key: Code, domains: Sequence[Code]) -> Iterator[str]:
-        for part, over in zip(self.parts(key, len(domains)), domains, strict=True):
-            of = self.element(over)
-            inner = self.unboxed(self.plain(part), family(only(of)))
-            if self.types.join(inner.type, of) != self.types.join(of):
-                raise Never
-            yield self.widened(inner, of).text
-
-    # ------------------------------------------------------------------------- definitions
-
-    def block(
-        self, e: s.Expr, scope: Scope, result: Type | None = None, *, tables: bool = False
-    ) -> tuple[list[str], Thing]:
-        """The statements that return the value of an expression, and that value. A function is
-        returned as text if a type of ``result`` is given; with ``tables``, if its domain varies."""
-        named: list[tuple[str, str]] = []
-        while isinstance(e, s.Let):
-            scope = self.let(e, scope, named)
-            e = e.body
-        made = self.of(e, scope)
-        if result is not None:
-            made = self.firm(made)
-            made = self.widened(made, self.types.join(made.type, result))
-        elif tables and isinstance(made, Table) and any(x.value is None for x in made.domains):
-            made = self.plain(made)
-        lines = returning(made) if isinstance(made, Code) else []
-        for name, text in reversed(named):
-            if mentioned(name, "\n".join(lines)):
-                lines.insert(0, f"{name} = {text}")
-        return lines, made
-
-    def let(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
-        """The scope of its body. What surely has a value gets a name; the rest is written out."""
-        for definition in e.definitions:
-            inner, body, risks = scope.inside({}), definition.body, self.risks
-            inner.names[definition.name] = Defined(definition, inner)
-            if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                with suppress(Never, TlaError):
-                    made = self.of(body, scope)
-                    plain = isinstance(made, Code) and self.risks == risks
-                    if plain and not is_primed(e, definition.name):
-                        inner = self.bind(
-                            scope,
-                            {definition.name: self.named(definition.name, self.plain(made), named)},
-                        )
-            scope = inner
-        return scope
-
-    def named(self, wanted: str, made: Code, named: list[tuple[str, str]]) -> Code:
-        if made.loose or made.yes or made.text.isidentifier() or is_open(made.type):
-            return made
-        name = self.local(wanted, made.type)
-        named.append((name.text, made.text))
-        return name
-
-
-def is_primed(e: s.Expr, name: str) -> bool:
-    if isinstance(e, s.Apply) and e.name in ("'", "UNCHANGED"):
-        return bool(mentions(e, name))
-    return any(is_primed(inner, name) for inner, _ in children(e))
-
-
-def returning(made: Code) -> list[str]:
-    if made.how[:1] != ("if",) or len(made.text) < 80:
-        return [f"return {made.text}"]
-    _, test, a, b = made.how
-    return [f"if {test.text}:", *(f"    {line}" for line in returning(a)), *returning(b)]

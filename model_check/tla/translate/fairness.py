@@ -18,10 +18,10 @@ from ..model import Claim
 from ..names import Scope, Substituted
 from ..temporal import Reader
 from .actions import Method, Methods
-from .expressions import Texts
 from .protocol import Protocol
 from .sets import Loops
 from .statements import writes
+from .texts import Texts
 from .types import Never, Type, beyond
 from .words import attribute
 

@@ -1,50 +1,20 @@
-"""Variables as fields: their types, and the statements that give them a value.
+"""Variables as fields: the statements that give them a value.
 
 A function whose domain is a fixed set of names is a ``Map``. Any other is a value like the rest.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial, reduce
-from typing import TYPE_CHECKING
 
 from . import bags
 from .code import FALSE, TRUE, Code, Table, Thing, joined, mentioned, number
 from .statements import Branch, Statement, Write
-from .types import NEVER, Again, Type, Types, only
+from .texts import Fields, Texts
+from .types import Again, Type, only
 
-if TYPE_CHECKING:
-    from .expressions import Texts
-
-__all__ = ["Fields", "Store"]
-
-
-@dataclass(slots=True)
-class Fields:
-    """The type of each variable. Of a ``Map`` it is that of the entries, and ``keys`` has the
-    domains of each function, one inside the other."""
-
-    names: list[str]
-    padded: bool = False  # entries beyond a domain are blank: first values differ
-    types: dict[str, Type] = field(default_factory=dict)
-    keys: dict[str, list[tuple[Code, ...]]] = field(default_factory=dict)
-
-    def signature(self, name: str, t: Texts) -> str:
-        """The same for fields that hold the same values in the same way; empty if unknown."""
-        overs = [x for xs in self.keys.get(name, ()) for x in xs]
-        if name not in self.types or any(x.how != ("all",) for x in overs):
-            return ""
-        return str(
-            ([x.text for x in overs], t.types.text(self.types[name]), self.is_set(name, t.types))
-        )
-
-    def is_set(self, name: str, types: Types) -> bool:
-        """Whether a variable is a ``Set``: of records, which come and go one by one."""
-        form = only(self.types.get(name, NEVER))
-        if form.kind != "set" or self.keys.get(name) or name in types.lessons.whole:
-            return False
-        return {f.kind for f in form.of} == {"record"}
+__all__ = ["Store"]
 
 
 @dataclass(slots=True)

@@ -17,7 +17,7 @@ from ..evaluate.machine import Machine
 from ..evaluate.values import Value, function
 from ..names import Constant, Defined, Substituted
 
-__all__ = ["bag_operator", "extreme_of", "summand", "uses"]
+__all__ = ["bag_operator", "extreme_of", "is_recursive", "summand", "uses"]
 
 NUMBERS = (-1, 0, 1, 2, 7)
 SETS = [
@@ -139,3 +139,20 @@ def summand(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
         case _:
             pass
     return None
+
+
+def is_recursive(defined: Defined) -> bool:
+    definition = defined.definition
+    found = [defined] if definition.parameters else []
+    for each in found:  # grows while it is read
+        for name in {x.name for x in uses(each.definition.body) if not x.path}:
+            other = each.scope.find(name)
+            if isinstance(other, Defined) and other.scope is defined.scope:
+                if name == definition.name and (each is defined or is_called(each, name)):
+                    return True
+                found += [other] * (other not in found and bool(other.definition.parameters))
+    return False
+
+
+def is_called(by: Defined, name: str) -> bool:
+    return any(x.name == name and x.args for x in uses(by.definition.body))

@@ -20,12 +20,12 @@ from ..model import Formula, Model
 from ..names import Defined, Scope
 from .claims import Claims
 from .code import mentioned
-from .expressions import Texts
+from .expressions import Translator
 from .fairness import Fairness
-from .fields import Fields
 from .layout import laid_out
 from .protocol import Protocol
 from .refinement import Abstract, abstract_of, refine
+from .texts import Fields
 from .trial import NOT_COMPARED, Rejected, Trial, tried
 from .types import (
     Again,
@@ -107,7 +107,7 @@ class _Writer:
         defined = [d.name for module in root.library.read.values() for d in module.definitions]
         self.types = Types(lessons, [*defined, *machine.names])
         self.fields = Fields([attribute(name) for name in machine.names])
-        self.t = Texts(machine, self.types, self.fields)
+        self.t = Translator(machine, self.types, self.fields)
         self.abstracts: dict[tuple[str, s.Expr], Abstract | None] = {}
         self.others: dict[Protocol, str] = {}  # the classes that are refined, and by which claim
         given = [
@@ -128,7 +128,7 @@ class _Writer:
         for _ in range(MOST_ROUNDS):
             before = self.types.changes
             self.types.names, self.others = {self: self.name}, {}
-            self.t = Texts(self.machine, self.types, self.fields)
+            self.t = Translator(self.machine, self.types, self.fields)
             self.protocol = Protocol(self.name, self.root.module.comment, self.t)
             self.protocol.behave(initial, self.model.next, cuts)
             if self.types.changes == before:

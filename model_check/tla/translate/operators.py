@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..names import Scope, Substituted
@@ -27,10 +26,8 @@ from .code import (
     plus,
 )
 from .library import definition_of
+from .texts import Texts
 from .types import BOOL, EMPTY, INT, Form, Never, beyond, only, typed
-
-if TYPE_CHECKING:
-    from .expressions import Texts
 
 __all__ = ["applied", "unchanged"]
 

@@ -12,9 +12,9 @@ from ..model import Formula
 from ..names import Defined
 from .actions import Method, Methods
 from .code import mentioned
-from .expressions import Texts
 from .layout import laid_out
 from .statements import Order
+from .texts import Texts
 from .types import Again, Type
 from .words import attribute, cleaned, commented, docstring, remark
 

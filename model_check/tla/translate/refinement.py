@@ -10,10 +10,11 @@ from ..model import Claim, Formula
 from ..modules import Root
 from ..names import Defined, Scope, Variable
 from ..temporal import Reader
-from .expressions import Texts
+from .expressions import Translator
 from .fairness import watched
-from .fields import Fields, Store
+from .fields import Store
 from .protocol import Protocol
+from .texts import Fields, Texts
 from .types import beyond
 from .words import attribute
 
@@ -83,7 +84,7 @@ def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
 def refine(protocol: Protocol, abstract: Abstract, claim: str) -> tuple[Protocol, str]:
     """The other class, and the name of the method that has been added to this one."""
     t, module = protocol.t, abstract.module
-    texts = Texts(t.machine, t.types, abstract.fields)
+    texts = Translator(t.machine, t.types, abstract.fields)
     texts.constants, texts.notes = t.constants, t.notes
     wanted = "Abstract" * (module.name in t.types.defined) + module.name
     other = Protocol(t.types.name(id(abstract), wanted), module.comment, texts)

@@ -5,17 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..evaluate.sets import Integers, Subsets
 from ..evaluate.values import in_order
 from ..names import Native, Scope
 from .code import FALSE, OR, TRUE, Code, Table, Thing, compared, joined, negated, number, plus
+from .texts import Texts
 from .types import BOOL, INT, Form, Never, beyond, family, is_open, only, typed
-
-if TYPE_CHECKING:
-    from .expressions import Texts
 
 __all__ = ["Loops", "belongs", "bound", "is_described", "within"]
 
