@@ -29,7 +29,7 @@ from .search import measured
 __all__ = ["by_function", "by_thread"]
 
 PARTS = {
-    "actions": r"act_.*|taken",
+    "actions": r"act_.*|taken|listed",
     "packing and hashing": r"run|expanded|grouped|moving|recorded|ordered|pack|unpack|kept",
     "looking up and storing": r"insert|doubtful",
     "renewing the table": r"rehash|thaw|empty|sort",

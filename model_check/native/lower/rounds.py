@@ -113,7 +113,7 @@ def _each_in_list(
     f: Writer, shape: ListShape, lanes: Sequence[Term], visit: Callable[[Val], None], copies: bool
 ) -> None:
     at = _in_memory(f, (*lanes, Const(0)))
-    place = f.fresh("k").text
+    place = f.fresh("u").text  # it counts alike in all states: see ..machine.vectors
     once = isinstance(shape.sort, BagSort) and not copies
     last = tuple(f.assigned(Const(0), "c") for _ in shape.groups if once)
     f.line(f"{place} = {at}")

@@ -242,16 +242,22 @@ class Compiled:
         if kept is None:
             from .emit import to_llvm  # noqa: PLC0415  # only when there is something to translate
 
+            source, given = self._source, None
+            if not (quick or self._checked):
+                from .abreast import abreast  # noqa: PLC0415
+
+                source, given = abreast(source)
             if not quick:
                 for x in TUNED.findall(self._source):
                     self._translated.pop(x, None)
             text = to_llvm(
-                self._source.replace("\nTUNED = 1\n", "\nTUNED = 0\n") if quick else self._source,
+                source.replace("\nTUNED = 1\n", "\nTUNED = 0\n") if quick else source,
                 functions,
                 checked=self._checked,
                 inlined=SWITCHES,
                 apart=LOOPS,
-                known=self._translated,
+                given=given,
+                known=None if given else self._translated,
             )
             engine, code = objects.machine_code(text, quick=quick)
             self._cache.put(name, code)

@@ -29,7 +29,7 @@ PASSES: tuple[Callable[[Any], None], ...] = (
 """What pays for programs of this kind: they run as fast as with all that LLVM does at level 2, and
 are compiled in a third of the time."""
 
-TRANSLATOR = ("emit.py", "assembly.py", "interface.py", Path(__file__).name)
+TRANSLATOR = ("emit.py", "assembly.py", "abreast.py", "vectors.py", "interface.py", "objects.py")
 """The modules that decide what code a program becomes."""
 
 

@@ -6,7 +6,8 @@ which makes the size of a group a matter of speed alone. A group in which someth
 which has too many successors, is tried again at half its size, down to one state.
 
 Scratch memory has, for each state of the group, its words (OLDS), its place in the level (PLACES),
-and a word (STEPS) that says whether it has a step.
+a count of its records (STEPS), and a bit that says whether it has a step (ENABLED). The columns are
+for :mod:`..machine.abreast`.
 """
 
 from __future__ import annotations
@@ -15,10 +16,12 @@ from collections.abc import Callable
 
 from . import insertion
 
-__all__ = ["EXPANSION", "constants"]
+__all__ = ["EXPANSION", "constants", "in_columns"]
 
 GROUP = 64
-"""States in a group at most."""
+"""States in a group at most: each has a bit of a word."""
+MOST_COLUMNS = 24
+"""States of more words are never taken abreast."""
 CROWD = 1 << 10
 """A group has room for so many successors, or for those of one state."""
 
@@ -39,11 +42,21 @@ def constants(
         "STEPS": scratch(GROUP + 1),
         "THOROUGH": scratch(GROUP),
         "BEGINS": scratch(crowd + 1),
+        "ENABLED": scratch(1),
+        "TALLY": scratch(3),
+        "ABREAST": 0,
+        "OLD_COLUMNS": scratch(GROUP * words),
+        "NEW_COLUMNS": scratch((crowd + 8) * (words + 1)) if words <= MOST_COLUMNS else 0,
         "MOVES": scratch(crowd),
         "ORDER": scratch(crowd),
         "MADE": scratch(crowd * record),
         "OUT": scratch((crowd + successors) * words),
     }
+
+
+def in_columns(words: int) -> str:
+    stores = [f"    sto(p, j + {k} * GROUP, ld(p, i + {k}))" for k in range(words)]
+    return "\n".join(["def in_columns(p, i, j):", *stores[:MOST_COLUMNS], "    return 0"])
 
 
 EXPANSION = '''
@@ -55,8 +68,9 @@ def grouped(src, src_par, meta, i, stop, tmp):
         prefetch(src, (start + i + GROUP) * WIDTH >> 3)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
+        if ABREAST:
+            in_columns(tmp, OLDS + n * W, OLD_COLUMNS + n)
         sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
-        sto(tmp, STEPS + n, 0)
         if STILL:
             sto(tmp, THOROUGH + n, still(tmp, OLDS + n * W, tmp) != 1)
         n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
@@ -78,14 +92,23 @@ def taken(a, n, cnt, tmp):
                 sto(tmp, BEGINS + x, 0)
                 x = x - 1
             return min(e, CROWD + 1)
-        enabled = enabled + (e > o)
+        enabled = enabled | (e > o) << j
         o = e
         x = (o - OUT) * ONE_OF_W >> 32
         j = j + 1
     sto(tmp, BEGINS + x, 0)
-    sto(cnt, a, ld(cnt, a) + x)
-    sto(cnt, NA + a, ld(cnt, NA + a) + enabled)
+    count_steps(a, x, wmul(enabled, 1), cnt, tmp)
     return x
+
+def count_steps(a, x, enabled, cnt, tmp):
+    sto(cnt, a, ld(cnt, a) + x)
+    sto(cnt, NA + a, ld(cnt, NA + a) + popcount(enabled))
+    return sto(tmp, ENABLED, ld(tmp, ENABLED) | enabled)
+
+def listed(a, n, cnt, tmp):
+    """The same, but the answer is how many of the steps are listed in MOVES."""
+    e = taken(a, n, cnt, tmp)
+    return e if e < 0 or e > CROWD else moving(e, tmp)
 
 def moving(end, tmp):
     """List those of so many steps that change their state, each with that state; how many."""
@@ -95,7 +118,6 @@ def moving(end, tmp):
     while x < end:
         j = max(j, ld(tmp, BEGINS + x))
         sto(tmp, BEGINS + x, 0)
-        sto32(tmp, 2 * (STEPS + j) + 1, 1)
         sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
         sto32(tmp, 2 * (MOVES + moves) + 1, j)
         differs = 1 - equal(tmp, OUT + x * W, tmp, OLDS + j * W, W)
@@ -149,21 +171,19 @@ def recorded(a, moves, m, tab, meta, tmp):
 def expanded(n, tab, meta, cnt, tmp):
     """Make the records of a group; how many. COMING says what has stopped it."""
     sto(meta, COMING, IS_EDGE)
+    sto(tmp, ENABLED, 0)
     m = 0
     a = 0
     while a < NA:
-        e = taken(a, n, cnt, tmp)
-        if e < 0 or e > CROWD:
-            return stopped(meta, IS_GROW, e, 0)
-        moves = moving(e, tmp)
-        if m + moves > CROWD:
-            return stopped(meta, IS_GROW, 0, 0)
+        moves = listed(a, n, cnt, tmp)
+        if moves < 0 or m + moves > CROWD:
+            return stopped(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
             m = recorded(a, moves, m, tab, meta, tmp)
         a = a + 1
     j = 0
-    while ld(meta, DEADLOCK) and j < n:
-        if ld(tmp, STEPS + j) == 0:
+    while ld(meta, DEADLOCK) and j < n and popcount(ld(tmp, ENABLED)) < n:
+        if ld(tmp, ENABLED) >> j & 1 == 0:
             r = terminal(tmp, OLDS + j * W, tmp)
             if r != 1:
                 return stopped(meta, IS_STUCK, r, 0)
@@ -273,7 +293,7 @@ def recount(st, par, meta, cnt, tmp, end):
     while i < end:
         n = grouped(st, par, meta, i, i + 1, tmp)
         a = 0
-        while a < NA and taken(a, n, cnt, tmp) >= 0:
+        while a < NA and listed(a, n, cnt, tmp) >= 0:
             a = a + 1
         i = i + 1
     return 0

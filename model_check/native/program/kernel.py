@@ -149,6 +149,8 @@ class _Builder:
         if counted and factors is None and not self.walks:
             tested = most_tested((a.text for a in acts), self.remembered, packing)
             self.whole.append(sorting(tested))
+        if not self.walks:
+            self.whole.append(expansion.in_columns(words))
         constants = {
             "W": words,
             "NA": len(acts),
