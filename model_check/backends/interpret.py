@@ -133,6 +133,11 @@ class Interpreter:
         """The same as it runs: with all its brackets, and without the counters of guards."""
         return self._emitted.text
 
+    @cached_property
+    def inlined(self) -> n.Spec:
+        """The specification with only those helpers that are too large to be expanded."""
+        return inline(self.spec, sparing=True)
+
     def _compiled(self, emitted: Emitted) -> dict[str, Any]:
         """The functions of a module. A helper is a function of the few cells that it is given, so
         one with a loop keeps its latest answers."""
@@ -210,6 +215,10 @@ class Interpreter:
 
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[State]:
+        return list(self._initial_states)
+
+    @cached_property
+    def _initial_states(self) -> Sequence[State]:
         try:
             states = list(dict.fromkeys(self._initial()))
         except Exception as error:
@@ -535,7 +544,7 @@ def _premises(spec: n.Spec) -> dict[str, n.Expr]:
     """The premise of each invariant that has one."""
     found: dict[str, n.Expr] = {}
     for p in spec.of_kind(Kind.INVARIANT):
-        alone = inline(replace(spec, actions=(), properties=(p,), refinements=()))
+        alone = inline(replace(spec, actions=(), properties=(p,), refinements=()), sparing=True)
         condition = premise(alone.properties[0].value)
         if condition is not None:
             found[p.name] = condition

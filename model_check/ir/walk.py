@@ -22,6 +22,7 @@ __all__ = [
     "fields_written",
     "loop_of",
     "map_children",
+    "map_spec",
     "map_statement",
     "names_bound",
     "rewritten",
@@ -136,6 +137,26 @@ def rewritten(f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]) -> t
         return replace(s, body=rewritten(f, s.body)) if isinstance(s, n.Loop) else s
 
     return tuple(made for s in body if (made := f(inside(s))) is not None)
+
+
+def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
+    """The same with ``f`` applied in all parts of a specification; not in those that it refines."""
+
+    def block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
+        return tuple(map_statement(f, s) for s in body)
+
+    def refinement(r: n.Refinement) -> n.Refinement:
+        bindings = tuple(replace(b, value=f(b.value)) for b in r.bindings)
+        return replace(r, bindings=bindings, mapping=tuple((x, f(e)) for x, e in r.mapping))
+
+    return replace(
+        spec,
+        init=replace(spec.init, body=block(spec.init.body)),
+        actions=tuple(replace(x, body=block(x.body)) for x in spec.actions),
+        functions=tuple(replace(x, body=block(x.body)) for x in spec.functions),
+        properties=tuple(replace(x, body=block(x.body)) for x in spec.properties),
+        refinements=tuple(map(refinement, spec.refinements)),
+    )
 
 
 def statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:

@@ -19,7 +19,6 @@ from ..backends.interpret import Interpreter
 from ..explore.claims import Claims
 from ..explore.search import Limits, MistakeFound
 from ..ir import nodes as n
-from ..passes.inline import inline
 from . import driver
 from .lower.bounds import Bounds
 from .lower.flow import kinds_of
@@ -45,7 +44,7 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
     """
     system = Interpreter(spec, model)
     programs = Programs(system)
-    bounds = Bounds(kinds_of(inline(system.spec)))
+    bounds = Bounds(kinds_of(system.inlined))
     sample(system, bounds)
     bounds.level()
     selected = None if model.properties is None else set(model.properties)

@@ -22,57 +22,118 @@ Meaning = Mapping[str, n.Expr]
 OWN: Meaning = {}
 """The names of the text that is expanded, which stand for themselves and are apart already."""
 
+LARGE = 1_000
+"""Helpers may be spared in an action or claim that would come to more nodes than this."""
+SMALL = 60
+"""But none of fewer nodes, where a loop counts as two thirds of them."""
 
-def inline(spec: n.Spec) -> n.Spec:
+
+def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
     """Expand every helper that is called for its value.
 
     **In** a specification after :func:`~.inline_effects.inline_effects`. **Out** no helper and no
-    Call; a property is one Return, its locals Bind, its branches If and its loops Fold. **Keeps**
-    the meaning of actions and properties, and that arguments are evaluated once; spans.
+    Call; a property is one Return, its locals Bind, its branches If and its loops Fold. With
+    ``sparing``, calls stay where the text would grow very long, and their helpers are one Return
+    too. **Keeps** the meaning of actions and properties, their premises, and that arguments are
+    evaluated once; spans.
     """
-    functions = {f.name: f for f in spec.functions}
+    helpers = _Helpers(spec, sparing)
     return replace(
         spec,
-        init=_action(spec.init, functions),
-        actions=tuple(_action(a, functions) for a in spec.actions),
-        functions=(),
-        properties=tuple(_property(p, functions) for p in spec.properties),
-        refinements=tuple(_refinement(r, functions) for r in spec.refinements),
+        init=_action(spec.init, helpers),
+        actions=tuple(_action(a, helpers) for a in spec.actions),
+        properties=tuple(_property(p, helpers) for p in spec.properties),
+        refinements=tuple(_refinement(r, helpers) for r in spec.refinements),
+        functions=tuple(_function(helpers.functions[x], helpers) for x in helpers.spared),
     )
 
 
-def _action(a: n.Action, functions: Mapping[str, n.Function]) -> n.Action:
-    if not functions:
+class _Helpers:
+    """The helpers of a specification, and what they come to."""
+
+    def __init__(self, spec: n.Spec, sparing: bool) -> None:
+        self.functions = {f.name: f for f in spec.functions}
+        self.sparing = sparing
+        self.spared: list[str] = []  # grows while it is read
+        self._sizes: dict[str, tuple[int, int]] = {}
+
+    def sizes(self, body: Block) -> tuple[int, int]:
+        """The nodes of a block with all helpers expanded, and its weight with the small ones."""
+        whole, weight = 0, SMALL * any(isinstance(s, n.Loop) for s in walk.statements_in(body))
+        for e in walk.everything_in(body):
+            nodes, its = self.of(e.function) if isinstance(e, n.Call) else (1, 1)
+            whole += nodes
+            weight += 2 * SMALL // 3 if isinstance(e, n.Fold) or its >= SMALL else its
+        return whole, weight
+
+    def of(self, name: str) -> tuple[int, int]:
+        if name not in self._sizes:
+            self._sizes[name] = self.sizes(self.functions[name].body)
+        return self._sizes[name]
+
+    def expander(self, body: Block, used: Iterable[str]) -> _Expander:
+        return _Expander(self, used, self.sparing and self.sizes(body)[0] > LARGE)
+
+
+def _action(a: n.Action, helpers: _Helpers) -> n.Action:
+    if not helpers.functions:
         return a
     used = {p.name for p in a.parameters}.union(walk.names_bound(a.body), walk.variables(a.body))
-    expander = _Expander(functions, used)
+    expander = helpers.expander(a.body, used)
     return replace(
         a, body=tuple(walk.map_statement(lambda e: expander.expr(e, OWN), s) for s in a.body)
     )
 
 
-def _property(p: n.Property, functions: Mapping[str, n.Function]) -> n.Property:
+def _property(p: n.Property, helpers: _Helpers) -> n.Property:
     parameters = {x.name: n.Var(x.name, x.sort, span=x.span) for x in p.parameters}
-    value = _Expander(functions, parameters).block(p.body, parameters, p.result)
+    expander = helpers.expander(p.body, parameters)
+    value = expander.block(p.body, parameters, p.result)
+    if expander.sparing and p.kind is n.PropertyKind.INVARIANT:
+        value = expander.opened(value)
     return replace(p, body=(n.Return(value, span=value.span),))
 
 
-def _refinement(r: n.Refinement, functions: Mapping[str, n.Function]) -> n.Refinement:
+def _function(f: n.Function, helpers: _Helpers) -> n.Function:
+    assert f.result is not None
+    parameters = {x: n.Var(x, sort, span=f.span) for x, sort in f.parameters}
+    value = _Expander(helpers, parameters, sparing=True).block(f.body, parameters, f.result)
+    return replace(f, body=(n.Return(value, span=value.span),))
+
+
+def _refinement(r: n.Refinement, helpers: _Helpers) -> n.Refinement:
     values = [n.Let(name, value) for name, value in r.mapping]
     body = (*r.bindings, *values)
-    expander = _Expander(functions, {*walk.names_bound(body), *walk.variables(body)})
+    expander = helpers.expander(body, {*walk.names_bound(body), *walk.variables(body)})
     return replace(
         r,
-        abstract=inline(r.abstract),
+        abstract=inline(r.abstract, sparing=helpers.sparing),
         bindings=tuple(replace(b, value=expander.expr(b.value, OWN)) for b in r.bindings),
         mapping=tuple((name, expander.expr(value, OWN)) for name, value in r.mapping),
     )
 
 
 class _Expander:
-    def __init__(self, functions: Mapping[str, n.Function], used: Iterable[str]) -> None:
-        self.functions = functions
+    def __init__(self, helpers: _Helpers, used: Iterable[str], sparing: bool) -> None:
+        self.helpers = helpers
         self.names = Names(used)
+        self.sparing = sparing
+
+    def opened(self, e: n.Expr) -> n.Expr:
+        """A claim without calls where :func:`~.premise.premise` looks."""
+        match e:
+            case n.Call():
+                return self.opened(self.call(e, e.args))
+            case n.Fold(op=n.Op.ALL) | n.Bind():
+                return replace(e, body=self.opened(e.body))
+            case n.Implies():
+                return replace(e, right=self.opened(e.right))
+            case n.And():
+                return walk.map_children(self.opened, e)
+            case n.If():
+                return replace(e, then=self.opened(e.then), orelse=self.opened(e.orelse))
+            case _:
+                return e
 
     # ------------------------------------------------------------------------- expressions
     def expr(self, e: n.Expr, meaning: Meaning) -> n.Expr:
@@ -84,7 +145,12 @@ class _Expander:
                     return e
                 return n.Var(new.name, e.sort, span=e.span) if isinstance(new, n.Var) else new
             case n.Call():
-                return self.call(e, tuple(self.expr(a, meaning) for a in e.args))
+                args = tuple(self.expr(a, meaning) for a in e.args)
+                if not self.sparing or self.helpers.of(e.function)[1] < SMALL:
+                    return self.call(e, args)
+                if e.function not in self.helpers.spared:
+                    self.helpers.spared.append(e.function)
+                return replace(e, args=args)
             case n.Fold():
                 return self.fold(e, meaning)
             case n.MapOf():
@@ -117,7 +183,7 @@ class _Expander:
         return replace(e, generators=tuple(generators), body=body, default=default)
 
     def call(self, e: n.Call, args: tuple[n.Expr, ...]) -> n.Expr:
-        function = self.functions[e.function]
+        function = self.helpers.functions[e.function]
         meaning: dict[str, n.Expr] = {}
         given: list[tuple[str, n.Expr]] = []
         for (parameter, _), argument in zip(function.parameters, args, strict=True):

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
-from ballotproof.model_check.native.lower import layout, shapes, write
+from ballotproof.model_check.native.lower import calls, layout, shapes, write
 from ballotproof.model_check.native.search import room
+from ballotproof.model_check.passes import inline
 
 __all__ = ["quickly"]
 
@@ -19,11 +20,16 @@ LINES = (150, 150, 0)
 def quickly(seed: int) -> Iterator[None]:
     """Small specifications take the ways that are there for large ones: little is looked at
     beforehand, so that programs turn out too narrow, and of every seventh the words are short and
-    the sets are lists."""
+    the sets are lists. Of two in five, all helpers stay functions, with tiny tables."""
     with ExitStack() as stack:
         stack.enter_context(patch.object(write, "WRITTEN_OUT", LINES[seed % len(LINES)]))
         stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))
+        if seed % 5 < 2:
+            stack.enter_context(patch.multiple(inline, LARGE=0, SMALL=0))
+            stack.enter_context(patch.multiple(calls, TABLE_WORDS=8, FEW=1))
+        if seed % 17 == 3:
+            stack.enter_context(patch.object(room, "LONG", 10))
         yield

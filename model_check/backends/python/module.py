@@ -82,11 +82,13 @@ def _loops(f: n.Function) -> bool:
 class Module(Tables):
     """The functions of one specification."""
 
+    unguarded = False  # whether helpers also run on values that guards exclude
+
     def helper(self, name: str) -> Routine:
         """The function made of a helper, written when it is first called."""
         if name not in self.helpers:
             function = self.spec.function(name)
-            made = Function(self)
+            made = Function(self, unguarded=self.unguarded)
             parameters = [made.bound(x) for x, _ in function.parameters]
             made.comment_declaration(function)
             for s in function.body:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import warnings
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from functools import lru_cache
+from functools import cache, lru_cache
 from types import CodeType
 
 from ...ir import nodes as n
@@ -19,18 +19,23 @@ __all__ = ["Stateless"]
 
 
 class Stateless:
-    """Compiles expressions of one instance, whose helpers are inlined."""
+    """Compiles expressions of one instance, whose helpers read no state."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
-        bare = replace(spec, fields=(), actions=(), functions=(), properties=(), refinements=())
+        bare = replace(spec, fields=(), actions=(), properties=(), refinements=())
         self._module = Module(bare, codec, Cells(bare, codec))
+        self._module.unguarded = True
         self._globals = {name: getattr(prelude, name) for name in prelude.__all__}
 
     def function(self, e: n.Expr, variables: Sequence[str]) -> Callable[..., Value]:
         """It raises LookupError, ValueError or ZeroDivisionError where there is no value."""
         made = Function(self._module, unguarded=True)
-        tables = len(self._module.tables)
+        tables, helpers = len(self._module.tables), len(self._module.helpers)
         text = f"lambda {', '.join(map(made.bound, variables))}: {python(e, made)}"
+        while self._module.blocks:
+            exec(_compiled("\n".join(self._module.blocks.pop()), "exec"), self._globals)
+        for helper in list(self._module.helpers.values())[helpers:]:
+            self._globals[helper.name] = cache(self._globals[helper.name])
         if new := list(self._module.tables.items())[tables:]:
             for name, value in new:
                 self._globals[name] = eval(_compiled(value), self._globals)
@@ -40,7 +45,8 @@ class Stateless:
 
 
 @lru_cache(4096)
-def _compiled(text: str) -> CodeType:
+def _compiled(text: str, mode: str = "eval") -> CodeType:
     """The text is generated, of nothing but the specification."""
     with warnings.catch_warnings(action="ignore", category=SyntaxWarning):
-        return compile(text, "<expression>", "eval")
+        code: CodeType = compile(text, "<expression>", mode)
+    return code

@@ -24,7 +24,10 @@ from ...ir.sorts import (
 from .flow import Kinds
 from .patterns import Patterns
 
-__all__ = ["Bounds", "ELSEWHERE", "OutOfBounds", "observe"]
+__all__ = ["BRIEF", "Bounds", "ELSEWHERE", "OutOfBounds", "observe"]
+
+BRIEF = "lines of a function"
+"""While there is a bound on these, programs are made to compile quickly rather than to run so."""
 
 
 class Bounds:
@@ -63,6 +66,10 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
+    def brevity(self) -> int | None:
+        """The number of the bound :data:`BRIEF`, if it has made the program a slower one."""
+        return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
+
     def set_apart(self, kind: str, sort: Sort) -> str:
         """Give computed values of a sort a place of their own."""
         self.length(f"{kind} {sort}")
@@ -88,6 +95,8 @@ class Bounds:
                 self.low[place] = 2 * self.low[place] - 1
             case "high":
                 self.high[place] = 2 * self.high[place] + 1
+            case "brief":
+                del self.room[place]
             case "pattern":
                 self.patterns.widen(place)
             case _:

@@ -34,12 +34,7 @@ Holder = SeqShape | ListShape
 
 def code_from(holder: Holder, lanes: Sequence[Term]) -> Code:
     """The code of an element whose lanes are given as they are stored: counted from 0."""
-    words = []
-    for group in holder.groups:
-        made: Term = Const(0)
-        for i in group:
-            made = t.bor(t.shift_left(made, Const(holder.of.lanes[i].width)), lanes[i])
-        words.append(made)
+    words = [t.side_by_side((lanes[i], holder.seats[i][1]) for i in g) for g in holder.groups]
     if isinstance(holder, ListShape):
         words[0] = t.bor(Const(holder.top), words[0])
     return tuple(words)

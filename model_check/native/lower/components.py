@@ -11,10 +11,15 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort
 
-__all__ = ["Component", "components_of", "components_read", "components_written"]
+__all__ = ["Component", "components_of", "components_read", "components_written", "is_plain"]
 
 Component = tuple[str, str | None]
 """A field, or the elements of one record class in it: what a property depends on."""
+
+
+def is_plain(r: n.Refinement) -> bool:
+    """Whether a refinement takes all fields as they are."""
+    return all(e == n.Field(f, r.abstract.field(f).sort) for f, e in r.mapping)
 
 
 def components_of(name: str, sort: Sort) -> tuple[Component, ...]:

@@ -22,6 +22,7 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
+from .calls import called
 from .choice import are_equal, chosen, entry_at, key_number, replaced
 from .collections import (
     concatenated,
@@ -67,6 +68,7 @@ class Body(Function):
 
     def value(self, e: n.Expr) -> Val:
         """The value of an expression. What can go wrong in it is written as checks."""
+        self.program.spend(entries=5)
         found = self.beforehand(e)
         if found is not None:
             return found
@@ -180,7 +182,7 @@ class Body(Function):
             case n.Bind():
                 return bound_value(self, e)
             case n.Call():
-                raise InternalError(f"{e.span}: a call that was to be expanded")
+                return called(self, e, partial(Body, self.program, self.layout, self.static))
             case _:
                 assert_never(e)
 

@@ -13,7 +13,7 @@ from .expressions import Body
 from .layout import Layout
 from .static import Static
 from .terms import Const
-from .write import Program, Written, rendered
+from .write import Program, Written, written
 
 __all__ = ["Lowering"]
 
@@ -26,10 +26,10 @@ def _function(
     """A method that writes a function: once more, compact, if that has become too long."""
 
     @wraps(write)
-    def written(self: Lowering, /, *args: P.args, **named: P.kwargs) -> Written:
+    def writing(self: Lowering, /, *args: P.args, **named: P.kwargs) -> Written:
         return self.program.function(lambda: write(self, *args, **named))
 
-    return written
+    return writing
 
 
 class Lowering:
@@ -96,8 +96,8 @@ class Lowering:
             for i, x in enumerate(image):
                 function.line(f"sto(tmp, {at + i}, {t.show(x)})")
         for i in range(len(abstract.spec.actions)):
-            written = abstract.arrival(i)
-            function.line(f"r = {written.name}(tmp, {places[0]}, tmp, {places[1]}, tmp)")
+            arrives = abstract.arrival(i)
+            function.line(f"r = {arrives.name}(tmp, {places[0]}, tmp, {places[1]}, tmp)")
             function.lines += ["if r != 0:", ["return r"]]
         function.line("return 0")
         return self._finished(name, "st, s, out, t, tmp", function)
@@ -131,11 +131,8 @@ class Lowering:
         successors: int = 0,
         constant: int | None = None,
     ) -> Written:
-        body = rendered(function.used_lines())
-        text = "\n".join([f"def {name}({parameters}):", *(line for line, _ in body)])
-        first = body[0][1] if body else None
-        spans = (first, *(span for _, span in body))
-        written = Written(name, text, constant, successors, spans)
+        lines = function.used_lines()
+        made = written(name, parameters, lines, constant=constant, successors=successors)
         if constant is None:
-            self.program.functions.append(written)
-        return written
+            self.program.functions.append(made)
+        return made

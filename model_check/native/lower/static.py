@@ -25,7 +25,7 @@ class Mistake(Exception):
 def can_fail(e: n.Expr) -> bool:
     """Whether evaluating the expression can be a mistake, by its form alone."""
     return any(
-        isinstance(x, n.Unwrap | n.At | n.Slice | n.Without | n.Div | n.Mod)
+        isinstance(x, n.Unwrap | n.At | n.Slice | n.Without | n.Div | n.Mod | n.Call)
         or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
         for x in walk.everything_in(e)
     )

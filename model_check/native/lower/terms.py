@@ -9,7 +9,8 @@ Every value here is a 64-bit integer; truth is 1 and falsity 0. The state lives 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from functools import lru_cache
+from functools import lru_cache, reduce
+from operator import itemgetter
 
 from msgspec import Struct
 
@@ -17,7 +18,7 @@ __all__ = [
     "FALSE", "TRUE", "Bits", "Const", "Name", "Op", "Term", "Test", "add", "band", "bit", "bor",
     "both", "either", "equal", "index", "less", "less_equal", "maximum", "minimum", "multiply",
     "negation", "nonzero", "popcount", "select", "shift_left", "shift_right", "show", "size_of",
-    "subtract", "tested",
+    "side_by_side", "subtract", "tested",
 ]  # fmt: skip
 
 
@@ -207,6 +208,24 @@ def shift_right(a: Term, b: Term) -> Term:
         case _:
             pass
     return Op(">>", (a, b))
+
+
+def side_by_side(parts: Iterable[tuple[Term, int]]) -> Term:
+    """Numbers that do not overlap, each from its offset on. Bits that were neighbours in a word
+    move together."""
+    runs: list[tuple[Term, int]] = []
+    constant = 0
+    for x, at in sorted(parts, key=itemgetter(1)):
+        match x, runs:
+            case Const(value), _:
+                constant |= value << at
+            case Bits(word, offset, width), [*_, (Bits() as low, start)] if (
+                word == low.word and offset - low.offset == at - start == low.width
+            ):
+                runs[-1] = Bits(word, low.offset, low.width + width), start
+            case _:
+                runs.append((x, at))
+    return reduce(bor, (*(shift_left(x, Const(at)) for x, at in runs), Const(constant)))
 
 
 def popcount(a: Term) -> Term:
@@ -399,15 +418,11 @@ def index(table: Name, at: Term) -> Term:
 # ------------------------------------------------------------------------------------- text
 def size_of(t: Term) -> int:
     """A measure of the work to compute a term."""
-    match t:
-        case Const() | Name():
-            return 0
-        case Bits():
-            return 1
-        case Test():
-            return 1 + size_of(t.word)
-        case Op():
-            return 1 + sum(map(size_of, t.args))
+    if type(t) is Op:
+        return 1 + sum(map(size_of, t.args))
+    if type(t) is Test:
+        return 1 + size_of(t.word)
+    return int(type(t) is Bits)
 
 
 def number(value: int) -> str:

@@ -7,7 +7,7 @@ asked for where it happens: the function then returns a negative number, and the
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import field
 from functools import partial
@@ -17,12 +17,13 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, Unsupported
 from ...backends.codec import Codec
 from . import terms as t
-from .bounds import ELSEWHERE, Bounds
+from .bounds import BRIEF, ELSEWHERE, Bounds
 from .layout import Layout
+from .shapes import Shape
 from .terms import FALSE, TRUE, Const, Name, Term
 from .values import Computed, Display, Entries, Known, Optional, Product, Val
 
-__all__ = ["Lines", "MISTAKE", "Program", "TooLong", "Writer", "Written", "render", "rendered"]
+__all__ = ["Lines", "MISTAKE", "Program", "TooLong", "Writer", "Written", "render", "written"]
 
 R = TypeVar("R")
 
@@ -30,13 +31,16 @@ MISTAKE = -1
 """What a function returns when the specification makes a mistake there. ``-2 - k`` says that the
 bound number ``k`` is too narrow."""
 
-MOST_LINES = 40_000
+MOST_LINES = 120_000
 """A longer program is not written, as to compile it would take minutes."""
 
 WRITTEN_OUT = 20_000
 """Choices, loops and quantifiers are written out case by case, which runs fastest; so a few lines
 of a specification can come to very many. A function that comes to more than this is written anew,
 *compact*: with a loop for each of them."""
+
+AT_FIRST = 1_200
+"""The same while the search may still be a short one, which the compiler would outlast."""
 
 ENTRIES = 100
 """So many entries of tables count as a line."""
@@ -72,6 +76,23 @@ class Written:
     successors: int = 0
     spans: tuple[Span | None, ...] = ()
     """What each line of the text is made of."""
+    result: Shape | None = None
+    """What a helper gives."""
+
+
+def written(
+    name: str,
+    parameters: str,
+    lines: Lines,
+    *,
+    constant: int | None = None,
+    successors: int = 0,
+    result: Shape | None = None,
+) -> Written:
+    body = rendered(lines)
+    text = "\n".join([f"def {name}({parameters}):", *(line for line, _ in body)])
+    spans = (body[0][1], *(span for _, span in body))
+    return Written(name, text, constant, successors, spans, result)
 
 
 @dataclass
@@ -84,6 +105,7 @@ class Program:
     bounds: Bounds
     checked: bool = False
     functions: list[Written] = field(default_factory=list)
+    helpers: dict[Hashable, Written] = field(default_factory=dict)
     scratch_words: int = 0
     lines: int = 0
     compact: bool = False
@@ -95,18 +117,31 @@ class Program:
         outer = self.compact, self._left
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
+        helpers, brief = len(self.helpers), BRIEF in self.bounds.room
+        most = min(WRITTEN_OUT, AT_FIRST) if brief else WRITTEN_OUT
         try:
-            self.compact, self._left = False, min(WRITTEN_OUT, 0.8 * MOST_LINES - lines)
+            self.compact, self._left = False, min(most, MOST_LINES / 4 - lines)
             with suppress(TooLong, RecursionError):
-                written = write()
-                if "    " * DEEPEST not in written.text:
-                    return written
-            self.lines, self.scratch_words, self._tables = lines, scratch, tables
+                made = write()
+                if "    " * DEEPEST not in made.text:
+                    return made
+            if brief:
+                self.bounds.number("brief", BRIEF)
+            new = list(self.helpers.values())[helpers:]  # they stay, with what they use
+            self.lines = lines + sum(len(x.spans) for x in new)
+            if not new:
+                self.scratch_words, self._tables = scratch, tables
             del self.functions[functions:]
             self.compact, self._left = True, math.inf
             return write()
         finally:
             self.compact, self._left = outer
+
+    def helper(self, key: Hashable, write: Callable[[], Written]) -> Written:
+        """A function that is written when it is first asked for."""
+        if key not in self.helpers:
+            self.helpers[key] = self.function(write)
+        return self.helpers[key]
 
     def spend(self, lines: float = 0, *, entries: int = 0) -> None:
         """Count work on the function at hand. **Errors** TooLong."""
@@ -132,7 +167,8 @@ class Program:
         for numbers, name in self._tables.items():
             shown = ", ".join(map(t.number, numbers))
             lines.append(f"{name} = ({shown},)")
-        return "\n".join(lines) + "\n\n" + "\n\n".join(f.text for f in self.functions) + "\n"
+        functions = (*self.helpers.values(), *self.functions)
+        return "\n".join(lines) + "\n\n" + "\n\n".join(f.text for f in functions) + "\n"
 
 
 class Writer:
@@ -239,6 +275,8 @@ class Writer:
 
     def assume(self, *facts: Term) -> None:
         """These terms are true from here on."""
+        if not facts:
+            return
         found = set(self.facts)
         work = list(facts)
         while work:

@@ -18,7 +18,7 @@ __all__ = ["abreast", "has_vectors"]
 FEATURES = ("avx512f", "avx512dq", "avx512cd", "avx512bw", "avx512vl")
 ACTION = re.compile(r"^def act_(\d+)\(.*(?:\n .*)*", re.MULTILINE)
 CONSTANT = re.compile(r"^(\w+) = (\d+)$", re.MULTILINE)
-TABLE = re.compile(r"^(T\d+) = (.*)", re.MULTILINE)
+TABLE = re.compile(r"^(T\d+) = \((.*),\)", re.MULTILINE)
 
 
 def has_vectors() -> bool:
@@ -31,7 +31,7 @@ def abreast(source: str) -> tuple[str, dict[str, str]]:
     constants = {name: int(x) for name, x in CONSTANT.findall(source)}
     if not constants.get("NEW_COLUMNS") or not has_vectors():
         return source, {}
-    tables = {name: x.count(",") for name, x in TABLE.findall(source)}
+    tables = {name: [int(x, 0) for x in row.split(",")] for name, row in TABLE.findall(source)}
     given: dict[str, str] = {}
     cases: list[str] = []
     for action in ACTION.finditer(source):

@@ -39,6 +39,7 @@ ZERO = "zeroinitializer"
 ONES = f"<{', '.join(['i1 true'] * LANES)}>"
 COUNTING = f"<{', '.join(f'i64 {i}' for i in range(LANES))}>"
 PRESS, GATHER = "@llvm.x86.avx512.mask.compress.v8i64", "@llvm.x86.avx512.mask.gather.qpq.512"
+PERMUTE = {16: "@llvm.x86.avx512.vpermi2var.hi.512", 64: "@llvm.x86.avx512.vpermi2var.q.512"}
 CALLS = {"min": "smin", "max": "smax", "popcount": "ctpop", "ctz": "cttz"}
 DECLARED = f"""\
 declare {WORDS} @llvm.smin.v8i64({WORDS}, {WORDS})
@@ -46,6 +47,8 @@ declare {WORDS} @llvm.smax.v8i64({WORDS}, {WORDS})
 declare {WORDS} @llvm.ctpop.v8i64({WORDS})
 declare {WORDS} @llvm.cttz.v8i64({WORDS}, i1)
 declare i64 @llvm.vector.reduce.or.v8i64({WORDS})
+declare <32 x i16> {PERMUTE[16]}(<32 x i16>, <32 x i16>, <32 x i16>)
+declare {WORDS} {PERMUTE[64]}({WORDS}, {WORDS}, {WORDS})
 declare {WORDS} {PRESS}({WORDS}, {WORDS}, {BITS})
 declare {WORDS} {GATHER}({WORDS}, ptr, {WORDS}, {BITS}, i32)"""
 
@@ -72,7 +75,7 @@ class Vectors:
     """
 
     def __init__(
-        self, name: str, text: str, constants: Mapping[str, int], tables: Mapping[str, int]
+        self, name: str, text: str, constants: Mapping[str, int], tables: Mapping[str, list[int]]
     ) -> None:
         (definition,) = ast.parse(text).body
         assert isinstance(definition, ast.FunctionDef)
@@ -425,12 +428,33 @@ class Vectors:
                 given = [f"{WORDS} {self.value(a)}" for a in e.args] + ["i1 false"] * (x == "ctz")
                 return pure(f"call {WORDS} @llvm.{CALLS[x]}.v8i64({', '.join(given)})")
             case ast.Subscript(ast.Name(table)):
-                index = f"{WORDS} {self.value(e.slice)}"
-                mask = f"{BITS} " + pure(f"icmp ult {index}, {_all(self.tables[table])}")
-                given = [f"{WORDS} {ZERO}", f"ptr @{table}", index, mask, "i32 8"]
-                return pure(f"call {WORDS} {GATHER}({', '.join(given)})")
+                return self.entry(table, self.value(e.slice))
             case _:
                 raise NotForVectors
+
+    def entry(self, table: str, index: str) -> str:
+        """A small table is permuted in registers: to gather from memory takes far longer."""
+        pure, numbers = self.pure, self.tables[table]
+        if len(numbers) > 64:
+            mask = pure(f"icmp ult {WORDS} {index}, {_all(len(numbers))}")
+            given = f"{WORDS} {ZERO}, ptr @{table}, {WORDS} {index}, {BITS} {mask}, i32 8"
+            return pure(f"call {WORDS} {GATHER}({given})")
+        if all(0 <= x < 1 << 15 for x in numbers):
+            made = self.permuted(numbers, pure(f"bitcast {WORDS} {index} to <32 x i16>"), 16)
+            made = pure(f"bitcast <32 x i16> {made} to {WORDS}")
+            return pure(f"and {WORDS} {made}, {_all((1 << max(numbers).bit_length()) - 1)}")
+        made = self.permuted(numbers, index, 64)
+        for at in range(16, len(numbers), 16):
+            later = pure(f"icmp sge {WORDS} {index}, {_all(at)}")
+            made = self.select(later, self.permuted(numbers[at:], index, 64), made)
+        return made
+
+    def permuted(self, numbers: list[int], index: str, bits: int) -> str:
+        """Entries of as many numbers as two vectors hold."""
+        each = 512 // bits
+        kind, shown = f"<{each} x i{bits}>", [f"i{bits} {x}" for x in numbers + [0] * 2 * each]
+        low, high = (f"{kind} <{', '.join(shown[at : at + each])}>" for at in (0, each))
+        return self.pure(f"call {kind} {PERMUTE[bits]}({low}, {kind} {index}, {high})")
 
 
 def _all(number: int) -> str:

@@ -23,7 +23,7 @@ from ...passes.premise import premise
 from ..lower import marks
 from ..lower.bounds import ELSEWHERE, Bounds
 from ..lower.canonical import canonical
-from ..lower.components import Component, components_read, components_written
+from ..lower.components import Component, components_read, components_written, is_plain
 from ..lower.layout import Layout
 from ..lower.lower import Lowering
 from ..lower.packing import Packing
@@ -73,7 +73,7 @@ def program(
     """The program that searches a model, checking the selected claims, with these bounds; or takes
     random walks.
 
-    **In** a specification without helpers; ``abstract`` has the codec of each refinement. With
+    **In** a specification after ``close``; ``abstract`` has the codec of each refinement. With
     ``symmetry``, states are turned into the representatives of their orbits; ``checked``, it tests
     that what it packs has room; with ``mark``, it keeps marks of so many bytes of longer keys.
     **Errors** Unsupported, with the place and the reason.
@@ -202,7 +202,7 @@ class _Builder:
             self.out.scratch_words,
             saved,
             pending,
-            {f.name: f.spans for f in self.out.functions},
+            {f.name: f.spans for f in (*self.out.helpers.values(), *self.out.functions)},
             factors,
             self.mark,
             counted,
@@ -349,14 +349,16 @@ class _Builder:
                 continue
             # Fields that are taken as they are need the room that they have here, and an action
             # that both have in the same words cannot break the refinement.
-            plain = all(e == n.Field(f, r.abstract.field(f).sort) for f, e in r.mapping)
+            plain = is_plain(r)
             prefix = "" if plain else f"{r.name}:"
             layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
             lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
             written = self.lowering.refinement(f"refine_{r.name}", r, lowering)
             values = [b.value for b in r.bindings] + [e for _, e in r.mapping]
             reads = frozenset().union(*(components_read(e) for e in values))
-            both = (i for i, a in enumerate(self.spec.actions) if plain and a in r.abstract.actions)
+            others = {f.name: f for f in r.abstract.functions}
+            alike = plain and all(others.get(f.name, f) == f for f in self.spec.functions)
+            both = (i for i, a in enumerate(self.spec.actions) if alike and a in r.abstract.actions)
             claims.append(_Claim(written, reads, kept_by=frozenset(both)))
         self.dispatch("steps", "st, s, out, t, a, tmp", "st, s, out, t, tmp", claims)
         lines = ["def still(st, s, tmp):", *self.asking(still, "st, s, tmp"), "    return 1"]

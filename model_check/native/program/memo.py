@@ -16,7 +16,7 @@ __all__ = ["bits_read", "narrow", "remembering"]
 
 PLACES_BITS = 12
 MOST_WORDS = 4
-MOST_SHARE = 0.6
+MOST_SHARE = 0.75
 """Claims that read more of a state than this are seldom asked the same twice."""
 LEAST_TEXT = 300
 """Shorter ones are answered as soon as looked up."""

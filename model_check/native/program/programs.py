@@ -27,7 +27,7 @@ from ...backends.codec import Codec
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
 from ...explore.claims import Claims
-from ...passes.inline import inline
+from ...passes.close import close
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
@@ -250,7 +250,7 @@ def made_program(
     from .kernel import program  # noqa: PLC0415  # only when one is made
 
     return program(
-        inline(system.spec),
+        close(system.inlined),
         system.codec,
         bounds,
         selected_of(claims),

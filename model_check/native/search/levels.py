@@ -131,6 +131,7 @@ class Native(Search):
             if self._narrow_at is not None:
                 for target in targets_of(self.system, self._narrow_at):
                     observe_state(self.system, self.source.bounds, target, met)
+                room.survey_around(self.system, self.source.bounds, self._narrow_at)
             for shard in self.shards:
                 for number in range(max(shard.whole, shard.count - room.SAMPLE), shard.count):
                     for target in targets_of(self.system, self.stored.state(shard, number)):
@@ -177,6 +178,7 @@ class Native(Search):
     def _look_ahead(self) -> None:
         clock = self._start_s, self.limits
         self.reached = Reached.of(self.stored, self.result.levels, self._seen, clock)
+        room.outgrow(self.source.bounds, self.result.levels)
         self._ahead.level(self.shards, self.team, self.budget.left(self._used()), self.archive)
 
     def _level(self) -> bool:

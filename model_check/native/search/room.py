@@ -14,12 +14,26 @@ from ...explore.system import State
 from ..lower.bounds import Bounds, observe
 from .survey import survey
 
-__all__ = ["SAMPLE", "TooNarrow", "cells_of", "observe_state", "sample", "targets_of"]
+__all__ = [
+    "SAMPLE",
+    "TooNarrow",
+    "cells_of",
+    "observe_state",
+    "outgrow",
+    "sample",
+    "survey_around",
+    "targets_of",
+]
 
 SAMPLE = 100
 """So many states from the start, and those on a few random walks, which go deeper."""
 WALKS = 16
 WALK_STEPS = 60
+MOST_STEPS = 20_000
+"""No further walk begins once so many steps were computed."""
+SURVEYED = 150
+LONG = 1_000_000
+"""From so many states on, a search that still grows is worth a program that is written out."""
 
 
 class TooNarrow(Exception):
@@ -28,6 +42,18 @@ class TooNarrow(Exception):
     def __init__(self, number: int) -> None:
         super().__init__(number)
         self.number = number
+
+
+def outgrow(bounds: Bounds, levels: list[int]) -> None:
+    """**Errors** TooNarrow, if the search has become too long for a program that is brief."""
+    number = bounds.brevity()
+    if number is not None and sum(levels) >= LONG and levels[-1] >= max(levels):
+        raise TooNarrow(number)
+
+
+def survey_around(system: Interpreter, bounds: Bounds, state: State) -> None:
+    """Make room for what is computed where the search has found too little."""
+    survey(system, bounds, [state, *targets_of(system, state)[:SURVEYED]])
 
 
 def sample(system: Interpreter, bounds: Bounds) -> None:
@@ -42,17 +68,18 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
                 new = [x for x in dict.fromkeys(targets_of(system, state)) if x not in seen]
                 seen.update(new)
                 waiting += new
-        chance = random.Random(0)
+        chance, steps = random.Random(0), 0
         for start in chance.choices(waiting, k=WALKS) if waiting else ():
             state = start
-            for _ in range(WALK_STEPS):
+            for _ in range(WALK_STEPS if steps < MOST_STEPS else 0):
                 targets = targets_of(system, state)
                 if not targets:
                     break
-                state = chance.choice(targets)
+                state, steps = chance.choice(targets), steps + len(targets)
                 observe_state(system, bounds, state, met)
                 waiting.append(state)
-        survey(system, bounds, dict.fromkeys(waiting[-WALKS * WALK_STEPS - SAMPLE :]))
+        last = list(dict.fromkeys(waiting[-WALKS * WALK_STEPS - SAMPLE :]))
+        survey(system, bounds, last[:: 1 + len(last) // SURVEYED])
     except SpecError:
         pass  # the search itself will meet the mistake
 

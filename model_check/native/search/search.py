@@ -22,8 +22,7 @@ from ...explore.search import (
     Limits,
     Report,
 )
-from ...passes.inline import inline
-from ..lower.bounds import Bounds
+from ..lower.bounds import BRIEF, Bounds
 from ..lower.flow import kinds_of
 from ..machine.broken import BoundBroken
 from ..machine.cache import Cache
@@ -62,7 +61,7 @@ def native(
     this engine cannot do; BoundBroken for a program that is wrong.
     """
     programs = Programs(system, kept)
-    bounds = Bounds(kinds_of(inline(system.spec)))
+    bounds = Bounds(kinds_of(system.inlined))
     if not programs.observed(bounds):
         sample(system, bounds)
         bounds.level()
@@ -77,6 +76,8 @@ def native(
             f"{folder} holds the checkpoint of a search already: `ballotproof resume {folder}` "
             "takes it up; or name another directory"
         )
+    if folder is None and make is None and resources.disk is None:  # else it is to be a long one
+        bounds.length(BRIEF)
     if resources.disk is not None:
         try:
             resources.disk.mkdir(parents=True, exist_ok=True)

@@ -19,67 +19,91 @@ from ...backends.interpret import Interpreter
 from ...explore.system import State
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import Sort
-from ...passes.inline import inline
+from ...ir.sorts import (
+    BagSort,
+    IntSort,
+    MapSort,
+    OptionSort,
+    RecordSort,
+    SeqSort,
+    SetSort,
+    Sort,
+    TupleSort,
+    UnionSort,
+)
 from ..lower.bounds import Bounds, observe
+from ..lower.components import is_plain
 
 __all__ = ["survey"]
 
-MANY = 12
-"""With fewer comprehensions that build a collection, and no helper with a loop, it does not pay."""
-
 
 def pays(spec: n.Spec) -> bool:
-    if any(isinstance(x, n.Loop) for f in spec.functions for x in walk.statements_in(f.body)):
-        return True
+    """Whether something is built that needs bounds."""
     bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
     bodies += [p.body for p in spec.properties]
-    found = (e for body in bodies for e in walk.everything_in(body))
-    return sum(isinstance(e, n.Fold) and e.op in (n.Op.SET, n.Op.SEQ) for e in found) >= MANY
+    found = (e for body in bodies for e in walk.everything_in(body) if isinstance(e, n.Fold))
+    built = {e.sort for e in found if e.op in (n.Op.SET, n.Op.SEQ, n.Op.LOOP)}
+    built.update(f.sort for r in spec.refinements for f in r.abstract.fields if not is_plain(r))
+    return any(map(_has_bounds, built))
+
+
+def _has_bounds(sort: Sort) -> bool:
+    match sort:
+        case SetSort() | OptionSort():
+            return _has_bounds(sort.of)
+        case RecordSort():
+            return any(_has_bounds(x) for _, x in sort.fields)
+        case UnionSort():
+            return any(map(_has_bounds, sort.records))
+        case TupleSort():
+            return any(map(_has_bounds, sort.items))
+        case MapSort():
+            return _has_bounds(sort.value)
+        case _:
+            return isinstance(sort, IntSort | SeqSort | BagSort)
 
 
 def survey(system: Interpreter, bounds: Bounds, states: Iterable[State]) -> None:
     """Make room for what the actions and claims compute in these states."""
-    if not pays(system.spec):
+    if not pays(system.inlined):
         return
     names: dict[tuple[str, Sort], str] = {}
 
-    def noted(kind: str, e: n.Expr, sort: Sort) -> n.Expr:
+    def noted(place: str, e: n.Expr, sort: Sort) -> n.Expr:
         return n.Call(
-            names.setdefault((kind, sort), f"noted.{len(names)}"), (e,), sort, span=e.span
+            names.setdefault((place, sort), f"noted.{len(names)}"), (e,), sort, span=e.span
         )
 
     def watched(e: n.Expr) -> n.Expr:
         match e := walk.map_children(watched, e):
             case n.Fold(op=n.Op.LOOP):
-                return replace(e, body=noted("local", e.body, e.sort))
+                return replace(e, body=noted(bounds.set_apart("local", e.sort), e.body, e.sort))
             case n.Fold(op=n.Op.SET | n.Op.SEQ | n.Op.MIN | n.Op.MAX) | n.SetOf() | n.UnionOf():
-                return noted("temporary", e, e.sort)
+                return noted(bounds.set_apart("temporary", e.sort), e, e.sort)
             case _:
                 return e
 
-    def block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
-        return tuple(walk.map_statement(watched, x) for x in body)
+    def mapped(r: n.Refinement) -> n.Refinement:
+        fields = ((x, noted(f"{r.name}:{x}", e, r.abstract.field(x).sort)) for x, e in r.mapping)
+        return replace(r, mapping=tuple(fields))
 
     def note(place: str, sort: Sort, value: Any) -> Any:
         observe(sort, value, place, bounds, system.codec)
         return value
 
-    spec = inline(system.spec)
-    spec = replace(
-        spec,
-        actions=tuple(replace(a, body=block(a.body)) for a in spec.actions),
-        properties=tuple(replace(p, body=block(p.body)) for p in spec.properties),
-    )
+    spec = replace(walk.map_spec(watched, system.inlined), init=system.inlined.init)
+    spec = replace(spec, refinements=tuple(mapped(r) for r in spec.refinements if not is_plain(r)))
     helpers = tuple(
         n.Function(name, (("x", sort),), (n.Return(n.Var("x", sort)),), sort, (), ())
         for (_, sort), name in names.items()
     )
-    twin = Interpreter(replace(spec, functions=helpers), system.model)
-    for (kind, sort), name in names.items():
-        twin.replace_helper(name, cache(partial(note, bounds.set_apart(kind, sort), sort)))
+    twin = Interpreter(replace(spec, functions=(*spec.functions, *helpers)), system.model)
+    for (place, sort), name in names.items():
+        twin.replace_helper(name, cache(partial(note, place, sort)))
     with suppress(SpecError):  # the search itself will meet the mistake
         for state in states:
             twin.broken_invariants(state)
+            for name in twin.refinements:
+                twin.image(name, state)
             for step in twin.successors(state)[:1] if twin.within(state) else ():
                 twin.broken_step_invariants(state, step.target)

@@ -30,7 +30,6 @@ from ...explore.search import (
     Why,
 )
 from ...explore.system import State, Transition
-from ...passes.inline import inline
 from ..lower.bounds import Bounds, OutOfBounds, observe
 from ..lower.flow import kinds_of
 from ..machine.broken import BoundBroken
@@ -88,7 +87,7 @@ def native_walks(
             "the model bounds lengths or integers, which this engine does not ask of every step of "
             "a walk; the interpreter can (--engine interpret)"
         )
-    bounds = Bounds(kinds_of(inline(system.spec)))
+    bounds = Bounds(kinds_of(system.inlined))
     sample(system, bounds)
     bounds.level()
     found: list[Finding] = []
