@@ -94,9 +94,13 @@ def inv_agreement_0(st, s, tmp):
 
 def check(st, s, a, tmp):
     if a == 1:
-        r = inv_promises_truthful_0(st, s, tmp)
-        if r != 1:
-            return r
+        k0 = ~(gather(ld(st, s), 0x7ff87ffffffe0000) << 0)
+        p = 0 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
+        if ld(tmp, p + 0) ^ k0:
+            r = inv_promises_truthful_0(st, s, tmp)
+            if r != 1:
+                return r
+            sto(tmp, p + 0, k0)
         return 1
     if a == 2:
         r = inv_validity_0(st, s, tmp)
@@ -104,8 +108,8 @@ def check(st, s, a, tmp):
             return r
         return 1
     if a == 3:
-        k0 = ~(gather(ld(st, s), 0x7fff800000000000) << 0)
-        p = 0 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
+        k0 = ~(gather(ld(st, s), 0x7ffffffffffe0000) << 0)
+        p = 4096 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
         if ld(tmp, p + 0) ^ k0:
             r = inv_agreement_0(st, s, tmp)
             if r != 1:
@@ -113,10 +117,10 @@ def check(st, s, a, tmp):
             r = inv_validity_0(st, s, tmp)
             if r != 1:
                 return r
+            r = inv_promises_truthful_0(st, s, tmp)
+            if r != 1:
+                return r
             sto(tmp, p + 0, k0)
-        r = inv_promises_truthful_0(st, s, tmp)
-        if r != 1:
-            return r
         return 1
     return 1
 def within(st, s, tmp):

@@ -36,10 +36,15 @@ PLACES = 10635
 STEPS = 10699
 THOROUGH = 10764
 BEGINS = 10828
-MOVES = 11213
-ORDER = 11597
-MADE = 11981
-OUT = 13133
+ENABLED = 11213
+TALLY = 11214
+ABREAST = 0
+OLD_COLUMNS = 11217
+NEW_COLUMNS = 11281
+MOVES = 12065
+ORDER = 12449
+MADE = 12833
+OUT = 13985
 NEXT = 0
 END = 1
 FROM = 2
@@ -338,6 +343,9 @@ def all_steps(st, s, out, t, tmp):
         return r
     return 1
 def canonical(st, s, tmp):
+    return 0
+def in_columns(p, i, j):
+    sto(p, j + 0 * GROUP, ld(p, i + 0))
     return 0
 NARROWED = 0
 
@@ -894,8 +902,9 @@ def grouped(src, src_par, meta, i, stop, tmp):
         prefetch(src, (start + i + GROUP) * WIDTH >> 3)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
+        if ABREAST:
+            in_columns(tmp, OLDS + n * W, OLD_COLUMNS + n)
         sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
-        sto(tmp, STEPS + n, 0)
         if STILL:
             sto(tmp, THOROUGH + n, still(tmp, OLDS + n * W, tmp) != 1)
         n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
@@ -917,14 +926,23 @@ def taken(a, n, cnt, tmp):
                 sto(tmp, BEGINS + x, 0)
                 x = x - 1
             return min(e, CROWD + 1)
-        enabled = enabled + (e > o)
+        enabled = enabled | (e > o) << j
         o = e
         x = (o - OUT) * ONE_OF_W >> 32
         j = j + 1
     sto(tmp, BEGINS + x, 0)
-    sto(cnt, a, ld(cnt, a) + x)
-    sto(cnt, NA + a, ld(cnt, NA + a) + enabled)
+    count_steps(a, x, wmul(enabled, 1), cnt, tmp)
     return x
+
+def count_steps(a, x, enabled, cnt, tmp):
+    sto(cnt, a, ld(cnt, a) + x)
+    sto(cnt, NA + a, ld(cnt, NA + a) + popcount(enabled))
+    return sto(tmp, ENABLED, ld(tmp, ENABLED) | enabled)
+
+def listed(a, n, cnt, tmp):
+    """The same, but the answer is how many of the steps are listed in MOVES."""
+    e = taken(a, n, cnt, tmp)
+    return e if e < 0 or e > CROWD else moving(e, tmp)
 
 def moving(end, tmp):
     """List those of so many steps that change their state, each with that state; how many."""
@@ -934,7 +952,6 @@ def moving(end, tmp):
     while x < end:
         j = max(j, ld(tmp, BEGINS + x))
         sto(tmp, BEGINS + x, 0)
-        sto32(tmp, 2 * (STEPS + j) + 1, 1)
         sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
         sto32(tmp, 2 * (MOVES + moves) + 1, j)
         differs = 1 - equal(tmp, OUT + x * W, tmp, OLDS + j * W, W)
@@ -988,21 +1005,19 @@ def recorded(a, moves, m, tab, meta, tmp):
 def expanded(n, tab, meta, cnt, tmp):
     """Make the records of a group; how many. COMING says what has stopped it."""
     sto(meta, COMING, IS_EDGE)
+    sto(tmp, ENABLED, 0)
     m = 0
     a = 0
     while a < NA:
-        e = taken(a, n, cnt, tmp)
-        if e < 0 or e > CROWD:
-            return stopped(meta, IS_GROW, e, 0)
-        moves = moving(e, tmp)
-        if m + moves > CROWD:
-            return stopped(meta, IS_GROW, 0, 0)
+        moves = listed(a, n, cnt, tmp)
+        if moves < 0 or m + moves > CROWD:
+            return stopped(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
             m = recorded(a, moves, m, tab, meta, tmp)
         a = a + 1
     j = 0
-    while ld(meta, DEADLOCK) and j < n:
-        if ld(tmp, STEPS + j) == 0:
+    while ld(meta, DEADLOCK) and j < n and popcount(ld(tmp, ENABLED)) < n:
+        if ld(tmp, ENABLED) >> j & 1 == 0:
             r = terminal(tmp, OLDS + j * W, tmp)
             if r != 1:
                 return stopped(meta, IS_STUCK, r, 0)
@@ -1112,7 +1127,7 @@ def recount(st, par, meta, cnt, tmp, end):
     while i < end:
         n = grouped(st, par, meta, i, i + 1, tmp)
         a = 0
-        while a < NA and taken(a, n, cnt, tmp) >= 0:
+        while a < NA and listed(a, n, cnt, tmp) >= 0:
             a = a + 1
         i = i + 1
     return 0
