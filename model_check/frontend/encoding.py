@@ -28,9 +28,12 @@ def wrongly_encoded(file: str) -> SpecError | None:
     with suppress(SyntaxError):  # it names no encoding that there is, or the first lines are wrong
         encoding, _ = tokenize.detect_encoding(io.BytesIO(data).readline)
     at = _undecodable(data, encoding)
-    if b"\0" in data:
+    if b"\0" in data[:4]:
         at, likely, found = 0, "utf-16", "it seems to be in UTF-16"
         advice = "save the file as UTF-8"
+    elif b"\0" in data:
+        at, likely, found = data.index(0), encoding, "it has a NUL byte, which no source may have"
+        advice = "remove that byte"
     elif at is None:
         return None
     elif _undecodable(data, "utf-8") is None:

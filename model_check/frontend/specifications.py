@@ -104,6 +104,7 @@ def files_in(name: str, suffix: str = ".py") -> list[Path]:
         name = glob.escape(name) + f"/**/*{suffix}" * Path(name).is_dir()
     found = sorted(map(Path, glob.glob(name, recursive=True)))
     found = [f for f in found if ".toolbox" in name or ".toolbox/" not in f.as_posix()]
+    found = [f for f in found if not f.is_dir()]
     installed = set() if "site-packages" in name else {"site-packages"}
     return [f for f in found if f.suffix == suffix and installed.isdisjoint(f.parts)]
 

@@ -9,6 +9,7 @@ import ast
 import inspect
 import re
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from difflib import SequenceMatcher
 from inspect import get_annotations
 from pathlib import Path
@@ -117,7 +118,11 @@ def _named_beside(name: str, file: Path) -> bool:
     """Whether another file of the folder names an attribute so: a variant may, or a test."""
     call = re.compile(rb"\.%s\b" % name.encode())
     others = [other for other in file.parent.glob("*.py") if other != file]
-    return any(call.search(other.read_bytes()) for other in others[:MOST_FILES])
+    for other in others[:MOST_FILES]:
+        with suppress(OSError):  # a folder, an editor's lock, somebody else's
+            if call.search(other.read_bytes()):
+                return True
+    return False
 
 
 def _parts(tree: ast.Module) -> Iterator[Part]:

@@ -6,6 +6,7 @@ A log that says such a thing is no log of this specification, whatever its serve
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator, Sequence
 from enum import Enum
 from types import NoneType, UnionType
@@ -159,5 +160,7 @@ def _shown(said: Any) -> str:
             return "an object"
         case list():
             return "a list"
+        case str() if not said.isidentifier() or said in ("null", "true", "false"):
+            return json.dumps(said, ensure_ascii=False)  # "3" is not 3, and a space can be seen
         case _:
             return str(said)

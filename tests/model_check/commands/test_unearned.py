@@ -42,3 +42,14 @@ def test_the_headline_says_why_nothing_is_broken(tmp_path, more, command, code, 
     result = CliRunner().invoke(main, [*command.split(), str(file)])
     assert (result.exit_code, "holds" in result.output) == (code, False)
     assert said in result.output
+
+
+def test_what_only_looks_like_a_python_file_beside_it(tmp_path, monkeypatch):
+    """Files beside a protocol are searched for callers; a folder there was an internal error."""
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "raft.py").mkdir()
+    (tmp_path / ".#lamp.py").symlink_to("the lock of an editor")
+    uncalled = "    def dim(self) -> None: self.on = False"
+    (tmp_path / "lamp.py").write_text(TEXT.format(uncalled), encoding="utf-8")
+    result = CliRunner().invoke(main, ["ci", ".", "--strict"])
+    assert (result.exit_code, "dim() is called by nobody" in result.output) == (15, True)

@@ -42,6 +42,13 @@ def test_a_code_page(written: str, tmp_path: Path) -> None:
     assert [f.model.protocol.__name__ for f in find(str(file))] == ["Light"]
 
 
+def test_a_stray_nul_is_not_taken_for_utf_16(tmp_path: Path) -> None:
+    file = tmp_path / "stray.py"
+    file.write_bytes(b"# one\n# t\0wo\n")
+    with pytest.raises(SpecError, match=r"stray\.py:2:4: .* a NUL byte"):
+        find(str(file))
+
+
 def test_utf_16(tmp_path: Path) -> None:
     file = tmp_path / "wide.py"
     file.write_text(TEXT, encoding="utf-16")

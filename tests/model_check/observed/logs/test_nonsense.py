@@ -56,5 +56,6 @@ def test_a_value_of_several_kinds() -> None:
         "x is a Role, not LEADR; there are FOLLOWER, CANDIDATE, LEADER"
     ]
     assert list(nonsense(True, int, "x")) == ["x is a whole number, not true"]
+    assert list(nonsense("3", int, "x")) == ['x is a whole number, not "3"']
     assert list(nonsense([1], tuple[int, int], "x")) == ["x has 2 elements, not 1"]
     assert list(nonsense([1, "a"], tuple[int, ...], "x")) == ["x[2] is a whole number, not a"]
