@@ -24,6 +24,7 @@ WALKS_EXPORTED = ("walks", "rehash")
 EXPORTED = (
     "run", "accept", "rehash", "recount", "deal", "canonical", "mark", "sift", "settle",
     "summed", "hand", "collect", "freeze", "thaw", "home", "empty", "sort", "widen", "adopt",
+    "highest",
 )  # fmt: skip
 
 FIRST = ("run", "rehash", "recount", "canonical")

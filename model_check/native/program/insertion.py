@@ -52,8 +52,8 @@ def stored_as(st, n, rec, k):
 def store(rec, k, st, n, more, fresh):
     return put(rec, k, st, n * STRIDE)
 
-def adopt(p, states, st, first, tmp):
-    \"\"\"Store so many states, given as words, from a number on; 0, or why one has no room.\"\"\"
+def adopt(p, states, st, tmp):
+    \"\"\"Store so many states, given as words; 0, or why one has no room.\"\"\"
     n = 0
     while n < states:
         canonical(p, n * W, tmp)
@@ -61,7 +61,7 @@ def adopt(p, states, st, first, tmp):
         if r != 0:
             return r
         pack(p, n * W, tmp, KEY)
-        put(tmp, KEY, st, (first + n) * STRIDE)
+        put(tmp, KEY, st, n * STRIDE)
         n = n + 1
     return 0
 
@@ -323,10 +323,10 @@ def collect(st, par, act, tab, meta, cnt, box, sent, more, tmp):
         other = other + 1
     return status
 
-def deal(st, par, act, first, end, start, peer, peers, was, now, to, to_par, to_act, meta, tmp):
+def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts, last, meta, tmp):
     """Give a shard those of another's states, from first to end, that belong to it under another
     division. start is the first number of their level; was and now say for each place in the
-    level before and in this one which place it has after that."""
+    level before and in this one which place it has after that. Actions are known of the last."""
     of = ld(meta, SHARDS)
     me = ld(meta, SHARD)
     count = ld(meta, COUNT)
@@ -334,14 +334,15 @@ def deal(st, par, act, first, end, start, peer, peers, was, now, to, to_par, to_
     while first < end:
         if owner_of(tmp, KEY, hash_stored(st, first, tmp), of, meta, tmp) == me:
             carry(st, first, to, count, tmp)
-            st8(to_act, count - ld(meta, FROM), ld8(act, first - start))
+            position = count - ld(meta, FROM)
+            if last:
+                st8(acts, position, ld8(act, first - start))
             w = ld32(par, first)
-            if w < 0:
-                sto32(to_par, count, ld32(was, w + 2147483648) - 2147483648)
-            else:
-                sto32(to_par, count, ld32(was, w))
-                inside = inside + 1
-            sto32(now, (first - start) * peers + peer, (count - ld(meta, FROM)) * of + me)
+            if peers * of > 1:
+                w = ld32(was, w & 2147483647) | w & -2147483648
+                sto32(now, (first - start) * peers + peer, position * of + me)
+            sto32(pars, count, w)
+            inside = inside + (w >= 0)
             count = count + 1
         first = first + 1
     sto(meta, COUNT, count)

@@ -43,4 +43,17 @@ def rank_of(words: Sequence[int], masks: tuple[int, ...]) -> int:
 def ranking(masks: tuple[int, ...]) -> str:
     """The same in a program."""
     terms = [f"popcount(ld(p, i + {w}) & {mask:#x})" for w, mask in enumerate(masks) if mask]
-    return f"RANKED = {int(bool(masks))}\n\ndef rank(p, i):\n    return {' + '.join(terms) or 0}\n"
+    head = f"RANKED = {int(bool(masks))}\n\ndef rank(p, i):\n    return {' + '.join(terms) or 0}\n"
+    return head + HIGHEST * bool(masks)
+
+
+HIGHEST = """
+def highest(st, first, end, tmp):
+    most = 0
+    while first < end:
+        fetch(st, first * STRIDE, tmp, KEY)
+        unpack(tmp, KEY, tmp, OLD)
+        most = max(most, rank(tmp, OLD))
+        first = first + 1
+    return most
+"""

@@ -18,17 +18,29 @@ SORTED = 150_000
 """Nor one of fewer in all worth sorting."""
 
 
+def _highest(shard: Shard) -> int:
+    highest, parts = shard.code.function("highest"), shard.parts(0, shard.count)
+    return max((highest(keys, *span, shard.scratch) for keys, _, *span in parts), default=0)
+
+
 class Ahead:
-    """Of a search whose states have a rank (:mod:`..program.rank`) if bits are ``counted``."""
+    """Of a search whose states have a rank (:mod:`..program.rank`) if bits are ``counted``.
+
+    One that does not begin with the ``initial`` states asks all that it holds for their ranks.
+    """
 
     def __init__(
-        self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] = ()
+        self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] | None = None
     ) -> None:
-        ranks = {rank_of(words, counted) for words in initial if counted}
+        ranks = {rank_of(words, counted) for words in initial or () if counted}
         self._rank = ranks.pop() if len(ranks) == 1 else None
+        self._unasked = bool(counted) and initial is None
 
     def level(self, shards: list[Shard], team: Team, spare: int, archive: Archive | None) -> None:
         """Begin the next level in all shards at once, each with its share of the spare bytes."""
+        proven = self._rank is not None  # a guess has to last a level before tables are emptied
+        if self._unasked and not any(s.base for s in shards):
+            self._unasked, self._rank = False, max(team.each(_highest, shards))
         if self._rank is not None:
             self._rank += 1
             for shard in shards:
@@ -36,7 +48,7 @@ class Ahead:
         share, large = spare // len(shards), sum(s.size for s in shards) >= SORTED
 
         def ready(shard: Shard) -> None:
-            if self._rank is not None:
+            if proven:
                 shard.sweep()
                 written = archive is not None and archive.written(shard.number) > shard.first
                 fits = 2 * shard.size * (shard.source.stride + 4) <= share

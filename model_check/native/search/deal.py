@@ -1,74 +1,122 @@
-"""The same states divided among another number of shards."""
+"""The same states divided among other shards, some at a time, wherever they are kept."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 from typing import Any
 
-from ..machine.interface import Meta
-from .store import Shard, shards_of
+from ..machine.interface import NEVER, Meta
+from .store import Part, Shard, shards_of
+from .team import Team
 
-__all__ = ["dealt"]
+__all__ = ["Dealer", "dealt"]
+
+TOGETHER = 1 << 13
+"""So many states are worth waking other threads for."""
+
+Edge = Sequence[int]
+"""The number of a state in each shard."""
 
 
 def dealt(
     shards: Sequence[Shard],
-    starts: Sequence[Sequence[int]],
+    starts: Sequence[Edge],
     number: int,
     box: int,
     *,
     halfway: bool = False,
     home: int = 0,
+    team: Team | None = None,
 ) -> tuple[list[Shard], list[list[int]]]:
     """Shards with the same states, level by level, and where the levels begin in them.
 
     The last of the levels has not yet been expanded; ``halfway``, it is the one being reached, and
     the one before is expanded as far as the shards say.
     """
-    assert not any(s.freezer.count for s in shards)
-    first = shards[0]
-    code, source = first.code, first.source
-    made = shards_of(code, source, number, box, first.marks, home)
-    deal = code.function("deal")
-    begin: list[list[int]] = []
-    expanded = [0] * number
-    before: Any = code.memory(1, half=True)  # an initial state comes from no other: 0
-    ends = [*starts[1:], [s.count for s in shards]]
-    for level, end in zip(starts, ends, strict=True):
-        begin.append([s.count for s in made])
-        for shard in made:
-            shard.meta[Meta.FROM] = shard.count
-            shard.make_room(shard.count, sum(end) - sum(level))
-        # States of a level that are expanded come before those that are not.
-        parts = [list(zip(level, end, strict=True))]
-        current = halfway and len(begin) == len(starts) - 1
-        if current:
-            done = [start + int(s.meta[Meta.NEXT]) for s, start in zip(shards, level, strict=True)]
-            parts = [list(zip(level, done, strict=True)), list(zip(done, end, strict=True))]
-        longest = max(e - s for s, e in zip(level, end, strict=True))
-        after = code.memory(max(1, longest * len(shards)), half=True)
-        for part in parts:
-            for old, first_of, (start, stop) in zip(shards, level, part, strict=True):
-                for new in made:
-                    at = int(new.meta[Meta.COUNT] - new.meta[Meta.FROM])
-                    deal(
-                        old.keys, old.parents, old.acts, start, stop, first_of, old.number,
-                        len(shards), before, after, new.keys, new.parents, new.acts, new.meta,
-                        new.scratch,
-                    )  # fmt: skip
-                    if first.marks is not None and level is starts[-1]:
-                        code.function("hand")(
-                            old.keys, start, stop, first_of, old.reached, new.reached, at, new.meta,
-                            new.scratch,
-                        )  # fmt: skip
-            if current and part is parts[0]:
-                expanded = [s.count - int(s.meta[Meta.FROM]) for s in made]
-        before = after
-    for i in range(3 * source.actions):
+    first, team = shards[0], team or Team(1)
+    made = shards_of(first.code, first.source, number, box, first.marks, home)
+    done = [int(s.meta[Meta.NEXT]) for s in shards] if halfway else None
+    begin = Dealer(shards, made, team).deal([*starts, [s.count for s in shards]], done)
+    for i in range(3 * first.source.actions):
         made[0].counts[i] = sum(s.counts[i] for s in shards)
-    for shard, done_of in zip(made, expanded, strict=True):
-        shard.fill()
-        if halfway:
-            shard.meta[Meta.FROM] = begin[-2][shard.number]
-            shard.meta[Meta.NEXT] = done_of
+    team.each(Shard.fill, made)
     return made, begin
+
+
+class Dealer:
+    """Of the states of ``old`` shards to empty ``new`` ones, whose tables it does not fill. Keys
+    come from ``parts``. After each part, ``tidy`` may freeze states or move them to disk."""
+
+    def __init__(
+        self,
+        old: Sequence[Shard],
+        new: Sequence[Shard],
+        team: Team,
+        parts: Callable[[Shard, int, int], Iterator[Part]] = Shard.parts,
+        tidy: Callable[[Dealer], None] = lambda _: None,
+    ) -> None:
+        self._old, self._new, self._team, self._parts, self._tidy = old, new, team, parts, tidy
+        self._code = new[0].code
+        self._alone = len(old) == len(new) == 1  # then every state keeps its place
+        # For each place in the level before and in this one, the new place. Initial states have 0.
+        self._was: Any = None
+        self._now: Any = self._code.memory(1, half=True)
+        self._level: Edge = ()
+        self._begin: list[list[int]] = []
+        self._last = False
+        self.expanded = [0] * len(new)  # so many of the states that each has got
+
+    def deal(self, edges: Sequence[Edge], done: Edge | None) -> list[list[int]]:
+        """Deal the levels between these edges; where they begin now. Of the last but one, only so
+        many states may be ``done``; NEXT then says how many in the new shards."""
+        steps = [edges[0], *edges[-3:]] if self._alone and len(edges) > 3 else edges
+        for i, (level, end) in enumerate(pairwise(steps), start=2 - len(steps)):
+            self._level, self._last = level, i == 0
+            self._begin.append([s.count for s in self._new])
+            longest = 0 if self._alone else max(e - s for s, e in zip(level, end, strict=True))
+            self._was = self._now
+            self._now = self._code.memory(max(1, longest * len(level)), half=True)
+            if done is not None and i == -1:  # states that are expanded come first
+                middle = [s + d for s, d in zip(level, done, strict=True)]
+                self._between(level, middle, expanded=True)
+                for new in self._new:
+                    new.meta[Meta.NEXT] = new.count - self._begin[-1][new.number]
+                self._between(middle, end, expanded=False)
+            else:
+                self._between(level, end, expanded=i < 0)
+        return [list(edge) for edge in edges[:-1]] if self._alone else self._begin
+
+    def used(self) -> int:
+        """Bytes that it holds."""
+        return 4 * (len(self._was) + len(self._now))
+
+    def _between(self, first: Edge, end: Edge, *, expanded: bool) -> None:
+        for old in self._old:
+            at = first[old.number]
+            for part in self._parts(old, at, end[old.number]):
+                self._give(old, part, at - self._level[old.number])
+                at += part[3] - part[2]
+                if expanded:
+                    self.expanded = [s.count for s in self._new]
+                self._tidy(self)
+
+    def _give(self, old: Shard, part: Part, position: int) -> None:
+        keys, parents, first, end = part
+        code, start = self._code, first - position
+
+        def take(new: Shard) -> None:
+            meta, begin = new.meta, self._begin[-1][new.number]
+            new.make_room(new.held, end - first)
+            meta[Meta.FROM], meta[Meta.SETTLED] = begin - new.base, NEVER
+            at = new.count - begin
+            code.function("deal")(
+                keys, parents, old.acts, first, end, start, old.number, len(self._old), self._was,
+                self._now, new.keys, new.parents, new.acts, int(self._last), meta, new.scratch,
+            )  # fmt: skip
+            new.first = begin if self._last else new.count
+            if new.marks is not None and self._last:
+                hand = code.function("hand")
+                hand(keys, first, end, start, old.reached, new.reached, at, meta, new.scratch)
+
+        (self._team if end - first >= TOGETHER else Team(1)).each(take, self._new)

@@ -10,9 +10,10 @@ from __future__ import annotations
 import random
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from .states import States
+from .store import Shard
 
 __all__ = ["home_bits", "deciding"]
 
@@ -28,19 +29,21 @@ MOST_MOVED = 0.75
 Steps = Sequence[tuple[int, int]]
 
 
-def home_bits(states: States, shards: int) -> int:
-    """For the last level of a search whose keys are all in memory; 0 for all bits."""
-    if len(states.starts) < 2:
+def home_bits(
+    states: States, shards: int, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
+) -> int:
+    """By the steps that lead to a level, counted from the end; 0 for all bits."""
+    if len(states.starts) <= -level:
         return 0
     chance, steps = random.Random(0), []
-    for shard, start in zip(states.shards, states.starts[-1], strict=True):
-        level = range(start, shard.count)
-        for number in chance.sample(level, min(len(level), SAMPLE // len(states.shards))):
-            position, at = divmod(shard.parent(number), len(states.shards))
-            before = states.shards[at].key(states.starts[-2][at] + position)
-            steps.append(
-                (int.from_bytes(before, "little"), int.from_bytes(shard.key(number), "little"))
-            )
+    *_, before, starts, ends = [*states.starts, [s.count for s in states.shards]][
+        : level + 1 or None
+    ]
+    for shard, start, end in zip(states.shards, starts, ends, strict=True):
+        for number in chance.sample(range(start, end), min(end - start, SAMPLE // len(starts))):
+            position, at = divmod(shard.parent(number), len(starts))
+            source, target = key(states.shards[at], before[at] + position), key(shard, number)
+            steps.append((int.from_bytes(source, "little"), int.from_bytes(target, "little")))
     return deciding(steps, shards)
 
 

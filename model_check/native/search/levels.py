@@ -41,7 +41,7 @@ from .disk import Disk
 from .home import home_bits
 from .interruption import interruptions
 from .memory import Budget, process_bytes
-from .reached import Reached
+from .reached import Reached, Rewriter
 from .recognise import compare, identity, is_known, program_name
 from .room import TooNarrow, observe_state, targets_of
 from .states import States
@@ -146,9 +146,8 @@ class Native(Search):
             try:
                 if self.resources.resume:
                     self._take_up()
-                else:
-                    if not self._go_on():
-                        self._start()
+                elif not self._go_on():
+                    self._start()
                     self._begin_archive()
                     self._begin_level()
                 while self._level():
@@ -161,7 +160,8 @@ class Native(Search):
                 self.team.close()
                 self._some = self.stored.some()
                 self.result.disk_bytes = self.disk.used_bytes(self.shards)
-                self.disk.close()
+                if self.reached is None or self.reached.disk is not self.disk:
+                    self.disk.close()  # else whoever has run this closes what is reached
 
     def _begin_level(self) -> None:
         result = self.result
@@ -170,14 +170,17 @@ class Native(Search):
         self._inside = sum(s.inside for s in self.shards)
         for shard, start in zip(self.shards, self.starts[-1], strict=True):
             shard.level(start)
-            shard.freezes = self.marks is None and self._divided  # frozen, none is dealt
+            shard.freezes = self.marks is None and self._divided
         self.starts.append([s.count for s in self.shards])
         result.depth = len(result.levels)
         self._look_ahead()
 
-    def _look_ahead(self) -> None:
+    def _note_reached(self) -> None:
         clock = self._start_s, self.limits
-        self.reached = Reached.of(self.stored, self.result.levels, self._seen, clock)
+        self.reached = Reached.of(self.stored, self.disk, self.result.levels, self._seen, clock)
+
+    def _look_ahead(self) -> None:
+        self._note_reached()
         room.outgrow(self.source.bounds, self.result.levels)
         self._ahead.level(self.shards, self.team, self.budget.left(self._used()), self.archive)
 
@@ -315,30 +318,47 @@ class Native(Search):
 
     def _go_on(self) -> bool:
         """Take over what a narrower search has reached, if that can be done."""
-        reached, stored, result = self.reached, self.stored, self.result
+        reached, stored = self.reached, self.stored
         if reached is None:
             return False
-        given = reached.give(stored, self._compile, self.symmetry, self.budget.left(0))
+        self._start_s, self.limits = reached.clock
+        rewriter = Rewriter.of(reached.stored, stored, self._compile, self.symmetry)
+        if rewriter is not None:
+            threads = len(reached.ends)
+            self.result.states, self.result.levels = sum(reached.levels), list(reached.levels)
+            self._divided = threads > 1 and self.result.states >= STATES_TO_DIVIDE
+            if self._divided:  # new keys belong to other shards
+                with reached.disk.refusals():
+                    self._home = home_bits(reached.stored, threads, rewriter.key, -2)
+            stored.shards = shards_of(self.code, self.source, threads, BOX, home=self._home)
+            self.team = Team(self.resources.threads or threads)
+            self._begin_archive()
+            reached.give(stored, rewriter, self.disk, self.budget, self.team)
         self.budget.given_back(reached.used())
-        reached.stored.shards, self.reached = [], None
-        if not given:
+        reached.close()
+        self.reached = None
+        if rewriter is None:
             return False
         self._initially_judged()
         for state in reached.witnesses:
             self.claims.state(state)
             self._seen.append(self.source.layout.pack(stored.whole(state)))
-        self._start_s, self.limits = reached.clock
-        result.levels = reached.levels
-        result.initial, result.states = result.levels[0], sum(result.levels)
-        if (threads := len(self.shards)) > 1:  # new keys belong to other shards
-            self._divided = result.states >= STATES_TO_DIVIDE
-            self._home = home_bits(stored, threads) if self._divided else 0
-            self._deal(threads)
-            self.team = Team(threads)
-        else:
-            self.shards[0].fill()
-        self._prepare(self._pending())
+        self.team.each(Shard.fill, self.shards)
+        self._within_level(reached.levels)
         return True
+
+    def _within_level(self, levels: list[int]) -> None:
+        """Go on where the shards say, which have been filled with levels of these sizes."""
+        result = self.result
+        for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
+            shard.level(start, end, int(shard.meta[Meta.NEXT]))
+        self._prepare(self._pending())
+        result.initial, result.levels = sum(levels[:1]), list(levels)
+        result.depth = len(self.starts) - 1  # as it was when the level began
+        self._inside = sum(levels[: result.depth])
+        self._ahead = Ahead(self.source.counted)
+        self._mark_place()
+        self._note_reached()
 
     def _pending(self) -> int:
         """What has not been seen yet, one bit each."""
@@ -478,15 +498,15 @@ class Native(Search):
             return
         self.team.close()
         pending = self.shards[0].meta[Meta.PENDING]
-        self._deal(threads)
         self.team = Team(threads)
+        self._deal(threads)
         self._prepare(pending)
         self._begin_archive()
 
     def _deal(self, threads: int, *, halfway: bool = False) -> None:
         stored = self.stored
         stored.shards, stored.starts = dealt(
-            stored.shards, stored.starts, threads, BOX, halfway=halfway, home=self._home
+            self.shards, self.starts, threads, BOX, halfway=halfway, home=self._home, team=self.team
         )
 
     # ---------------------------------------------------------------------------- checkpoints
@@ -574,20 +594,11 @@ class Native(Search):
                 shard.counts[i] = count
         wanted = self.resources.threads
         anew = wanted is not None and wanted != number and into_memory
+        self.team = Team(wanted or number)
         if wanted is not None and anew:
             self._deal(wanted, halfway=True)
-        for shard in self.shards:
-            at = int(shard.meta[Meta.NEXT])
-            if not anew:
-                shard.fill()
-            shard.level(self.starts[-2][shard.number], self.starts[-1][shard.number], at)
-        self.team = Team(wanted or len(self.shards))
-        self._prepare(self._pending())
-        self._inside = header.inside
-        result.initial = header.initial
-        result.levels = list(header.levels)
-        # Depth and levels are as they were when the level began.
-        result.depth = len(self.starts) - 1
+        else:
+            self.team.each(Shard.fill, self.shards)
         self._start_s -= header.seconds
         if self.limits.seconds is not None:
             self.limits = replace(self.limits, seconds=self.limits.seconds + header.seconds)
@@ -595,7 +606,7 @@ class Native(Search):
         result.checkpoint = str(archive.folder)
         if anew:
             self._begin_archive()
-        self._mark_place()
+        self._within_level(header.levels)
 
     def _would_fit(self, header: Header) -> bool:
         """Whether the states of a checkpoint fit into memory."""

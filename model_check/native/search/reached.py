@@ -1,11 +1,12 @@
 """What a search has reached when a value finds no room, for the wider search that goes on from it.
 
-That one begins the level anew. All states before keep their numbers and parents, and get new keys.
+That one begins the level anew, or goes on from the checkpoint if the level was taken up from one.
+The states until then get new keys, some at a time; what has no room in memory goes to disk.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from ....spec.lang.errors import InternalError, Unsupported
@@ -14,87 +15,142 @@ from ...explore.search import Limits
 from ...explore.system import State
 from ..machine.interface import Meta
 from ..machine.machine import Code
+from .deal import Dealer
+from .disk import Disk
+from .memory import Budget
 from .room import TooNarrow
 from .states import States
-from .store import WINDOW, Shard, shards_of
+from .store import Part, Shard
+from .team import Team
 
-__all__ = ["Reached"]
+__all__ = ["Reached", "Rewriter"]
 
 WORTH = 100_000
 """Fewer states are found again sooner than a program is made that rewrites them."""
+WINDOW = 1 << 13
+"""States rewritten at once."""
 
 
 @dataclass(frozen=True)
 class Reached:
-    """A search as it was when its last level began."""
+    """A search as it was when its last level began, or was taken up."""
 
     stored: States
+    disk: Disk
     levels: list[int]
-    inside: list[int]
-    counts: list[list[int]]
+    ends: list[int]
+    """For each shard, how many states it had; and how many of the level were ``done``."""
+    done: list[int]
+    acts: list[bytes]
+    counts: list[int]
     witnesses: list[State]
     clock: tuple[float, Limits]
     """When the search began, and its limits as counted from then."""
 
     @classmethod
     def of(
-        cls, stored: States, levels: list[int], seen: list[list[int]], clock: tuple[float, Limits]
+        cls,
+        stored: States,
+        disk: Disk,
+        levels: list[int],
+        seen: list[list[int]],
+        clock: tuple[float, Limits],
     ) -> Reached | None:
         """None where it is not worth keeping."""
-        shards, figures = stored.shards, range(3 * stored.source.actions)
-        if sum(levels) < WORTH:
+        shards, view = stored.shards, stored.code.view
+        if sum(s.inside for s in shards) < WORTH:
             return None
-        counts = [[s.counts[i] for i in figures] for s in shards]
-        witnesses = [stored.unpacked(words) for words in seen]
-        return cls(stored, list(levels), [s.inside for s in shards], counts, witnesses, clock)
+        return cls(
+            stored,
+            disk,
+            list(levels),
+            [s.count for s in shards],
+            [int(s.meta[Meta.NEXT]) for s in shards],
+            [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
+            [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
+            [stored.unpacked(words) for words in seen],
+            clock,
+        )
 
     def used(self) -> int:
         """Bytes that it holds."""
         return sum(s.used() for s in self.stored.shards)
 
-    def give(
-        self, to: States, code: Callable[[str], Code], symmetry: Symmetry | None, spare: int
-    ) -> bool:
-        """Fill as many shards as there were, but not their tables; False if states are not whole in
-        memory, or need more than the spare bytes. **Errors** TooNarrow."""
+    def give(self, to: States, rewriter: Rewriter, disk: Disk, budget: Budget, team: Team) -> None:
+        """Fill empty shards, but not their tables. **Errors** TooNarrow, Stopped."""
+        old, new = self.stored.shards, to.shards
+        if budget.left(new[0].needed(sum(self.ends))) < 0:
+            before = self.used()
+            self.disk.put(old)
+            budget.given_back(before - self.used())
+        for shard, acts in zip(old, self.acts, strict=True):
+            shard.code.view(shard.acts, 0, len(acts))[:] = acts
+
+        def tidy(dealer: Dealer) -> None:
+            for shard, end in zip(new, dealer.expanded, strict=True):
+                if not shard.base:
+                    shard.freezer.freeze(shard.keys, shard.parents, end, len(new))
+            used = sum(s.used() for s in new) + dealer.used()
+            budget.note(used)
+            if budget.left(used) < 0 or any(s.overfull for s in new):
+                disk.put(new)
+
+        dealer = Dealer(old, new, team, rewriter.parts, tidy)
+        with self.disk.refusals():
+            to.starts = dealer.deal([*self.stored.starts, self.ends], self.done)
+        if any(s.base for s in new):
+            disk.put(new)
+        for i, count in enumerate(self.counts):
+            new[0].counts[i] = count
+
+    def close(self) -> None:
+        self.stored.shards = []
+        self.disk.close()
+
+
+class Rewriter:
+    """Of the keys of one search into those of a wider one. **Errors** TooNarrow."""
+
+    def __init__(self, program: Code, scratch_words: int, to: States) -> None:
+        self._to, self._widen = to, program.function("widen")
+        memory, source = to.code.memory, to.source
+        self._words = memory(WINDOW * source.words + 1)
+        self._scratch = memory(scratch_words), memory(source.scratch)
+        self._keys, self._parents = (
+            memory(WINDOW * source.stride // 8 + 2),
+            memory(WINDOW, half=True),
+        )
+
+    @classmethod
+    def of(
+        cls, old: States, to: States, code: Callable[[str], Code], symmetry: Symmetry | None
+    ) -> Rewriter | None:
+        """None if only marks are kept, or two stored states could become one."""
         from ..lower.canonical import is_exact  # noqa: PLC0415  # only when a program is made
         from ..program.widening import widening  # noqa: PLC0415  # likewise
 
-        old, (*starts, ends) = self.stored, self.stored.starts
-        if (
-            any(s.base or s.marks for s in (*old.shards, *to.shards))
-            or 2 * to.shards[0].needed(sum(ends)) > spare  # twice, while they are dealt
-            or not is_exact(symmetry)  # two stored states could become one
-        ):
-            return False
+        if any(s.marks for s in (*old.shards, *to.shards)) or not is_exact(symmetry):
+            return None
         try:
             text, scratch = widening(old.source, to.source)
-            program = code(text)
+            return cls(code(text), scratch, to)
         except Unsupported:
-            return False
-        made = shards_of(to.code, to.source, len(ends), 1)
-        for at, shard in enumerate(made):
-            _rewrite(old.shards[at], shard, ends[at], program, scratch)
-            shard.meta[Meta.INSIDE] = self.inside[at]
-            for i, count in enumerate(self.counts[at]):
-                shard.counts[i] = count
-        to.shards, to.starts = made, starts
-        return True
+            return None
 
+    def parts(self, old: Shard, first: int, end: int) -> Iterator[Part]:
+        """As :meth:`.Shard.parts`."""
+        adopt, view = self._to.code.function("adopt"), self._to.code.view
+        while first < end:
+            keys, parents, start, stop = next(old.parts(first, min(end, first + WINDOW)))
+            some = stop - start
+            failed = self._widen(keys, start, stop, self._words, self._scratch[0])
+            failed = failed or adopt(self._words, some, self._keys, self._scratch[1])
+            if failed:
+                raise TooNarrow(-2 - failed) if failed < -1 else InternalError("no wider state")
+            view(self._parents, 0, 4 * some)[:] = view(parents, 4 * start, 4 * some)
+            yield self._keys, self._parents, 0, some
+            first += some
 
-def _rewrite(old: Shard, new: Shard, states: int, program: Code, scratch_words: int) -> None:
-    widen, adopt, view = program.function("widen"), new.code.function("adopt"), new.code.view
-    words = program.memory(min(states, WINDOW) * new.source.words + 1)
-    scratch = program.memory(scratch_words)
-    new.make_room(states)
-    done = 0
-    while done < states:
-        keys, parents, first, end = next(old.parts(done, min(states, done + WINDOW)))
-        some = end - first
-        failed = widen(keys, first, end, words, scratch)
-        failed = failed or adopt(words, some, new.keys, done, new.scratch)
-        if failed:
-            raise TooNarrow(-2 - failed) if failed < -1 else InternalError("a state cannot widen")
-        with view(parents, 4 * first, 4 * some) as its, view(new.parents, 4 * done, 4 * some) as to:
-            to[:] = its
-        done += some
+    def key(self, old: Shard, number: int) -> bytes:
+        next(self.parts(old, number, number + 1))
+        return bytes(self._to.code.view(self._keys, 0, self._to.source.stride))

@@ -120,27 +120,34 @@ def with_room(
 ) -> Exploration:
     """Search, and go on with wider bounds as often as they are too narrow."""
     reached = None
-    while True:
-        search = (make or Native)(
-            system,
-            claims,
-            limits,
-            report=report,
-            code=code,
-            bounds=bounds,
-            symmetry=symmetry,
-            programs=programs,
-            resources=resources,
-            checked=checked,
-        )
-        search.reached = reached
-        try:
-            return search.run()
-        except BoundBroken as error:
-            raise error.at(search.source.origin(error.line)) from None
-        except TooNarrow as narrow:
-            bounds.widen(narrow.number)
-            resources = replace(resources, resume=False)  # the checkpoint has the old keys
-            reached = search.reached
-            search.observe_last()
-            claims = Claims(system, selected_of(claims), deadlock=claims.deadlock)
+    try:
+        while True:
+            search = (make or Native)(
+                system,
+                claims,
+                limits,
+                report=report,
+                code=code,
+                bounds=bounds,
+                symmetry=symmetry,
+                programs=programs,
+                resources=resources,
+                checked=checked,
+            )
+            search.reached = reached
+            try:
+                return search.run()
+            except BoundBroken as error:
+                raise error.at(search.source.origin(error.line)) from None
+            except TooNarrow as narrow:
+                bounds.widen(narrow.number)
+                resources = replace(resources, resume=False)  # the checkpoint has the old keys
+                search.observe_last()
+                for shard in search.shards:
+                    shard.retire()
+                claims = Claims(system, selected_of(claims), deadlock=claims.deadlock)
+            finally:
+                reached = search.reached
+    finally:
+        if reached is not None:
+            reached.disk.close()

@@ -23,7 +23,7 @@ from ..machine.machine import Code
 from ..program.source import Source
 from .freezer import Freezer
 
-__all__ = ["NEVER", "OUTSIDE", "Shard", "shards_of"]
+__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "shards_of"]
 
 OUTSIDE = 1 << 31
 """Added to the parent of a state outside the constraint, with the sign reversed."""
@@ -45,6 +45,9 @@ BITS = 4
 """So many bits for each candidate tell of most states on disk that they are none."""
 WINDOW = 1 << 16
 """States read from disk at once."""
+
+Part = tuple[Any, Any, int, int]
+"""Some states: keys, parents, and from where to where in these."""
 
 
 class Files(Protocol):
@@ -158,7 +161,11 @@ class Shard:
     def tight(self) -> bool:
         """Whether it is time to make room."""
         margin = 2 * self.source.batch * self.source.successors
-        return self._stale or self.meta[Meta.ROOM] - self.held < margin or self.held > MOST_HELD
+        return self._stale or self.meta[Meta.ROOM] - self.held < margin or self.overfull
+
+    @property
+    def overfull(self) -> bool:
+        return self.held > MOST_HELD
 
     @property
     def batch(self) -> int:
@@ -187,7 +194,7 @@ class Shard:
     def grown(self, most: int, *, early: bool = False) -> bool:
         """Make room for one more batch, using no more than so many bytes; False if that is too
         little. ``early``, for all that the level is likely to bring."""
-        if self.held > MOST_HELD:
+        if self.overfull:
             return False
         states = max(self.held, self._foreseen if early else 0) + self.batch
         needed = states - self.past
@@ -221,8 +228,12 @@ class Shard:
 
     def sweep(self) -> None:
         """Empty the table: no successor will be one of the states so far."""
-        self.past = self.held
-        self.code.function("empty")(self.table, self._buckets)
+        had_all, self.past = not self.past, self.held
+        if had_all:  # a level needs far less
+            self.places = min(self.places, max(2 * STATES, 2 * (self.size + self.batch)))
+            self.fill()
+        else:
+            self.code.function("empty")(self.table, self._buckets)
         self._settle_room()
 
     def sort(self) -> None:
@@ -280,6 +291,10 @@ class Shard:
         self._place_level()
         self.fill()
 
+    def retire(self) -> None:
+        """Give back the table: from now on states are only read."""
+        self.table, self.places = None, 0
+
     def fill(self) -> None:
         """A table of the present size with all states in it that are in memory."""
         self.table = None
@@ -329,9 +344,14 @@ class Shard:
         return self.places // BUCKET + 1
 
     # ----------------------------------------------------------------------------- states
-    def parts(self, first: int, end: int) -> Iterator[tuple[Any, Any, int, int]]:
-        """Some states in memory, frozen or not, part by part: keys, parents, and from where to
-        where in these. A part lasts until the next one is asked for."""
+    def parts(self, first: int, end: int) -> Iterator[Part]:
+        """Some states, whether on disk, frozen or neither. A part lasts until the next one is asked
+        for. **Errors** as :meth:`read`."""
+        while first < min(end, self.base):
+            stop = min(end, self.base, first + self.window)
+            self.read(first, stop, parents=True)
+            yield *self._read, 0, stop - first
+            first = stop
         first, end = first - self.base, end - self.base
         while first < min(end, self.freezer.count):
             keys, parents, states = self.freezer.thawed(self.parents, first, end)
@@ -374,7 +394,7 @@ class Shard:
         return packing.unpack(self.key(number))
 
     def key(self, number: int) -> bytes:
-        """What is kept of a state in memory: its key, or its mark."""
+        """What is kept of a state: its key, or its mark."""
         keys, _, at, _ = next(self.parts(number, number + 1))
         with self.code.view(keys, at * self.source.stride, self.source.stride) as view:
             return bytes(view)
@@ -545,6 +565,8 @@ class Shard:
     def settle(self) -> Status:
         """Judge the candidates that are left."""
         self._bits = None
+        if not self.base:  # it had no state when the others went to disk
+            return Status.EDGE
         status = Status(
             self._settle(self.keys, self.parents, self.acts, self.meta, self.counts, self.scratch)
         )

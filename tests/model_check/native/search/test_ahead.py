@@ -76,7 +76,9 @@ def test_with_checkpoints_and_disk(threads, held, request, tmp_path, monkeypatch
     assert max(swept) > 300
     often = Resources(threads=threads, checkpoint=tmp_path, every_s=0.0)
     explored(PAXOS, often, Limits(states=3_000))
+    swept.clear()
     assert figures(explored(PAXOS, Resources(checkpoint=tmp_path, resume=True))) == whole
+    assert swept or held < 3_000
 
 
 @pytest.mark.parametrize("size", [1, 7, 8, 14, 25])

@@ -8,7 +8,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.search import freezer, levels, reached, search
+from ballotproof.model_check.native.search import freezer, levels, reached, search, store
 from ballotproof.model_check.native.search.search import native
 
 from ....agree.random_specs import from_seed
@@ -22,11 +22,13 @@ from .test_search import Broken, counting, interpreter
 @pytest.fixture
 def rewritten(monkeypatch):
     """Nothing is sampled, and nothing is too little to go on from; the states of each time."""
-    states, rewrite = [], reached._rewrite
+    states, give = [], reached.Reached.give
     monkeypatch.setattr(search, "sample", lambda system, bounds: None)
     monkeypatch.setattr(reached, "WORTH", 1)
     monkeypatch.setattr(reached, "WINDOW", 50)
-    monkeypatch.setattr(reached, "_rewrite", lambda *x: states.append(x[2]) or rewrite(*x))
+    monkeypatch.setattr(
+        reached.Reached, "give", lambda *x: states.append(sum(x[0].ends)) or give(*x)
+    )
     monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 30)
     monkeypatch.setattr(freezer, "FROM_STATES", 0)
     monkeypatch.setattr(freezer, "FROM_BYTES", 0)
@@ -47,6 +49,38 @@ def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
     assert searched(150, checkpoint=tmp_path).states == 150
     assert figures(searched(checkpoint=tmp_path, resume=True)) == figures(whole)
     assert max(rewritten) > 10
+
+
+@pytest.mark.parametrize(("threads", "short_of"), [(1, "numbers"), (2, "numbers"), (2, "bytes")])
+def test_it_starts_once_on_disk_and_in_many_sittings(
+    threads, short_of, request, monkeypatch, tmp_path
+):
+    system = interpreter(counting(2, nodes=2))
+
+    def searched(most=None, **more):
+        resources = Resources(threads=threads, **more)
+        return native(
+            system, Claims(system), Limits(states=most), code=Interpreted, resources=resources
+        )
+
+    whole = figures(searched())
+    request.getfixturevalue("rewritten")
+    given, give = [], reached.Reached.give
+    monkeypatch.setattr(
+        reached.Reached, "give", lambda r, *x: give(r, *x) or given.append(r.stored.shards[0].base)
+    )
+    if short_of == "numbers":
+        monkeypatch.setattr(store, "MOST_HELD", 3)
+    else:
+        monkeypatch.setattr(store.Shard, "needed", lambda *_: 1 << 60)
+    assert figures(searched(disk=tmp_path)) == whole
+    assert any(given)
+    searched(2, checkpoint=tmp_path)
+    monkeypatch.delattr(levels.Native, "_start")
+    for most in (5, 12, 30):
+        assert searched(most, checkpoint=tmp_path, resume=True).states == most
+    assert figures(searched(checkpoint=tmp_path, resume=True)) == whole
+    assert not list(tmp_path.iterdir())
 
 
 def test_a_counterexample_leads_through_rewritten_states(rewritten):
