@@ -5,28 +5,22 @@ a byte-order mark, or the zeros that UTF-16 and UTF-32 have between the letters 
 each format here begins (RFC 4627, section 3). A code page marks nothing, and is never guessed: the
 error names the place and the way out. Lines end as on any system.
 
-:func:`text_of` gives a whole text, :func:`texts_of` one line after the other, and :class:`Objects`
-the JSON objects of a file: one a line, over several lines, or in an array, with a comma too many.
+:func:`text_of` gives a whole text, :func:`texts_of` one line after the other.
 """
 
 from __future__ import annotations
 
 import codecs
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Generic, TypeVar
 
-import msgspec
-
-from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import UsageError
 
 __all__ = [
-    "Objects",
     "decoded",
     "lines_of",
+    "no_text",
     "refuse_large_trace",
     "says_more_often",
     "text_of",
@@ -51,8 +45,6 @@ ZEROS = (
 
 PACKED = ((b"\x1f\x8b", "gzip"), (b"PK\x03\x04", "zip"), (b"BZh", "bzip2"), (b"\xfd7zXZ", "xz"))
 
-MOST_LINES = 100_000
-"""An object over more lines than this has lost its end."""
 
 LARGEST_TRACE = 1 << 30
 """Bytes of a trace, or of the logs of one run together."""
@@ -120,7 +112,7 @@ def decoded(data: bytes, path: Path) -> str:
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
-        raise _no_text(data[: error.start], data[error.start], encoding, path) from None
+        raise no_text(data[: error.start], data[error.start], encoding, path) from None
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
@@ -155,7 +147,7 @@ def texts_of(path: Path) -> Iterator[str]:
             yield line.decode()
         except UnicodeDecodeError as error:
             if line.endswith(b"\n") or error.end < len(line):
-                raise _no_text(
+                raise no_text(
                     line[: error.start], line[error.start], "utf-8", path, number
                 ) from None
             yield line[: error.start].decode()  # cut off within a letter
@@ -172,7 +164,7 @@ def _encoding(start: bytes, path: Path) -> str:
     return next((encoding for where, encoding in ZEROS if where == zeros), "utf-8")
 
 
-def _no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1) -> UsageError:
+def no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1) -> UsageError:
     """``before`` is what precedes the byte, from line ``first`` on."""
     if not encoding.startswith("utf-8"):
         return UsageError(f"{path}: this is no text in {encoding.upper()}, as which it begins")
@@ -186,110 +178,3 @@ def _no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1
 
 
 # ------------------------------------------------------------------------------------- objects
-T = TypeVar("T")
-
-STRING = re.compile(rb'"(?:[^"\\]|\\.)*"?')
-"""A string of JSON, which ends on its line; or what is there of one."""
-
-
-@dataclass(slots=True)
-class Objects(Generic[T]):
-    """The JSON objects of a file, each with the line on which it begins.
-
-    Each is made a ``kind``, by msgspec; ``what`` it is to be, errors say. A program that is killed
-    leaves the beginning of an object. If that is the last of a file, has no end of line, and is cut
-    off and not wrong, it is left out, and ``cut`` is its line once all others have been read.
-
-    **Errors** UsageError, with file and line.
-    """
-
-    path: Path
-    kind: type[T]
-    what: str = "JSON object"
-    cut: int | None = None
-
-    def __iter__(self) -> Iterator[tuple[int, T]]:
-        decode = msgspec.json.Decoder(self.kind).decode
-        lines = enumerate(lines_of(self.path), 1)
-        array = False
-        for number, line in lines:
-            try:
-                found = decode(line)
-            except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
-                pass  # there is more or less than one object here
-            else:
-                yield number, found
-                continue
-            text = line.strip()
-            if text.startswith(b"[") and not array:
-                array, text = True, text[1:]
-            text, depth = self._whole(number, line, text, lines)
-            if depth < 0 and array:
-                array, text = False, text.rstrip(SPACE).removesuffix(b"]")
-            text = text.strip(SPACE)
-            if text:
-                yield from ((number, x) for x in self._several(number, text))
-
-    def _whole(
-        self, number: int, line: bytes, text: bytes, lines: Iterator[tuple[int, bytes]]
-    ) -> tuple[bytes, int]:
-        """The text with the lines that belong to it, and how many brackets it leaves open; nothing
-        if the file is cut off before it ends."""
-        parts, depth = [text], _depth(text)
-        for _ in range(MOST_LINES):
-            if depth <= 0:
-                return b"\n".join(parts), depth
-            following = next(lines, None)
-            if following is None:
-                break
-            line = following[1]
-            parts.append(line)
-            depth += _depth(line)
-        whole = b"\n".join(parts)
-        if line.endswith(b"\n") or not (_truncated(whole) or _truncated(whole + b"0")):
-            raise self._wrong(number, whole, "what begins here has no end")
-        self.cut = number
-        return b"", 0
-
-    def _several(self, number: int, text: bytes) -> list[T]:
-        """The objects of a text that has commas between them."""
-        several: Any = list[self.kind]  # type: ignore[name-defined]  # known when it runs
-        try:
-            found: list[T] = msgspec.json.decode(b"[" + text + b"]", type=several)
-            return found
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
-            why: object = error
-        try:
-            msgspec.json.decode(text, type=self.kind)
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
-            why = error  # it does not speak of a list that nobody wrote
-        raise self._wrong(number, text, why)
-
-    def _wrong(self, number: int, text: bytes, why: object) -> UsageError:
-        try:
-            text.decode()
-        except UnicodeDecodeError as error:
-            return _no_text(text[: error.start], text[error.start], "utf-8", self.path, number)
-        begins = text[:30].decode(errors="ignore").splitlines()[0]
-        where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
-        return UsageError(f"{self.path}:{number}: this is no {self.what}: {why}{where}")
-
-
-SPACE = b", \t\r\n"
-"""What may stand around objects."""
-
-
-def _depth(line: bytes) -> int:
-    """How many brackets more are opened than closed."""
-    bare = STRING.sub(b"", line)
-    return sum(map(bare.count, (b"{", b"["))) - sum(map(bare.count, (b"}", b"]")))
-
-
-def _truncated(text: bytes) -> bool:
-    try:
-        msgspec.json.decode(text)
-    except msgspec.DecodeError as error:
-        return "truncated" in str(error)
-    except (UnicodeDecodeError, RecursionError):
-        return False
-    return False

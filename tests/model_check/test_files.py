@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from ballotproof.model_check.files import Objects, lines_of, text_of
+from ballotproof.model_check.files import lines_of, text_of
+from ballotproof.model_check.observed.entries import Objects
 from ballotproof.spec.lang.errors import UsageError
 
 TEXT = '{"a": "Zürich", "b": [1, {"c": "]}"}]}\n\n{"a": 2}\n{"a": 3}\n'

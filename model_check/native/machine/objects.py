@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import llvmlite  # type: ignore[import-untyped]  # it says nothing about its types
-from llvmlite import binding as llvm
+
+from .linking import linked, processor
 
 __all__ = ["identity", "loaded", "machine_code"]
 
@@ -33,10 +35,15 @@ TRANSLATOR = ("emit.py", "assembly.py", "abreast.py", "vectors.py", "interface.p
 """The modules that decide what code a program becomes."""
 
 
+def binding() -> Any:
+    """LLVM, which a run with all its code in the cache need not load."""
+    return import_module("llvmlite.binding")
+
+
 def machine_code(assembly: str, *, quick: bool = False, inlined: bool = False) -> tuple[Any, bytes]:
     """Code for this machine: the engine that holds it, and the object file for the cache. What is
     made ``quick`` is not optimised; with ``inlined`` it still has its calls written out."""
-    target = target_machine(0 if quick else 2)
+    llvm, target = binding(), target_machine(0 if quick else 2)
     module = llvm.parse_assembly(assembly)
     module.verify()
     if inlined or not quick:
@@ -51,19 +58,18 @@ def machine_code(assembly: str, *, quick: bool = False, inlined: bool = False) -
 
 def identity() -> tuple[str, ...]:
     """What machine code depends on besides its source: this translator, LLVM, the processor."""
+    texts = (Path(__file__).with_name(name).read_text(encoding="utf-8") for name in TRANSLATOR)
+    return (*texts, llvmlite.__version__, processor() or host())
+
+
+def host() -> str:
+    llvm = binding()
     features = llvm.get_host_cpu_features().flatten()
-    version = ".".join(map(str, llvm.llvm_version_info))
-    return (
-        *(Path(__file__).with_name(name).read_text(encoding="utf-8") for name in TRANSLATOR),
-        llvmlite.__version__,
-        version,
-        llvm.get_default_triple(),
-        llvm.get_host_cpu_name(),
-        features,
-    )
+    return f"{llvm.get_default_triple()} {llvm.get_host_cpu_name()} {features}"
 
 
 def target_machine(level: int = 2) -> Any:
+    llvm = binding()
     llvm.initialize_native_target()
     llvm.initialize_native_asmprinter()
     return llvm.Target.from_default_triple().create_target_machine(
@@ -76,7 +82,9 @@ def target_machine(level: int = 2) -> Any:
 
 def loaded(code: bytes) -> Any:
     """An engine with an object file in memory."""
-    target = target_machine()
+    if (ours := linked(code)) is not None:
+        return ours
+    llvm, target = binding(), target_machine()
     empty = llvm.parse_assembly(f'target triple = "{llvm.get_default_triple()}"')
     engine = llvm.create_mcjit_compiler(empty, target)
     engine.add_object_file(llvm.ObjectFileRef.from_data(code))

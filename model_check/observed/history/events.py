@@ -15,7 +15,8 @@ from typing import Any, Literal
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...files import Objects, says_more_often, texts_of
+from ...files import says_more_often, texts_of
+from ..entries import Objects
 from . import edn
 from .values import PLAIN, Fields, Symbol, Value, shown
 

@@ -12,7 +12,7 @@ actions that may happen without a line; all, if it is left out. Of several logs 
 server), lines are ordered by ``at``, a logical clock. ``note`` is for whoever writes the log, and
 not read; there are no other keys.
 
-A server that is killed may leave the beginning of a line. :class:`...files.Objects` leaves it out,
+A server that is killed may leave the beginning of a line. :class:`..entries.Objects` leaves it out,
 and it is said to be: whatever the server was going to say, others were not told yet.
 """
 
@@ -26,7 +26,8 @@ import msgspec
 
 from ....spec.lang.errors import UsageError
 from ...answers.nearest import instead
-from ...files import Objects, refuse_large_trace
+from ...files import refuse_large_trace
+from ..entries import Objects
 
 __all__ = ["Head", "Line", "Logs", "read_logs"]
 

@@ -1,0 +1,125 @@
+"""The JSON objects of a file: one a line, over several, or in an array, with a comma too many."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Generic, TypeVar
+
+import msgspec
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import UsageError
+from ..files import lines_of, no_text
+
+__all__ = ["Objects"]
+
+T = TypeVar("T")
+MOST_LINES = 100_000
+"""An object over more lines than this has lost its end."""
+STRING = re.compile(rb'"(?:[^"\\]|\\.)*"?')
+"""A string of JSON, which ends on its line; or what is there of one."""
+
+
+@dataclass(slots=True)
+class Objects(Generic[T]):
+    """The JSON objects of a file, each with the line on which it begins.
+
+    Each is made a ``kind``, by msgspec; ``what`` it is to be, errors say. A program that is killed
+    leaves the beginning of an object. If that is the last of a file, has no end of line, and is cut
+    off and not wrong, it is left out, and ``cut`` is its line once all others have been read.
+
+    **Errors** UsageError, with file and line.
+    """
+
+    path: Path
+    kind: type[T]
+    what: str = "JSON object"
+    cut: int | None = None
+
+    def __iter__(self) -> Iterator[tuple[int, T]]:
+        decode = msgspec.json.Decoder(self.kind).decode
+        lines = enumerate(lines_of(self.path), 1)
+        array = False
+        for number, line in lines:
+            try:
+                found = decode(line)
+            except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+                pass  # there is more or less than one object here
+            else:
+                yield number, found
+                continue
+            text = line.strip()
+            if text.startswith(b"[") and not array:
+                array, text = True, text[1:]
+            text, depth = self._whole(number, line, text, lines)
+            if depth < 0 and array:
+                array, text = False, text.rstrip(SPACE).removesuffix(b"]")
+            text = text.strip(SPACE)
+            if text:
+                yield from ((number, x) for x in self._several(number, text))
+
+    def _whole(
+        self, number: int, line: bytes, text: bytes, lines: Iterator[tuple[int, bytes]]
+    ) -> tuple[bytes, int]:
+        """The text with the lines that belong to it, and how many brackets it leaves open; nothing
+        if the file is cut off before it ends."""
+        parts, depth = [text], _depth(text)
+        for _ in range(MOST_LINES):
+            if depth <= 0:
+                return b"\n".join(parts), depth
+            following = next(lines, None)
+            if following is None:
+                break
+            line = following[1]
+            parts.append(line)
+            depth += _depth(line)
+        whole = b"\n".join(parts)
+        if line.endswith(b"\n") or not (_truncated(whole) or _truncated(whole + b"0")):
+            raise self._wrong(number, whole, "what begins here has no end")
+        self.cut = number
+        return b"", 0
+
+    def _several(self, number: int, text: bytes) -> list[T]:
+        """The objects of a text that has commas between them."""
+        several: Any = list[self.kind]  # type: ignore[name-defined]  # known when it runs
+        try:
+            found: list[T] = msgspec.json.decode(b"[" + text + b"]", type=several)
+            return found
+        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+            why: object = error
+        try:
+            msgspec.json.decode(text, type=self.kind)
+        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+            why = error  # it does not speak of a list that nobody wrote
+        raise self._wrong(number, text, why)
+
+    def _wrong(self, number: int, text: bytes, why: object) -> UsageError:
+        try:
+            text.decode()
+        except UnicodeDecodeError as error:
+            return no_text(text[: error.start], text[error.start], "utf-8", self.path, number)
+        begins = text[:30].decode(errors="ignore").splitlines()[0]
+        where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
+        return UsageError(f"{self.path}:{number}: this is no {self.what}: {why}{where}")
+
+
+SPACE = b", \t\r\n"
+"""What may stand around objects."""
+
+
+def _depth(line: bytes) -> int:
+    """How many brackets more are opened than closed."""
+    bare = STRING.sub(b"", line)
+    return sum(map(bare.count, (b"{", b"["))) - sum(map(bare.count, (b"}", b"]")))
+
+
+def _truncated(text: bytes) -> bool:
+    try:
+        msgspec.json.decode(text)
+    except msgspec.DecodeError as error:
+        return "truncated" in str(error)
+    except (UnicodeDecodeError, RecursionError):
+        return False
+    return False
