@@ -80,7 +80,11 @@ def by_tlc(
         )
 
 
-def by_ours(module: Path, configuration: Path, repeats: int) -> tuple[int, Took]:
+def middle(runs: list[Took]) -> Took:
+    return sorted(runs, key=lambda x: x.wall_s)[(len(runs) - 1) // 2]
+
+
+def by_ours(module: Path, configuration: Path, repeats: int, threads: int = 1) -> tuple[int, Took]:
     """The distinct states, and the run of median time. The kernel is in the cache."""
     optimise()
     command: list[str | Path] = [
@@ -89,23 +93,29 @@ def by_ours(module: Path, configuration: Path, repeats: int) -> tuple[int, Took]
         module,
         "--config",
         configuration,
+        f"--threads={threads}",
     ]
     folder = next((p.parent for p in module.parents if p.name == "specifications"), module.parent)
     runs = [
         run(command, folder=folder, variables={BYTECODE: ""}, accepted=(0, ExitCode.INCONCLUSIVE))
         for _ in range(repeats)
     ]
-    took = sorted(runs, key=lambda x: x.wall_s)[(repeats - 1) // 2]
+    took = middle(runs)
     states = re.search(r"^  ([\d,]+) states?, depth", took.output, re.M)
     return int(states[1].replace(",", "")) if states else 0, took
 
 
 def race(
-    module: Path, configuration: Path, repeats: int, workers: int = 1, patience: float | None = None
+    module: Path,
+    configuration: Path,
+    repeats: int,
+    workers: int = 1,
+    patience: float | None = None,
+    most_s: float | None = None,
 ) -> Race:
     """**Errors** Failed if the two count different states."""
-    states, mine = by_ours(module, configuration, repeats)
-    most_s = patience and patience * mine.wall_s
+    states, mine = by_ours(module, configuration, repeats, workers)
+    most_s = patience * mine.wall_s if patience else most_s
     theirs = by_tlc(module, configuration, workers, most_s)
     if most_s and theirs.wall_s >= most_s:
         return Race(configuration.stem, states, mine, theirs, stopped=True)
@@ -149,9 +159,9 @@ def small(folder: Path, repeats: int) -> str:
         (by_ours(module, configuration, repeats)[1].wall_s, configuration.stem)
         for module, configuration in stated(folder, range(SMALL))
     )
-    middle = statistics.median(seconds for seconds, _ in times)
+    usual = statistics.median(seconds for seconds, _ in times)
     slowest = ", ".join(f"{name} {seconds:.2f} s" for seconds, name in times[:-6:-1])
-    return f"{len(times)} models, median {middle:.2f} s; the slowest: {slowest}"
+    return f"{len(times)} models, median {usual:.2f} s; the slowest: {slowest}"
 
 
 def large(folder: Path) -> Iterator[tuple[Path, Path]]:

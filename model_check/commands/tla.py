@@ -25,7 +25,7 @@ __all__ = ["run_import", "run_tla"]
 TAKEN = {
     "targets", "config", "constants", "properties", "deadlock", "depth", "max_states", "time_s",
     "symmetry", "keep_going", "itf", "replay_module", "json", "quiet", "diagram", "debug",
-    "every_model", "cache", "engine", "memory_bytes",
+    "every_model", "cache", "engine", "memory_bytes", "threads",
 }  # fmt: skip
 """The options of ``check`` that mean something for a module; ``cache`` and ``every_model`` ask for
 what is done anyway."""
@@ -42,10 +42,8 @@ def run_tla(options: Options, named: Mapping[str, str], command: str = "check") 
         raise UsageError(f"check {', '.join(others)} by itself, and TLA+ modules by themselves")
     taken = TAKEN | WALKED if command == "simulate" else TAKEN
     strange = [flag for name, flag in named.items() if name not in taken]
-    if {"workers", "threads"} & set(named):
-        raise UsageError(
-            "a TLA+ module is searched by one thread; leave out --workers and --threads"
-        )
+    if "workers" in named:
+        raise UsageError("a TLA+ module is searched on one machine; write --threads for --workers")
     if strange:
         raise UsageError(
             f"{', '.join(strange)} is for specifications in Python, and not for TLA+ modules"
@@ -96,7 +94,7 @@ def order_of(module: Path, options: Options) -> Order:
         limits=limits(options),
         deadlock=options.deadlock,
         symmetry=options.symmetry,
-        engine=Engine(options.engine, options.memory_bytes),
+        engine=Engine(options.engine, options.memory_bytes, options.threads),
         keep_going=options.keep_going,
         quiet=options.quiet or options.json,
         itf=None if options.itf is None else Path(options.itf),

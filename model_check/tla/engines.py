@@ -46,6 +46,7 @@ class Engine:
 
     name: str = "auto"
     memory_bytes: int | None = None
+    threads: int | None = None
 
     def search(self, machine: Machine, **settings: Any) -> Search:
         """A search that has run. **Errors** MistakeInState; Unsupported if native cannot."""
@@ -93,7 +94,7 @@ class Engine:
         room = self.room
         while True:
             try:
-                return NativeSearch(room, machine, **settings)
+                return NativeSearch(room, self.threads, machine, **settings)
             except MemoryError:  # the system does not give so many addresses
                 room //= 4
                 if room < LEAST_BYTES:

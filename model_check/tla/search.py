@@ -290,6 +290,7 @@ class Search:
         found, known, states = self.found, self.known, self.states
         successors, _ = self.machine.successors()
         plain = not (self.view or self.allowed or self.steps_hold or found.edges is not None)
+        finders: dict[int, int] = {}
         for number in range(first, end):
             if self.until is not None or not number % LOOK_EVERY:
                 self.look()
@@ -301,21 +302,26 @@ class Search:
             if not steps and self.deadlock:
                 self.stuck(number)
             # A step that changes nothing breaks nothing, but a VIEW may look at more.
-            met = {state} if self.view is None else set()
+            met: dict[object, int] = {state: number} if self.view is None else {}
+            reached = known if plain else met
             for label in {label for label, _ in steps}:
                 found.enabled[label] += 1
             for label, target in steps:
                 found.taken[label] += 1
-                if contains(known if plain else met, target):
-                    continue
-                met.add(target)
-                before = len(states)
-                REGISTERS["level"] = len(found.levels)
-                self.step(number, state, target)
-                found.discovered[label] += len(states) - before
+                if contains(reached, target):
+                    to = reached[target]
+                else:
+                    REGISTERS["level"] = len(found.levels)
+                    to = met[target] = self.step(number, state, target)
+                # A new state counts for the first action that leads there, in any order of steps.
+                if to >= end and label < finders.get(to, label + 1):
+                    if to in finders:
+                        found.discovered[finders[to]] -= 1
+                    finders[to] = label
+                    found.discovered[label] += 1
 
-    def step(self, number: int, state: State, target: State) -> None:
-        """Judge one step, and where it leads."""
+    def step(self, number: int, state: State, target: State) -> int:
+        """Judge one step, and where it leads; the number of that, or ``number`` if it has none."""
         self.place = number, target
         if self.until is not None:
             self.look()
@@ -325,14 +331,17 @@ class Search:
         if not allowed:
             self.found.cut |= target != state
             self.judge(target, number)
-            return
+            return number
         self.meet(target, number)
+        to = self.known.get(self.seen(target))
+        if to is None and self.orbits is not None:
+            to = self.known.get(self.orbits.first(target))
         if self.found.edges is not None:
             while len(self.edges) <= number:
                 self.edges.append([])
-            to = self.known.get(self.seen(target))
             if to is not None:
                 self.edges[number].append(to)
+        return number if to is None else to
 
     def look(self) -> None:
         """Keep the time limit, and tell how far it is."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from array import array
 from collections.abc import Sequence
 
-from ...native.machine.machine import NativeMemory
+from ...native.machine.machine import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value
 from .kernel import layout as at
@@ -29,18 +29,16 @@ class Heap:
         self.room = room
         self.held: dict[int, NativeMemory] = {}
         values = min(room // 16, (1 << 31) - 1)
-        self.m = self.allocate((at.HEAP + values) // 2 + at.SLACK)
-        whole = self.held[self.m].view(0, 8 * len(self.held[self.m]))
-        self.words, self.halves = whole.cast("q"), whole.cast("i")
-        self.words[at.STACK] = self.allocate(at.STACK_BYTES // 8)
-        self.words[at.DERIVED] = self.allocate(2 << at.DERIVED_BITS)
+        memory = self.held[self.allocate((2 * at.HEAP + 4 * values) // 8 + at.SLACK)]
+        self.m = memory.address + -memory.address % at.HEAP
+        whole = memory.view(self.m - memory.address, at.HEAP + 4 * values)
+        self.words, self.halves = whole[: at.HEAP].cast("q"), whole[at.HEAP :].cast("i")
         self.draft = self.allocate(at.LONGEST // 2 + at.SLACK)
         self.drafted = self.held[self.draft].view(0, 4 * at.LONGEST + at.ITEMS).cast("i")
         self.words[at.HEAP_USED], self.words[at.HEAP_ROOM] = at.FIRST_VALUE, values
         for table in (at.VALUES, at.KNOWN):
-            self.words[table] = self.allocate(1 << FIRST_BITS)
-            self.words[table + at.BITS] = FIRST_BITS
-        self.halves[at.HEAP + at.FALSE] = self.halves[at.HEAP + at.TRUE] = at.BOOLEAN
+            self.words[table] = self.allocate(1 << FIRST_BITS) << 6 | FIRST_BITS
+        self.halves[at.FALSE] = self.halves[at.TRUE] = at.BOOLEAN
         self.atoms: dict[str | ModelValue, int] = {}
         self.models: dict[int, ModelValue] = {}
         self.values: dict[int, Value] = {}
@@ -54,6 +52,18 @@ class Heap:
             raise MemoryError from error
         self.held[memory.address] = memory
         return memory.address
+
+    def table(self, words: int) -> int:
+        """The same for what will be used all over. That begins with a huge page, and is written to
+        first: a page that is read first is faulted in twice."""
+        if 8 * words < HUGE_PAGE // 8:
+            return self.allocate(words)
+        memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8))
+        skipped = -memory.address % HUGE_PAGE
+        for word in range(0, words, HUGE_PAGE // 8):
+            memory[skipped // 8 + word] = 0
+        self.held[memory.address + skipped] = memory
+        return memory.address + skipped
 
     def release(self, address: int) -> None:
         self.held.pop(address, None)
@@ -100,7 +110,7 @@ class Heap:
         return found
 
     def items(self, number: int) -> list[int]:
-        start = at.HEAP + number + 2
+        start = number + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 
     def value(self, number: int) -> Value:
@@ -116,7 +126,7 @@ class Heap:
 
     def read(self, number: int) -> Value:
         items = map(self.value, self.items(number))
-        match self.halves[at.HEAP + number]:
+        match self.halves[number]:
             case at.BOOLEAN:
                 return number == at.TRUE
             case at.STRING:

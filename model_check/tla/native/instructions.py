@@ -39,6 +39,14 @@ INSTRUCTIONS = dict([
     _defined("invoke_node", "f m n a b c d", """
         %r = call i64 %f.at(i64 %m, i64 %n, i64 %a, i64 %b, i64 %c, i64 %d)
         ret i64 %r"""),
+    _defined("publish", "p i x", """
+        %word = getelementptr i64, ptr %p.at, i64 %i
+        store atomic i64 %x, ptr %word release, align 8
+        ret i64 0"""),
+    _defined("published", "p i", """
+        %word = getelementptr i64, ptr %p.at, i64 %i
+        %r = load atomic i64, ptr %word acquire, align 8
+        ret i64 %r"""),
     _defined("copy8", "to p", """
         %ps = load <8 x i32>, ptr %p.at, align 4
         store <8 x i32> %ps, ptr %to.at, align 4
@@ -54,6 +62,10 @@ INSTRUCTIONS = dict([
     _defined("find16", "p x", f"""{_repeated(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp eq <16 x i32> %ps, %xs
+        {_bits(16)}"""),
+    _defined("below16", "p x", f"""{_repeated(16)}
+        %ps = load <16 x i32>, ptr %p.at, align 4
+        %found = icmp slt <16 x i32> %ps, %xs
         {_bits(16)}"""),
     _defined("digest8", "p x", f"""{_repeated(8)}
         %ps = load <8 x i32>, ptr %p.at, align 4

@@ -22,7 +22,7 @@ from .terms import LOOPS, Procedure, Term, Terms, slots_of
 __all__ = ["Program"]
 
 CHUNK = 1 << 20
-FIRST_RESULTS = 64
+MOST_OWNED = 1 << 27
 MOST_PATHS = 3
 """A variable of which more parts are read is a key as a whole."""
 MOST_GUARDS = 30
@@ -36,9 +36,9 @@ MADE_OF = {
     "image": at.IMAGE | SETS, "function": at.MAP | SETS,
 }  # fmt: skip
 WORK = {
-    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 3, "has": 3, "loop": 6, "put": 6,
+    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 4, "has": 3, "loop": 6, "put": 6,
     "with": 12, "cup": 25, "sifted": 20, "subset": 12, "merge": 50, "ordered": 6, "exchanged": 8,
-    "watched": 50, "built": 4, "python": 10_000,
+    "watched": 50, "built": 4, "same": 2, "compared": 2, "python": 10_000,
 }  # fmt: skip
 """Rough nanoseconds for a lane where that is not one, without what the kernel counts itself."""
 
@@ -55,21 +55,39 @@ class Program:
         self.constants: dict[int, int] = {}
         self.procedures: dict[Procedure, int] = {}
         self.paths: dict[Term, frozenset[Term]] = {}
+        self.of_elements: set[Term] = set()  # bodies of loops that read nothing else
         self.nodes: list[tuple[int, str]] = []
         self.python: list[Term] = []
         self.watched: dict[int, int] = {}
         self.chunk, self.used = 0, CHUNK
-        words, arena = heap.words, min(heap.room // 128, 1 << 26)
-        words[at.ARENA] = heap.allocate(arena)
+        self.owned = 0
+        heap.words[at.EVERY] = self.copied(array("i", range(at.LANES)).tobytes())
+        heap.words[at.LEVELS] = self.reserved(2 * at.COLUMN // 8)
+        self.constant(at.BAD)
+        self.constant(at.TRUE)
+        self.equip(heap.words, heap.room)
+
+    def equip(self, words: memoryview, room: int) -> None:
+        """Give a thread what it computes with, and a part of so many bytes for its results."""
+        heap, width, arena = self.heap, self.width, min(room // 128, 1 << 26)
+        words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
+        words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS)
+        words[at.OWN] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
+        words[at.ARENA] = words[at.OWN] + MOST_OWNED
         words[at.ARENA_END] = words[at.ARENA] + 8 * arena
         words[at.TWINS] = self.reserved(2 * at.LANES)
-        words[at.EVERY] = self.copied(array("i", range(at.LANES)).tobytes())
-        words[at.SLOTS + 2 * width] = words[at.EVERY]
-        columns = self.reserved(2 * width * at.COLUMN // 8)
+        words[at.LOOK_AT] = at.BETWEEN_LOOKS
+        words[at.SLOTS + 2 * width] = heap.words[at.EVERY]
+        columns = self.reserved(2 * width * at.COLUMN // 8 + 16) + 63 & -64
         for i in range(2 * width):
             words[at.SLOTS + i] = columns + i * at.COLUMN
-        self.constant(at.BAD)
-        words[at.LEVELS] = self.reserved(2 * at.COLUMN // 8)
+
+    def own(self, size: int) -> int:
+        """The place of so many bytes in the memory of each thread."""
+        self.owned += size
+        if self.owned > MOST_OWNED:
+            raise Unfit("definitions that are too large when they are written out")
+        return self.owned - size
 
     def reserved(self, words: int) -> int:
         """The address of so many words, all 0."""
@@ -105,7 +123,7 @@ class Program:
     # ------------------------------------------------------------------------------ values
     def operand(self, term: Term, around: Keys | None = None) -> int:
         """``around`` are the keys by which a term that it is a part of is remembered already."""
-        if term.path or term.acts or term.cost < 3:
+        if term.path or term.acts or term.cost < 2 + (term.slots.bit_count() > 1):
             return self.computed(term, None)
         if term in self.remembered:
             return self.remembered[term]
@@ -114,8 +132,8 @@ class Program:
         if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
             return self.computed(term, around)
         operands = [self.computed(term, keys), *map(self.operand, keys or [self.t.true])]
-        table, books = self.reserved(FIRST_RESULTS * len(operands) // 2), self.reserved(at.BOOKS)
-        self.remembered[term] = self.laid("recall", operands, table, FIRST_RESULTS - 1, books)
+        books = self.own(8 * at.BOOKS + 4 * at.FIRST_RESULTS * len(operands))
+        self.remembered[term] = self.laid("recall", operands, books)
         return self.remembered[term]
 
     def truth(self, term: Term, around: Keys | None = None) -> int:
@@ -123,11 +141,23 @@ class Program:
         found = self.operand(term, around)
         return found if term.boolean else self.laid("truth", [found])
 
+    def invariant(self, term: Term) -> int:
+        """An operand that is TRUE where a conjunction is; elsewhere the evaluator is asked anyway.
+        So each part is needed once, and those that read the same variables share one look-up."""
+        groups: dict[int, list[Term]] = {}
+        distinct = dict.fromkeys(conjuncts(term))
+        if not 1 < len(distinct) <= at.MOST_OPERANDS:
+            return self.truth(term)
+        for part in distinct:
+            groups.setdefault(part.slots, []).append(part)
+        parts = [self.truth(self.t("and", *group)) for group in groups.values()]
+        return self.laid("junction", parts, at.TRUE)
+
     def computed(self, term: Term, around: Keys | None) -> int:
         if term not in self.operands:
             found = self.node(term, around)
             if term.path and term.args and not term.slots >> 2 * self.width:
-                found = self.laid("shared", [found], self.reserved(at.COLUMN // 8))
+                found = self.laid("shared", [found], self.own(64 + at.COLUMN) + 64)
             self.operands[term] = found
         return self.operands[term]
 
@@ -151,10 +181,12 @@ class Program:
                 truths = 1
             case "open":
                 truths = len(args)
-            case "compared" if isinstance(args[1].value, str):
-                op, args, data = "spelled", args[:1], (self.heap.number(args[1].value),)
+            case "compared" if args[1].known and not args[1].described:
+                number = self.number(args[1].value)
+                kind = at.INTEGER if number & 1 else min(self.heap.halves[number], at.FUNCTION)
+                op, args, data = "same", args[:1], (number << 8 | at.COMPARABLE >> 8 * kind & 255,)
             case "field":
-                args, data = args[:1], (self.number(args[1].value), -1)
+                args, data = args[:1], (self.number(args[1].value),)
             case "cup" if (only := self.only(args[1])) is not None:
                 op, args = "with", (args[0], only)
             case "cap" | "minus":
@@ -176,6 +208,8 @@ class Program:
                 data = (at.SLOTS + data[0], data[1])
             case _ if op in LOOPS:
                 body = self.operand if op in ("image", "function") else self.truth
+                if args[1].slots == 1 << data[0]:
+                    self.of_elements.add(args[1])
                 return self.loop(term, body(args[1]), MADE_OF[op])
             case _:
                 pass
@@ -234,7 +268,7 @@ class Program:
     # -------------------------------------------------------------------------------- keys
     def keys(self, term: Term) -> Keys:
         """Paths whose values determine that of the term."""
-        if term.op == "open":
+        if term.op == "open" or term in self.of_elements:
             return tuple(map(self.t.slot, slots_of(term.slots)))
         by_root: dict[Term, list[Term]] = {}
         for path in self.read(term):
@@ -316,6 +350,10 @@ class Program:
                     rests[i] = t.both(*actions[i].args[1:])
         operands = [*map(self.action, rests), *opens]
         return self.laid("select" if opens else "either", operands, len(rests), guarded)
+
+
+def conjuncts(term: Term) -> list[Term]:
+    return [x for arg in term.args for x in conjuncts(arg)] if term.op == "and" else [term]
 
 
 def is_plain(path: Term) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from ctypes import c_void_p, cast
+from threading import Lock
 
 from ..evaluate.expressions import Expressions
 from .heap import Heap
@@ -34,16 +35,25 @@ class Runner:
         self.callback = BINARY(self.ask)
         self.heap = heap = Heap(room)
         heap.words[at.ASK] = cast(self.callback, c_void_p).value or 0
-        heap.words[at.LOOK_AT] = at.BETWEEN_LOOKS
+        self.threads = [heap.words]  # the registers of each
+        self.evaluator = Lock()
+        self.retired: list[int] = []
+        self.computed = 0
         self.specialiser = Specialiser(x)
         self.program = Program(heap, self.specialiser.t, self.specialiser.width)
+
+    @property
+    def work(self) -> int:
+        return sum(words[at.WORK] for words in self.threads)
 
     def call(self, name: str, *args: int) -> int:
         """A function of the kernel; what was raised while it asked something is raised now."""
         found = function(name)(self.heap.m, *args)
+        while self.retired:
+            self.heap.release(self.retired.pop())
         if self.error is not None:
             raise self.error
-        if self.heap.words[at.FULL]:
+        if any(words[at.FULL] for words in self.threads):
             raise MemoryError
         return found
 
@@ -59,23 +69,30 @@ class Runner:
         try:
             return 0 if self.heap.words[at.FULL] else self.answer(what, of)
         except BaseException as error:
-            self.error = error
-            self.heap.words[at.FULL] = True
+            self.error = self.error or error
+            for words in self.threads:
+                words[at.FULL] = True
             return 0
 
     def answer(self, what: int, of: int) -> int:
+        """Who asks for memory may hold a lock that the evaluator needs, so must not wait for it."""
         heap = self.heap
         match what:
-            case at.COMPUTE:
-                return self.program.compute(ld32(of, 0), of + 4)
             case at.ALLOCATE:
-                return heap.allocate(of) if 8 * of <= heap.room // 6 else 0
-            case at.RELEASE:
+                return heap.table(of) if 8 * of <= heap.room // 6 else 0
+            case at.RETIRE if heap.words[at.THREADS] > 1:
+                self.retired.append(of)
+            case at.RELEASE | at.RETIRE:
                 heap.release(of)
+            case at.COMPUTE:
+                with self.evaluator:
+                    self.computed += 1
+                    return self.program.compute(ld32(of, 0), of + 4)
             case at.LOOK:
-                self.look()
-                if heap.words[at.WORK] > WORTH_OPTIMISING:
-                    self.program.optimise()
+                with self.evaluator:
+                    self.look()
+                    if self.work > WORTH_OPTIMISING:
+                        self.program.optimise()
             case _:
                 assert self.of_search is not None
                 return self.of_search(what, of)

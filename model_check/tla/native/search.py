@@ -20,11 +20,13 @@ from ..evaluate.machine import State
 from ..evaluate.natives import REGISTERS
 from ..evaluate.values import function as function_of
 from ..evaluate.values import same
-from ..search import NO_PARENT, Broken, Enough, Search
+from ..search import NO_PARENT, Broken, Enough, Found, Search
+from .crew import Crew
 from .heap import Heap, Unfit
 from .kernel import layout as at
 from .kernel.words import ld, ld32, sto32
 from .keys import key_of, parts_of
+from .library import function
 from .runner import Runner
 from .terms import Term
 
@@ -33,6 +35,9 @@ __all__ = ["NativeSearch"]
 T = TypeVar("T")
 MOST_NUMBERS = (1 << 31) - 2
 LONG_WORK = 1 << 32
+WIDE = 512
+"""A level of so many states is for :mod:`.kernel.wide`; but what a VIEW finds depends on the order
+of steps, so there it stays that of TLC."""
 
 
 class Column(Sequence[T]):
@@ -52,13 +57,14 @@ class Column(Sequence[T]):
 class NativeSearch(Search):
     """``room`` is its memory in bytes. **Errors** Unfit, also from ``run``."""
 
-    def __init__(self, room: int, *args: Any, **settings: Any) -> None:
+    def __init__(self, room: int, threads: int | None, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
         self.asked = 0  # how often the evaluator had to stand in
         self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.width, heap = len(self.machine.names), runner.heap
         self.lay_out()
+        self.crew = Crew(runner, threads, self.equip)
         self.found.engine = "native"
         self.found.states = Column(heap, lambda v: self.state_at(self.stored(v)))
         self.found.parents = Column(heap, lambda v: ld32(self.stored(v), -1))
@@ -79,7 +85,8 @@ class NativeSearch(Search):
     def lay_out_terms(self) -> None:
         words = self.heap.words
         words[at.NEXT] = self.action(self.machine.successors()[0], labelled=True)
-        words[at.HOLDS], words[at.WITHIN] = self.truth(self.holds), self.truth(self.within)
+        words[at.HOLDS] = self.program.invariant(self.term(self.holds))
+        words[at.WITHIN] = self.truth(self.within)
         if self.allowed or self.steps_hold:
             words[at.ALLOWED] = self.truth(self.allowed)
             words[at.STEP_HOLDS] = self.truth(self.steps_hold)
@@ -96,13 +103,23 @@ class NativeSearch(Search):
         words[at.MOST_STATES] = min(most, MOST_NUMBERS)
         words[at.COUNTS] = heap.allocate(4 * len(self.found.labels) + 4)
         self.share(at.STORE, at.STORE_ROOM, record + 1, 4)
-        self.share(at.STEPS, at.STEPS_ROOM, record + at.STEP_HEAD, 16)
-        words[at.ORDER] = heap.allocate(words[at.STEPS_ROOM] // 2 + at.SLACK)
+        words[at.ACTIONS] = len(self.found.labels)
+        words[at.FINDERS] = heap.allocate(words[at.STORE_ROOM] // 2 + at.SLACK)
+        self.equip(words, heap.room)
         if self.found.edges is not None:
             self.share(at.EDGES, at.EDGES_ROOM, 1, 16)
             words[at.FIRST_EDGE] = heap.allocate(
                 min(words[at.STORE_ROOM], words[at.EDGES_ROOM]) + 2
             )
+
+    def equip(self, words: memoryview, room: int) -> None:
+        """Give a thread its buffer of steps."""
+        heap, halves = self.heap, self.heap.words[at.RECORD] + at.STEP_HEAD
+        steps = words[at.STEPS_ROOM] = min(room // 16 // (4 * halves), MOST_NUMBERS)
+        words[at.STEPS] = heap.allocate(steps * halves // 2 + at.SLACK)
+        for register in (at.ORDER, at.HASHES, at.PLACES):
+            words[register] = heap.allocate(steps // 2 + at.SLACK)
+        words[at.TALLY] = heap.allocate(at.TALLIED * len(self.found.labels) + at.SLACK)
 
     def share(self, register: int, room: int, halves: int, part: int) -> None:
         """Set a part of the memory aside for things of so many half words each."""
@@ -142,6 +159,13 @@ class NativeSearch(Search):
         return [ld32(edges, e) for e in range(ld(first, v), ld(first, v + 1))]
 
     # ------------------------------------------------------------------------------ search
+    def run(self) -> Found:
+        try:
+            return super().run()
+        finally:
+            self.crew.dismiss()
+            self.tally()
+
     def begin(self) -> None:
         words = self.heap.words
         self.set_levels(1, 1)
@@ -153,18 +177,41 @@ class NativeSearch(Search):
         if words[at.STEPS_USED] and (self.view or self.group):
             self.lay_out_keys()
         try:
-            self.through("emptied", NO_PARENT, 1)
+            if words[at.STEPS_USED] < WIDE or self.view or not self.runner.call("begun"):
+                self.through("emptied", NO_PARENT, 1)
+            else:
+                doubt = self.crew.doubts("survey", 0, words[at.STATES], alone=False)
+                self.audit(0 if doubt else words[at.STATES], 0)
         finally:
             self.found.initial = words[at.STATES]
         self.found.levels.append(self.found.initial)
 
     def level(self, first: int, end: int) -> None:
         self.look()
-        if self.heap.words[at.WORK] > LONG_WORK and self.specialiser.unroll_more():
+        if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
             with suppress(Unfit):  # the terms so far will do
                 self.lay_out_terms()
         self.set_levels(len(self.found.levels), len(self.found.levels) + 1)
-        self.through("expand", first, end)
+        words = self.heap.words
+        words[at.LEVEL_END], outside = end, words[at.OUTSIDE]
+        left = [(first, end)]
+        try:
+            if end - first >= WIDE and not self.view:
+                # What an unsound SYMMETRY finds depends on the order, which threads change.
+                alone = bool(self.group and self.arbitrary())
+                if self.crew.doubts("rush", first, end, alone=alone):
+                    self.audit(end, outside)
+                left = self.crew.left()
+            for part in left:
+                self.through("expand", *part)
+        finally:
+            function("credited")(self.heap.m)
+
+    def audit(self, inside: int, outside: int) -> None:
+        """Judge all states but so many first ones within the constraints, and beyond them."""
+        words, last = self.heap.words, self.heap.words[at.STORE_ROOM]
+        self.runner.call("audit", inside, words[at.STATES], True)
+        self.runner.call("audit", last - words[at.OUTSIDE], last - outside, True)
 
     def set_levels(self, of_parents: int, of_steps: int) -> None:
         """What ``TLCGet("level")`` says."""
@@ -174,10 +221,7 @@ class NativeSearch(Search):
             memmove(self.heap.words[at.LEVELS] + i * at.COLUMN, column, len(column))
 
     def through(self, name: str, *args: int) -> None:
-        try:
-            why = self.runner.call(name, *args)
-        finally:
-            self.tally()
+        why = self.runner.call(name, *args)
         if why == at.NO_ROOM:
             raise MemoryError
         if why == at.TOO_MANY:

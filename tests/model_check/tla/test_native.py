@@ -33,10 +33,12 @@ def put(folder, module, configuration):
     return folder / "It.tla"
 
 
-def checked(path, engine, memory=1 << 28, **settings):
+def checked(path, engine, memory=1 << 28, threads=None, **settings):
     """The answer, and the search that gave it."""
     with patch.object(Search, "run", autospec=True, side_effect=Search.run) as run:
-        answer = deeply(lambda: check(load(path), engine=Engine(engine, memory), **settings))
+        answer = deeply(
+            lambda: check(load(path), engine=Engine(engine, memory, threads), **settings)
+        )
     return answer, run.call_args.args[0]
 
 
@@ -56,6 +58,7 @@ def outcome(path, engine, *, states=True, **settings):
         found.levels,
         found.taken,
         found.enabled,
+        found.discovered,
         found.outside,
         states and set(found.states),
     )
@@ -266,7 +269,7 @@ def test_a_large_model_reaches_machine_code_and_its_tables_grow(tmp_path):
         patch.object(specialise, "FEW_TERMS", 0),
         patch(f"{NativeSearch.__module__}.LONG_WORK", 1 << 20),
     ):
-        answer, search = checked(path, "auto")
+        answer, search = checked(path, "auto", threads=1)
     assert not search.specialiser.rolled
     assert not search.program.nodes
     evidence = answer.verdict.evidence

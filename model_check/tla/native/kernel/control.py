@@ -9,13 +9,13 @@ FAILED.
 from __future__ import annotations
 
 from . import layout as at
+from .columns import having
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
 from .values import (
     argument,
     ask,
     drafted,
     drafted_set,
-    item,
     items,
     next_draft,
     no_drafts,
@@ -61,16 +61,6 @@ def operands(m: int, n: int, first: int, lanes: int, count: int, free: int) -> i
         sto(free, i, operand(m, n, i, lanes, count, after))
         after += COLUMN * (ld(free, i) == after)
     return after
-
-
-def having(column: int, v: int, lanes: int, count: int, to: int) -> int:
-    """List the lanes that have a value; how many they are."""
-    found = 0
-    for i in range(count):
-        lane = ld32(lanes, i)
-        sto32(to, found, lane)
-        found += ld32(column, lane) == v
-    return found
 
 
 # ------------------------------------------------------------------------------------- logic
@@ -142,37 +132,43 @@ def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
 
 
 def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
-    """A part of the state that is read in several places. If many lanes ask, the column X gets it
-    for all; Y is the FRAME for which it has."""
+    """A part of the state that is read in several places. If many lanes ask, the column X of OWN
+    gets it for all; the word before it is the FRAME for which it has."""
     frame = ld(m, at.FRAME)
-    if not frame or (ld(n, Y) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
+    column = ld(m, at.OWN) + ld(n, X)
+    if not frame or (ld(column, -1) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
         return computed(m, ld(n, OPERANDS), lanes, count, out, free)
-    if ld(n, Y) != frame:
-        into(m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), ld(n, X), free)
-        sto(n, Y, frame)
-    return ld(n, X)
+    if ld(column, -1) != frame:
+        into(m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), column, free)
+        sto(column, -1, frame)
+    return column
 
 
 # -------------------------------------------------------------------------- values with parts
 def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """A function applied to the constant X. That was item Z of the last shape and size, Y."""
+    """A function applied to the constant X. Mostly it has the shape and size of the last one."""
     functions = operand(m, n, 0, lanes, count, free)
-    last = ld(n, Y)
-    place = ld(n, Z)
-    for i in range(count):
-        lane = ld32(lanes, i)
+    heap = items(m, 0)
+    end = lanes + 4 * count
+    while lanes < end:
+        lane = ld32(lanes, 0)
         f = ld32(functions, lane)
-        if not f & 1 and ld(items(m, f), -1) == last:
-            sto32(out, lane, item(m, f, place))
-        else:
-            found = argument(m, f, ld(n, X))
+        place = argument(m, f, ld(n, X))
+        if place < 0:
             sto32(out, lane, BAD)
-            if found >= 0:
-                last = ld(items(m, f), -1)
-                place = found
-                sto32(out, lane, item(m, f, place))
-    sto(n, Y, last)
-    sto(n, Z, place)
+            lanes += 4
+        else:
+            last = ld(heap + 4 * f, -1)
+            values = heap + 4 * place
+            while True:
+                sto32(out, lane, ld32(values, f))
+                lanes += 4
+                if lanes == end:
+                    return
+                lane = ld32(lanes, 0)
+                f = ld32(functions, lane)
+                if f & 1 or ld(heap + 4 * f, -1) != last:
+                    break
 
 
 def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

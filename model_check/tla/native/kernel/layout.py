@@ -1,6 +1,6 @@
 """Where the kernel and Python find things in the memory that they share.
 
-It holds registers and slots (words), then the heap (half words).
+It holds registers and slots (words) for each thread, then the heap (half words).
 
 A **value** has 32 bits. The integer i is ``2 * i + 1``. Any other value is the even place of its
 one copy in the heap: shape, size, then the items. The shape is the kind, but of a function it is
@@ -9,7 +9,8 @@ A **draft** is laid out in the same way, outside of the heap.
 
 A **column** has a value for each lane; a **slot** holds the address of one. An **operand** is the
 number of a slot, or the address of a **node**: the function that computes it, the number of its
-operands, its cost for one lane, three words for that function, then the operands.
+operands, its cost for one lane, three words for that function, then the operands. Threads share
+the nodes; what a node changes lies in the OWN memory of each.
 """
 
 # Values. BAD is what the kernel cannot compute: a mistake, a very large number, an infinite set.
@@ -33,31 +34,48 @@ LANES = 1024
 SLACK = 64  # bytes after a list that instructions for several items may touch
 COLUMN = 4 * LANES + SLACK
 
-# Hash tables: three registers each. An entry is the upper half of a hash, and a number.
-ENTRIES, BITS, USED = range(3)
-VALUES, KNOWN = 0, 3
+# Hash tables: two registers each, a line of the cache apart. The first has the address above six
+# bits for the size, so that a thread reads both at once. An entry is half a hash, and a number.
+USED = 8
+VALUES, KNOWN = 0, 16
 
-# Registers.
+# Registers that only the first thread has.
+HEAP_USED = VALUES + USED + 1
+STATES, OUTSIDE, CUT, EDGES_USED, LINKED, DEALT, HALTED = range(25, 32)
+ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN, HORIZON = range(32, 43)
+
+# Registers that the others copy from it before each task.
+COPIED = range(48, 83)
 (
-    ASK, STACK, HEAP_USED, HEAP_ROOM, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT,
-    EVERY, FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, TWINS, DERIVED, EXCHANGES,
-    WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, STATES, OUTSIDE, MOST_STATES,
-    PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, COUNTS, TARGET, CUT,
-    NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
-    EDGES, EDGES_USED, EDGES_ROOM, FIRST_EDGE, LINKED, LEVELS, HORIZON,
-    ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN,
-) = range(6, 66)  # fmt: skip
+    ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, MOST_STATES,
+    ACTIONS, COUNTS, FINDERS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
+    EDGES, EDGES_ROOM, FIRST_EDGE, LEVELS, LEVEL_END,
+    THREADS, TASK, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, SPINS,
+) = COPIED  # fmt: skip
+
+# Registers of each thread. START, TURN and FINISH are locks, as MAKING is.
+START, TURN, FINISH, OWN = range(88, 92)
+(
+    STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
+    FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET,
+    HASHES, PLACES, TALLY, DOUBT, LEFT, LEFT_END,
+) = range(96, 122)  # fmt: skip
 
 # Slots: the variables, the primed variables, the origin of a lane, the level of the search, bound
 # names; then constants. LEVELS has two columns: the level of the parents, and that of their steps.
-SLOTS, CONSTANTS, SLOTS_END = 80, 1 << 12, 1 << 15
-HEAP = 2 * SLOTS_END
+SLOTS, CONSTANTS, SLOTS_END = 128, 1 << 12, 1 << 15
+ALWAYS = CONSTANTS + 1  # the first two are BAD and TRUE
+
+# Bytes of the registers and slots of one thread, and of all. The first lie at a multiple of that.
+MOST_THREADS = 16
+THREAD = 8 * SLOTS_END
+HEAP = MOST_THREADS * THREAD
 
 # Bytes of the stack: beyond which nothing recurs, no node begins, and no node writes.
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # What Python is asked, besides the registers NEXT to DEADLOCK for what they compute.
-COMPUTE, ALLOCATE, RELEASE, LOOK = range(4)
+COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK = range(5)
 BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # How a part of the search ends.
@@ -73,13 +91,16 @@ STEP_HEAD = 2
     BATCH_END,
 ) = range(0, 11 * COLUMN, COLUMN)  # fmt: skip
 
+# Words of the TALLY of an action in a batch: its steps, and a bit for each lane that enables it.
+TALLIED = 1 + LANES // 64
+
 # What a loop makes of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
 MOST_ELEMENTS = 4 * LANES
 
 # The books of a node that remembers.
-ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, BOOKS = range(7)
-FEW_RESULTS, MOST_RESULTS = 1 << 12, 1 << 20
+ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)
+FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
 
 # The rank of a node whose component is known.
 CLOSED, AGAIN = -1, -2

@@ -9,6 +9,7 @@ body; above it has a bit for each kind that may be gone through.
 from __future__ import annotations
 
 from . import layout as at
+from .columns import lacking
 from .control import into, operand
 from .layout import BAD, COLUMN, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
 from .values import (
@@ -62,15 +63,19 @@ def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> 
     sto(m, at.WORK, ld(m, at.WORK) + total * (2 + ld(slots, 0)))
 
 
-def decide(what: int, elements: int, owners: int, total: int, found: int, out: int) -> None:
+def decide(m: int, what: int, elements: int, owners: int, total: int, found: int, out: int) -> None:
     """Give each lane its first result that is not the usual one."""
     usual = TRUE if what == at.ALL else FALSE
+    unusual = found + 4 * total
     while total:
-        total -= 1
-        v = ld32(found, total)
-        if v != usual:
-            chosen = ld32(elements, total)
-            sto32(out, ld32(owners, total), chosen if what == at.CHOOSE and v else v)
+        count = min(total, LANES)
+        total -= count
+        count = lacking(found + 4 * total, usual, ld(m, at.EVERY), count, unusual)
+        while count:
+            count -= 1
+            i = total + ld32(unusual, count)
+            v = ld32(found, i)
+            sto32(out, ld32(owners, i), ld32(elements, i) if what == at.CHOOSE and v else v)
 
 
 def collect(
@@ -124,7 +129,7 @@ def sweep(
         if what > at.CHOOSE:
             collect(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
         elif what != at.EACH:
-            decide(what, free, owners, total, found, out)
+            decide(m, what, free, owners, total, found, out)
         lanes += 4 * taken
         count -= taken
 

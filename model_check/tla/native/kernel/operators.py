@@ -32,7 +32,7 @@ from .values import (
     size,
     truth,
 )
-from .words import div, ld, mod, sto, sto32
+from .words import below16, ctz, div, ld, mod, sto, sto32
 
 
 def op_truth(a: int) -> int:
@@ -52,14 +52,12 @@ def op_compared(m: int, a: int, b: int) -> int:
     """BAD also for kinds of which TLA+ does not say whether they are equal."""
     if a & b & 1:
         return truth(a == b)
-    first = kind(m, a)
-    second = kind(m, b)
-    return FALSE * (at.COMPARABLE >> 8 * first + second & 1) << (a == b)
+    return FALSE * (at.COMPARABLE >> 8 * kind(m, a) + kind(m, b) & 1) << (a == b)
 
 
-def op_spelled(m: int, x: int, a: int) -> int:
-    """The same for the string X."""
-    return FALSE * (at.COMPARABLE >> 8 * at.STRING + kind(m, a) & 1) << (a == x)
+def op_same(m: int, x: int, a: int) -> int:
+    """The same with a constant: X has that, and below it a byte of the kinds that fit."""
+    return FALSE * (x >> kind(m, a) & 1) << (a == x >> 8)
 
 
 def op_is(m: int, x: int, a: int) -> int:
@@ -105,9 +103,7 @@ def op_interval(a: int, b: int, to: int) -> int:
 
 
 def op_between(m: int, a: int, b: int, c: int) -> int:
-    if a & b & c & 1:
-        return truth(a <= b <= c)
-    return FALSE if a & c & 1 and b else BAD
+    return truth(b & (a <= b) & (b <= c)) if a & c & (b != BAD) else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
@@ -131,8 +127,9 @@ def op_with(m: int, a: int, b: int, to: int) -> int:
     if position(m, a, b) >= 0:
         return a
     below = 0
-    for i in range(size(m, a)):
-        below += item(m, a, i) < b
+    while below + 16 < size(m, a) and item(m, a, below + 15) < b:
+        below += 16
+    below = min(below + ctz(~below16(items(m, a) + 4 * below, b)), size(m, a))
     copy(to + ITEMS, items(m, a), size(m, a))
     sto32(to + ITEMS, below, b)
     copy(to + ITEMS + 4 * below + 4, items(m, a) + 4 * below, size(m, a) - below)

@@ -9,8 +9,10 @@ state itself, what the VIEW sees, or the least of all that SYMMETRY makes of tha
 from __future__ import annotations
 
 from . import layout as at
-from .control import computed, having, into, operand, operands
+from .columns import having
+from .control import computed, into, operand, operands
 from .layout import BAD, COLUMN, FALSE, LANES, SLOTS, STEP_HEAD, TRUE, WIDTH
+from .threads import chief
 from .values import alike, ask, copy, fill, grow, hashed
 from .words import ld, ld32, prefetch, sto, sto32
 
@@ -49,7 +51,7 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     others are for the variables that Y lists."""
     used = ld(m, at.STEPS_USED)
     if used + count > ld(m, at.STEPS_ROOM):
-        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 else at.FULL, 1)
+        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != chief(m) else at.FULL, 1)
         return
     sto(m, at.STEPS_USED, used + count)
     origins = operand(m, n, 0, lanes, count, free)
@@ -150,8 +152,8 @@ def asked(m: int, what: int, steps: int, lane: int, c: int) -> int:
 def look_up(m: int, steps: int, moving: int, c: int) -> None:
     """Note which state each step has REACHED. A new one gets the next number for now, and the
     step the PLACE of its entry in the table."""
-    table = ld(m, at.KNOWN)
-    bits = ld(m, at.KNOWN + at.BITS)
+    table = ld(m, at.KNOWN) >> 6
+    bits = ld(m, at.KNOWN) & 63
     record = ld(m, at.RECORD)
     width = ld(m, at.KEY_WIDTH)
     key = 4 * ld(m, at.KEY)
@@ -190,6 +192,22 @@ def look_up(m: int, steps: int, moving: int, c: int) -> None:
     sto(m, at.KNOWN + at.USED, ld(m, at.KNOWN + at.USED) + new - ld(m, at.STATES))
 
 
+def credit(m: int, number: int, action: int) -> None:
+    """A state of the next level counts for the first action that leads there, which does not depend
+    on the order of steps. FINDERS has that for each, less the number of ACTIONS."""
+    finder = ld(m, at.FINDERS) + 4 * (number - ld(m, at.LEVEL_END))
+    sto32(finder, 0, min(ld32(finder, 0), action - ld(m, at.ACTIONS)))
+
+
+def credited(m: int) -> None:
+    """Count the new states of each action, at the end of a level."""
+    finders = ld(m, at.FINDERS)
+    counts = ld(m, at.COUNTS) + 32 * ld(m, at.ACTIONS) + 16
+    for i in range(ld(m, at.STATES) - ld(m, at.LEVEL_END)):
+        sto(counts, 4 * ld32(finders, i), ld(counts, 4 * ld32(finders, i)) + 1)
+        sto32(finders, i, 0)
+
+
 def admitted(m: int, steps: int, lane: int, c: int, before: int) -> int:
     """Give a new state its place for good; 0, or why to stop."""
     inside = ld32(c + at.IS_WITHIN, lane)
@@ -206,15 +224,15 @@ def admitted(m: int, steps: int, lane: int, c: int, before: int) -> int:
         return at.TOO_MANY
     else:
         sto(m, at.STATES, number + 1)
-        counts = ld(m, at.COUNTS) + 32 * ld32(row, -1)
-        sto(counts, 2, ld(counts, 2) + (ld32(c + at.PARENT, lane) >= 0))
+        if ld32(c + at.PARENT, lane) >= 0:
+            credit(m, number, ld32(row, -1))
     to = stored(m, number)
     sto32(to, -1, ld32(c + at.PARENT, lane))
     sto32(c + at.FINAL, ld32(c + at.REACHED, lane) - before, number)
     if number != ld32(c + at.REACHED, lane):
         for i in range(ld(m, at.RECORD)):
             sto32(to, i, ld32(row, i))
-        entry = ld(m, at.KNOWN) + 8 * ld32(c + at.PLACE, lane)
+        entry = (ld(m, at.KNOWN) >> 6) + 8 * ld32(c + at.PLACE, lane)
         sto(entry, 0, ld(entry, 0) >> 32 << 32 | number + 1)
     return 0
 
@@ -294,11 +312,14 @@ def taken(m: int, steps: int, count: int, first: int) -> int:
         sto(counts, 0, ld(counts, 0) + 1)
         sto(counts, 1, ld(counts, 1) + (ld(counts, 3) != parent + 1))
         sto(counts, 3, parent + 1)
-        if ld(m, at.EDGES) and not why:
+        if not why:
             to = ld32(c + at.REACHED, i)
             if before <= to < before + moving:
                 to = ld32(c + at.FINAL, to - before)
-            linked(m, parent, to if to < ld(m, at.STATES) else parent)
+            if ld(m, at.LEVEL_END) <= to < ld(m, at.STATES):
+                credit(m, to, ld32(buffered(m, ld32(steps, i)), -1))
+            if ld(m, at.EDGES):
+                linked(m, parent, to if to < ld(m, at.STATES) else parent)
     return why
 
 
@@ -311,9 +332,8 @@ def all_taken(m: int, start: int, end: int, first: int) -> int:
     return why
 
 
-def emptied(m: int, first: int, count: int) -> int:
-    """Take the steps in the buffer, parent by parent; ``first`` is -1 for initial states."""
-    ends = ld(m, at.STACK)
+def by_parents(m: int, count: int, ends: int) -> None:
+    """Put the steps in the buffer in ORDER, and list where those of each parent end."""
     origins = ld(m, at.STEPS)
     step = ld(m, at.RECORD) + STEP_HEAD
     order = ld(m, at.ORDER)
@@ -328,6 +348,12 @@ def emptied(m: int, first: int, count: int) -> int:
         place = ld32(ends, lane)
         sto32(order, place, i)
         sto32(ends, lane, place + 1)
+
+
+def emptied(m: int, first: int, count: int) -> int:
+    """Take the steps in the buffer, parent by parent; ``first`` is -1 for initial states."""
+    ends = ld(m, at.STACK)
+    by_parents(m, count, ends)
     done = 0
     end = 0
     for lane in range(count):

@@ -1,12 +1,14 @@
 """Values, of each of which there is one copy: making them, looking into them, their order.
 
-``to`` is where a draft is written; all that lies above it is free as well.
+``to`` is where a draft is written; all that lies above it is free as well. Threads look values up
+without a lock, and hold MAKING to add some.
 """
 
 from __future__ import annotations
 
 from . import layout as at
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
+from .threads import acquire, chief, release
 from .words import (
     copy8,
     ctz,
@@ -19,6 +21,8 @@ from .words import (
     ld32,
     lshr,
     prefetch,
+    publish,
+    published,
     sto,
     sto32,
     wmul,
@@ -26,7 +30,7 @@ from .words import (
 
 
 def shape(m: int, v: int) -> int:
-    return at.INTEGER if v & 1 else ld32(m + 4 * HEAP, v)
+    return at.INTEGER if v & 1 else ld32(chief(m) + HEAP, v)
 
 
 def kind(m: int, v: int) -> int:
@@ -34,15 +38,15 @@ def kind(m: int, v: int) -> int:
 
 
 def size(m: int, v: int) -> int:
-    return ld32(m + 4 * HEAP, v + 1)
+    return ld32(chief(m) + HEAP, v + 1)
 
 
 def items(m: int, v: int) -> int:
-    return m + 4 * HEAP + ITEMS + 4 * v
+    return chief(m) + HEAP + ITEMS + 4 * v
 
 
 def item(m: int, v: int, i: int) -> int:
-    return ld32(items(m, v), i)
+    return ld32(items(m, 0), v + i)
 
 
 def integer(i: int) -> int:
@@ -104,29 +108,35 @@ def hashed(p: int, count: int) -> int:
 
 # ------------------------------------------------------------------------------------ making
 def grow(m: int, table: int, more: int) -> None:
-    """See to it that a table is at most half full with so many more entries."""
-    old = ld(m, table)
-    bits = ld(m, table + at.BITS)
-    if 2 * (ld(m, table + at.USED) + more) <= 1 << bits or ld(m, at.FULL):
+    """See to it that a table is at most half full with so many more entries. Other threads may go
+    on reading the old one of VALUES."""
+    old = ld(chief(m), table) >> 6
+    bits = ld(chief(m), table) & 63
+    needed = 2 * (ld(chief(m), table + at.USED) + more)
+    if needed <= 1 << bits or ld(m, at.FULL):
         return
     wider = bits + (2 if bits < 20 else 1)
+    while needed > 1 << wider:
+        wider += 1
     new = ask(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
     if not new:
         sto(m, at.FULL, 1)
         return
-    used = 0
-    for i in range(1 << bits):
-        entry = ld(old, i)
-        sto(old, used, entry)
-        used += entry != 0
-    for i in range(used):
-        to = ld(old, i) >> (63 - wider)
-        while ld(new, to):
-            to = (to + 1) & ((1 << wider) - 1)
-        sto(new, to, ld(old, i))
-    sto(m, table, new)
-    sto(m, table + at.BITS, wider)
-    ask(m, at.RELEASE, old)
+    for block in range(1 << bits - 5):
+        part = old + 256 * block
+        empty = 0
+        for i in range(4):
+            empty |= find16(part + 64 * i, 0) << 16 * i
+        used = ~(empty & empty >> 1) & 0x5555555555555555
+        while used:
+            entry = ld(part, ctz(used) >> 1)
+            to = entry >> (63 - wider)
+            while ld(new, to):
+                to = (to + 1) & ((1 << wider) - 1)
+            sto(new, to, entry)
+            used &= used - 1
+    publish(chief(m), table, new << 6 | wider)
+    ask(m, at.RETIRE if table == at.VALUES else at.RELEASE, old)
 
 
 def drafted(to: int, of: int, count: int) -> int:
@@ -136,19 +146,30 @@ def drafted(to: int, of: int, count: int) -> int:
     return DRAFT
 
 
-def interned(m: int, draft: int, h: int) -> int:
-    """The value of a draft with this hash. The table has room."""
+def sought(m: int, values: int, draft: int, h: int) -> int:
+    """The value of a draft with this hash, or the complement of the place for it in a table."""
     count = ld32(draft, 1)
-    table = ld(m, at.VALUES)
-    bits = ld(m, at.VALUES + at.BITS)
+    bits = values & 63
     place = h >> (31 - bits)
-    while ld(table, place):
-        if ld(table, place) >> 32 == h:
-            v = ld(table, place) & 0xFFFFFFFF
+    while True:
+        entry = published(values >> 6, place)
+        if not entry:
+            return ~place
+        if entry >> 32 == h:
+            v = entry & 0xFFFFFFFF
             if size(m, v) == count and alike(items(m, v) - ITEMS, draft, count + 2):
                 return v
         place = (place + 1) & ((1 << bits) - 1)
-    v = ld(m, at.HEAP_USED)
+
+
+def interned(m: int, draft: int, h: int) -> int:
+    """The value of a draft with this hash. The table has room."""
+    c = chief(m)
+    found = sought(m, ld(c, at.VALUES), draft, h)
+    if found > 0:
+        return found
+    count = ld32(draft, 1)
+    v = ld(c, at.HEAP_USED)
     if v + count + at.SLACK > ld(m, at.HEAP_ROOM):
         sto(m, at.FULL, 1)
     if count > at.LONGEST or ld(m, at.FULL):
@@ -157,9 +178,9 @@ def interned(m: int, draft: int, h: int) -> int:
         if ctz(find16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
             return BAD
     copy(items(m, v) - ITEMS, draft, count + 2)
-    sto(m, at.HEAP_USED, (v + count + 3) & -2)
-    sto(table, place, h << 32 | v)
-    sto(m, at.VALUES + at.USED, ld(m, at.VALUES + at.USED) + 1)
+    sto(c, at.HEAP_USED, (v + count + 3) & -2)
+    publish(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
+    sto(c, at.VALUES + at.USED, ld(c, at.VALUES + at.USED) + 1)
     return v
 
 
@@ -167,17 +188,23 @@ def made(m: int, v: int, draft: int) -> int:
     """``v``, or the value of the draft if it says DRAFT."""
     if v != DRAFT:
         return v
-    grow(m, at.VALUES, 1)
     sto(m, at.WORK, ld(m, at.WORK) + 30)
-    return interned(m, draft, hashed(draft, ld32(draft, 1) + 2))
+    h = hashed(draft, ld32(draft, 1) + 2)
+    v = sought(m, published(chief(m), at.VALUES), draft, h)
+    if v < 0:
+        acquire(m, ld(m, at.MAKING))
+        grow(m, at.VALUES, 1)
+        v = interned(m, draft, h)
+        release(m, ld(m, at.MAKING))
+    return v
 
 
 def settle(m: int, queue: int, count: int, out: int) -> None:
     """Make the values of many drafts, asking memory for all of them before any is needed. A queue
     is two columns, the place of each draft from there and its lane; then the drafts."""
-    grow(m, at.VALUES, count)
-    table = ld(m, at.VALUES)
-    shift = 31 - ld(m, at.VALUES + at.BITS)
+    values = published(chief(m), at.VALUES)
+    table = values >> 6
+    shift = 31 - (values & 63)
     lanes = queue + at.COLUMN
     for i in range(count):
         draft = queue + ld32(queue, i)
@@ -186,10 +213,27 @@ def settle(m: int, queue: int, count: int, out: int) -> None:
         prefetch(table, h >> shift)
     if shift < 16:
         for i in range(count):
-            prefetch(items(m, ld(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF), 0)
+            v = published(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF
+            prefetch(items(m, v), -1)
+            prefetch(items(m, v), ld32(queue + ld32(queue, i), 1) >> 1)
+    new = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        sto32(out, lane, interned(m, queue + ld32(queue, i), ld32(out, lane)))
+        v = sought(m, values, queue + ld32(queue, i), ld32(out, lane))
+        if v > 0:
+            sto32(out, lane, v)
+        else:
+            sto32(queue, new, ld32(queue, i))
+            sto32(lanes, new, lane)
+            new += 1
+    if new:
+        acquire(m, ld(m, at.MAKING))
+        grow(m, at.VALUES, new)
+        for i in range(new):
+            lane = ld32(lanes, i)
+            sto32(out, lane, interned(m, queue + ld32(queue, i), ld32(out, lane)))
+        release(m, ld(m, at.MAKING))
+    no_drafts(queue)
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
 
 

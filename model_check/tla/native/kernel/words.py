@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from ctypes import CFUNCTYPE, c_int32, c_int64, memmove
 
-from ....native.machine.intrinsics import ctz, div, lshr, mod, wmul
+from ....native.machine.intrinsics import ctz, div, lshr, mod, popcount, wmul
 
 __all__ = [
     "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",
-    "invoke_node", "ld", "ld32", "lshr", "mod", "prefetch", "sto", "sto32", "wmul",
+    "invoke_node", "ld", "ld32", "lshr", "mod", "popcount", "prefetch", "publish", "published",
+    "below16", "sto", "sto32", "wmul",
 ]  # fmt: skip
 
 BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
@@ -26,6 +27,15 @@ def ld(p: int, i: int) -> int:
 
 def sto(p: int, i: int, x: int) -> None:
     c_int64.from_address(p + 8 * i).value = x
+
+
+def publish(p: int, i: int, x: int) -> None:
+    """A thread that finds it ``published`` also sees all that was written before."""
+    sto(p, i, x)
+
+
+def published(p: int, i: int) -> int:
+    return ld(p, i)
 
 
 def ld32(p: int, i: int) -> int:
@@ -64,6 +74,10 @@ def differ8(p: int, q: int) -> int:
 
 def find16(p: int, x: int) -> int:
     return sum((ld32(p, i) == x) << i for i in range(16))
+
+
+def below16(p: int, x: int) -> int:
+    return sum((ld32(p, i) < x) << i for i in range(16))
 
 
 def digest8(p: int, count: int) -> int:

@@ -1,0 +1,42 @@
+"""Lanes that are chosen by their values. Each function lists them at ``to``, which may be ``lanes``
+itself, and says how many they are.
+
+Lanes without gaps are compared sixteen at a time. Vector instructions that gather are not used:
+they took three times as long as plain loads on a Xeon of the Ice Lake family.
+"""
+
+from __future__ import annotations
+
+from .words import copy8, ctz, find16, ld32, sto32
+
+
+def sieved(column: int, v: int, wanted: int, lanes: int, count: int, to: int) -> int:
+    found = 0
+    done = 0
+    if count > 16 and ld32(lanes, count - 1) - ld32(lanes, 0) == count - 1:
+        first = ld32(lanes, 0)
+        while done + 16 <= count:
+            bits = find16(column + 4 * (first + done), v) ^ (0 if wanted else 0xFFFF)
+            if bits == 0xFFFF:
+                copy8(to + 4 * found, lanes + 4 * done)
+                copy8(to + 4 * found + 32, lanes + 4 * done + 32)
+                found += 16
+            else:
+                while bits:
+                    sto32(to, found, first + done + ctz(bits))
+                    found += 1
+                    bits &= bits - 1
+            done += 16
+    for i in range(done, count):
+        lane = ld32(lanes, i)
+        sto32(to, found, lane)
+        found += (ld32(column, lane) == v) == wanted
+    return found
+
+
+def having(column: int, v: int, lanes: int, count: int, to: int) -> int:
+    return sieved(column, v, 1, lanes, count, to)
+
+
+def lacking(column: int, v: int, lanes: int, count: int, to: int) -> int:
+    return sieved(column, v, 0, lanes, count, to)

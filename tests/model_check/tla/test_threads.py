@@ -1,0 +1,118 @@
+"""Wide levels and threads find what one thread finds step by step.
+
+Method: thresholds are lowered until a level of two states is wide and a batch has three.
+``python -m tests.model_check.tla.test_threads FROM TO`` runs more seeds.
+"""
+
+import sys
+import tempfile
+import threading
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.tla.check import MistakeInState
+from ballotproof.model_check.tla.native import crew, library, search
+
+from .drawn import of_behaviours, of_values
+from .test_native import GOSSIP, checked, counter, outcome, put
+
+
+def eager(most=3):
+    return patch.multiple(crew, WORTH_THREADS=0, PYTHON_WORK=0, FEWEST=1, MOST=most, SPINS=0)
+
+
+def both(path, threads=3, most=3, **settings):
+    with patch.object(search, "WIDE", sys.maxsize):
+        plain = outcome(path, "native", **settings)
+    with eager(most), patch.object(search, "WIDE", 2):
+        return plain, outcome(path, "native", threads=threads, **settings)
+
+
+def agree(seed, folder, depth=3):
+    """Whether the first module had values throughout, as in ``test_native``."""
+    plain, wide = both(put(folder, *of_values(seed)), 1 + seed % 4, limits=Limits(depth=depth))
+    assert plain is None or wide is None or plain == wide, seed
+    one, many = both(put(folder, *of_behaviours(seed)), most=1)
+    assert one == many, seed
+    return plain is not None and wide is not None
+
+
+def test_random_modules(tmp_path):
+    assert sum(agree(seed, tmp_path) for seed in range(1, 5)) >= 2
+
+
+AMISS = r"""EXTENDS Naturals
+VARIABLE x
+Big == IF x % 50 = 7 THEN 2000000000 ELSE 1
+A == x # 130 /\ x' = (3 * x + 2 ^ (x % 3)) % 401
+B == x # 130 /\ x' = (x + (IF x = 99 THEN 2000000000 + x ELSE 40)) % 401
+Spec == x \in 10..40 /\ [][A \/ B]_x /\ WF_x(A)
+Within == x * Big > 0 /\ x % 11 # 3
+Allowed == x' * Big # 200 /\ x' # 201
+Inv == x * Big # 201
+Start == x # 25
+Steps == [][x' # 300]_x
+Returns == []<>(x = 10)"""
+
+
+@pytest.mark.parametrize(("more", "broken"), [
+    ("INVARIANT Inv Start", {"Inv", "Start"}),
+    ("CONSTRAINT Within INVARIANT Inv Start", {"Inv", "Start"}),
+    ("ACTION_CONSTRAINT Allowed INVARIANT Inv", {"Inv"}),
+    ("CONSTRAINT Within PROPERTY Steps Returns", {"Steps", "Returns"}),
+])  # fmt: skip
+def test_what_is_amiss_goes_to_the_evaluator(more, broken, tmp_path):
+    path = put(tmp_path, AMISS, f"SPECIFICATION Spec {more}")
+    plain, wide = both(path)
+    assert set(wide[0]) == {"deadlock", *broken}
+    assert plain == wide == outcome(path, "interpret")
+
+
+def test_symmetry(tmp_path):
+    path = put(tmp_path, GOSSIP, "CONSTANT P = {a, b, c} INIT Init NEXT Next SYMMETRY All")
+    plain, wide = both(path, states=False)
+    assert plain == wide is not None
+
+
+GROWING = r"\E i \in 1..{} : x' = x \cup {{<<i, -i>>}}"
+
+
+def test_threads_make_each_value_once_while_tables_grow(tmp_path):
+    before = threading.active_count()
+    with eager(64):
+        _, done = checked(
+            counter(tmp_path, GROWING.format(14), start="x = {}"), "native", threads=4
+        )
+    assert (len(done.found.states), len(done.runner.threads), done.asked) == (1 << 14, 4, 0)
+    assert threading.active_count() == before
+
+
+@pytest.mark.parametrize(("settings", "why"), [
+    ({"limits": Limits(states=5000)}, Why.STATES),
+    ({"limits": Limits(seconds=0.03)}, Why.TIME),
+    ({"memory": 1 << 20}, Why.MEMORY),
+])  # fmt: skip
+def test_limits(settings, why, tmp_path):
+    path = counter(tmp_path, GROWING.format(40), start="x = {}")
+    with eager(16):
+        found = checked(path, "native", threads=2, **settings)[1].found
+    assert found.stopped is why
+    assert why is not Why.STATES or len(found.states) == 5000
+
+
+def test_a_mistake_comes_with_its_behaviour(tmp_path):
+    step = r"x < 2000 /\ x' = x + 1000 + 0 \div (x - 1777)"
+    with eager(50), pytest.raises(MistakeInState) as raised:
+        checked(counter(tmp_path, step, start=r"x \in 1..1000"), "native", threads=2)
+    assert [state["x"] for state in raised.value.trace.states] == [777, 1777]
+
+
+if __name__ == "__main__":
+    library.optimise()
+    seeds = range(*map(int, sys.argv[1:3]))
+    with tempfile.TemporaryDirectory() as made:
+        compared = sum(agree(seed, Path(made), 5) for seed in seeds)
+    print(f"{len(seeds)} seeds agree; {compared} modules had values throughout")
