@@ -85,6 +85,7 @@ class Interpreter:
         self._functions = self._compiled(self._emitted)
         self._initial = self._function(self._emitted.initial)
         self._successors = self._function(self._emitted.successors)
+        self._actions = [self._function(routine) for routine in self._emitted.actions]
 
         self.actions = tuple(a.name for a in self.spec.actions)
         self.invariants = self._names(Kind.INVARIANT)
@@ -236,6 +237,18 @@ class Interpreter:
         if self._bounds.any and not all(self._bounds.hold(_cells(t.target)) for t in steps):
             beyond = InternalError("engines disagree on the bounds of the model")
             self._mistake(beyond, partial(_take_every_step, self.decode(state)))
+        return steps
+
+    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+        """The same as plain tuples, which are made far sooner."""
+        steps: list[tuple[str, Any, State]] = []
+        try:
+            for action in self._actions:
+                action(state, steps)
+        except Exception:
+            return self.successors(state)  # which explains it
+        if self._bounds.any and not all(self._bounds.hold(_cells(t[2])) for t in steps):
+            return self.successors(state)
         return steps
 
     # -------------------------------------------------------------------------- properties
@@ -395,7 +408,7 @@ class Interpreter:
         if state not in known:
             if len(known) >= REMEMBER_UP_TO:
                 known.clear()
-            known[state] = frozenset(t.target for t in self._abstract[name].successors(state))
+            known[state] = frozenset(map(itemgetter(2), self._abstract[name].triples(state)))
         return known[state]
 
     # -------------------------------------------------------------------------- diagnosis

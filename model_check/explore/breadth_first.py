@@ -7,8 +7,10 @@ expanded, so a violation one step outside is found.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable
+from functools import partial
+from operator import itemgetter
 
 from .claims import Broken, Claims
 from .search import (
@@ -28,6 +30,8 @@ from .system import State, System, Transition
 __all__ = ["Orbit", "breadth_first"]
 
 Orbit = Callable[[State], Iterable[State]]
+
+ACTION = itemgetter(0)
 
 VIEWS = 1 << 13
 """For so many views of a state it is remembered to which others a step keeps all claims."""
@@ -63,6 +67,8 @@ class BreadthFirst(Search):
         self._store = Store()
         self._outside: set[State] = set()
         self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
+        self._steps = getattr(self.system, "triples", self.system.successors)
+        self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
         self._met_outside = 0
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
@@ -82,7 +88,16 @@ class BreadthFirst(Search):
                 self._expanded += 1
             self.result.depth = len(self.result.levels)
 
+    def _count_taken(self) -> None:
+        """Most states have the same actions as many others, and are counted together with them."""
+        for actions, states in self._taken.items():
+            for action, steps in Counter(actions).items():
+                self.result.actions[action].transitions += steps * states
+                self.result.actions[action].enabled_in += states
+        self._taken.clear()
+
     def finish(self) -> None:
+        self._count_taken()
         result = self.result
         result.states = len(self._store)
         result.depth = len(result.levels)
@@ -100,36 +115,35 @@ class BreadthFirst(Search):
         """Take every step out of a state."""
         self._expanding, self._looking_at = number, None
         state = self._store.states[number]
-        steps = self.system.successors(state)
-        self.count(steps)
+        steps = self._steps(state)
+        self.result.transitions += len(steps)
+        self._taken[tuple(map(ACTION, steps))] += 1
         if not steps:
             stuck = self.claims.stuck(state, 0)
-            self.found(stuck, lambda: path_of(self.system, self._store.path_to(number)))
+            self.found(stuck, partial(self._path, number))
         seen, outside = self._store.numbers, self._outside
         of_steps, view = self.claims.of_steps, self.claims.view
         judged: set[Hashable] = set() if view is None else self._judged[view(state)]
-        for step in steps:
-            target = step.target
+        for action, arguments, target in steps:
             if of_steps and (read := target if view is None else view(target)) not in judged:
                 self._looking_at = target
-                if self._judge_step(number, step):
+                if broken := self.claims.step(state, target):
+                    self._broken_step(number, Transition(action, arguments, target), broken)
+                else:
                     judged.add(read)
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
-                self._meet(target, number, self.claims.state, step.action)
+                self._meet(target, number, self.claims.state, action)
         if len(self._judged) > VIEWS:
             self._judged.clear()
+        if len(self._taken) > VIEWS:
+            self._count_taken()
 
-    def _judge_step(self, number: int, step: Transition) -> bool:
-        """Whether a step keeps all claims."""
-        broken = self.claims.step(self._store.states[number], step.target)
-        if not broken:
-            return True
+    def _broken_step(self, number: int, step: Transition, broken: list[Broken]) -> None:
         if step.target not in self._store and step.target not in self._outside:
             # One behaviour then shows all that is wrong, the state it leads to included.
             broken = self.claims.state(step.target) + broken
-        self.found(broken, lambda: path_of(self.system, self._store.path_to(number)).then(step))
-        return False
+        self.found(broken, lambda: self._path(number).then(step))
 
     def _meet(
         self,
@@ -159,8 +173,10 @@ class BreadthFirst(Search):
             if self.orbit is not None:
                 self._outside.update(self.orbit(state))
         if broken:
-            before = self._store.path_to(parent)
-            self.found(broken, lambda: path_of(self.system, [*before, state]))
+            self.found(broken, partial(self._path, parent, state))
+
+    def _path(self, number: int, *further: State) -> Path:
+        return path_of(self.system, [*self._store.path_to(number), *further])
 
     def _keep_limits(self) -> None:
         """Before one more state is counted: so many states and so deep, exactly, and no limit is

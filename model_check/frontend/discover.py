@@ -18,6 +18,7 @@ import fnmatch
 import importlib
 import importlib.util
 import linecache
+import os
 import re
 import sys
 import zlib
@@ -92,12 +93,12 @@ def slug_of(name: str) -> str:
 def shipped_modules(package: str = SPEC) -> list[str]:
     """The names of all shipped specifications, as ``paxos.single_decree``; none is imported."""
     root = Path(next(iter(importlib.import_module(package).__path__)))
-    names = []
-    for file in sorted(root.rglob("*.py")):
-        parts = file.relative_to(root).with_suffix("").parts
-        if parts[-1] != "__init__" and parts[0] not in NOT_SPECIFICATIONS:
-            names.append(".".join(parts))
-    return names
+    found: list[tuple[str, ...]] = []
+    for at, folders, files in os.walk(root):
+        folders[:] = [x for x in folders if x != "__pycache__"]
+        above = Path(at).relative_to(root).parts
+        found += [(*above, x[:-3]) for x in files if x.endswith(".py") and x != "__init__.py"]
+    return [".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS]
 
 
 def example_modules() -> list[str]:

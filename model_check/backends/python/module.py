@@ -31,6 +31,7 @@ class Emitted:
     text: str
     shown: Callable[[], str]
     initial: Routine
+    actions: list[Routine]
     successors: Routine
     properties: dict[str, Routine]
     premises: dict[str, Routine]
@@ -62,6 +63,7 @@ def emit(
     successors = module.successors(steps)
     return Emitted(
         initial=initial,
+        actions=steps,
         successors=successors,
         properties={p.name: module.property(p) for p in spec.properties},
         premises={name: module.premise(name, e) for name, e in premises.items()},

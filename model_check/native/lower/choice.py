@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cache, partial
 
 from ....spec.lang.errors import InternalError
 from ...ir.sorts import (
@@ -163,12 +163,48 @@ def entry_at(f: Writer, m: Val, number: Term) -> Val:
     if isinstance(number, Const):
         return entries[number.value]
     number = f.named(number, 1)
+    if (shifted := _shifted_to(f, entries, number)) is not None:
+        return shifted
     made = entries[-1]
     for i in range(len(entries) - 2, -1, -1):
         made = chosen(f, t.equal(number, Const(i)), entries[i], made)
         if i % 32 == 31:  # Python reads no more than 200 brackets within each other
             made = f.named_value(made)
     return made
+
+
+def _shifted_to(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None:
+    """An entry by one shift, where they all lie in a word at equal distances."""
+    rows = [x for x in entries if isinstance(x, Computed)]
+    if len(rows) < max(3, len(entries)) or any(x.shape != rows[0].shape for x in rows):
+        return None
+    seats: list[tuple[Term, int]] = []
+    for column in zip(*(x.lanes for x in rows), strict=True):
+        match column[:2]:
+            case t.Bits(word, start, width), t.Bits(_, second) if second > start:
+                apart = second - start
+                if any(x != t.Bits(word, start + i * apart, width) for i, x in enumerate(column)):
+                    return None
+                seats.append((column[0], apart))
+            case _ if len(set(column)) == 1:
+                seats.append((column[0], 0))
+            case _:
+                return None
+
+    used: dict[Term, int] = {}  # masked, so that it stays plain which bits of a state are read
+    for lane in (x for row in rows for x in row.lanes if isinstance(x, t.Bits)):
+        used[lane.word] = used.get(lane.word, 0) | lane.mask
+
+    @cache
+    def moved(word: Term, apart: int) -> t.Name:
+        bits = t.band(word, Const(used[word]))
+        return f.assigned(t.shift_right(bits, t.multiply(number, Const(apart))))
+
+    lanes = (
+        t.Bits(moved(x.word, apart), x.offset, x.width) if isinstance(x, t.Bits) and apart else x
+        for x, apart in seats
+    )
+    return Computed(rows[0].shape, tuple(lanes))
 
 
 def replaced(f: Writer, m: Val, number: Term, v: Val) -> Val:

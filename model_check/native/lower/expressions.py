@@ -68,6 +68,8 @@ class Body(Function):
 
     def value(self, e: n.Expr) -> Val:
         """The value of an expression. What can go wrong in it is written as checks."""
+        if type(e) is n.Field and not self.program.compact:
+            return self.fields[e.name]
         self.program.spend(entries=5)
         found = self.beforehand(e)
         if found is not None:
@@ -79,6 +81,8 @@ class Body(Function):
     def computed(self, e: n.Expr) -> Val:
         e = cast("n.AnyExpr", e)
         match e:
+            case n.Fold():
+                return fold(self, e)
             case n.Literal() | n.First() | n.Constant() | n.All():
                 raise InternalError(f"{e.span}: a value that is known is not")
             case n.Var():
@@ -145,7 +149,7 @@ class Body(Function):
             case n.MapOf():
                 return map_of(self, e)
             case n.In():
-                return truth_of(contains(self, e.collection, e.of))
+                return truth_of(self.once(e, partial(contains, self, e.collection, e.of)))
             case n.With():
                 collection = in_lanes(self, self.value(e.collection))
                 return with_element(self, collection, self.value(e.element))
@@ -175,8 +179,6 @@ class Body(Function):
                 return members_of(self, self.value(e.of))
             case n.Of():
                 return only(self, e)
-            case n.Fold():
-                return fold(self, e)
             case n.Range():
                 return range_value(self, e)
             case n.Bind():
@@ -218,10 +220,10 @@ def contains(f: Function, collection: n.Expr, of: n.Expr) -> Term:
 def fold(f: Function, e: n.Fold) -> Val:
     match e.op:
         case n.Op.ANY:
-            return truth_of(exists(f, e.generators, e.body))
+            return truth_of(f.once(e, partial(exists, f, e.generators, e.body)))
         case n.Op.ALL:
-            body = n.Not(e.body, span=e.body.span)
-            return truth_of(t.negation(exists(f, e.generators, body)))
+            body = f.static.negated(e.body)
+            return truth_of(t.negation(f.once(e, partial(exists, f, e.generators, body))))
         case n.Op.SUM:
             return total(f, e)
         case n.Op.MIN | n.Op.MAX:

@@ -37,15 +37,14 @@ __all__ = [
 def exists(f: Function, generators: tuple[n.Generator, ...], body: n.Expr) -> Term:
     """Whether some binding of the generators makes the body true."""
     first, *rest = generators
-    if rest:
-        inner: n.Expr = n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
+
+    def nested() -> n.Expr:
         if isinstance(body, n.Not) and not isinstance(body.of, n.Not):
-            # The same, said so that what follows sees a claim about all.
-            inner = n.Not(
-                n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span), span=body.span
-            )
-    else:
-        inner = body
+            # Said so that what follows sees a claim about all.
+            return f.static.negated(n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span))
+        return n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
+
+    inner = f.static.derived((generators, body), nested) if rest else body
     parts = [inner] if first.where is None else [first.where, inner]
     before = f.env
     try:
@@ -70,7 +69,7 @@ def exists_among(f: Function, g: n.Generator, parts: list[n.Expr], domain: Val |
             f.env = {**outer, g.name: x}
             return f.lazily([partial(f.test, p) for p in parts], False)
 
-        return f.lazily([lambda: condition, rest], False)
+        return rest() if condition is TRUE else f.lazily([lambda: condition, rest], False)
 
     if (
         isinstance(domain, Computed)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from abc import ABC, abstractmethod
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
 
 from ...ir import nodes as n
 from . import terms as t
@@ -36,6 +36,7 @@ class Function(Writer, ABC):
         self.fields: Fields = {}
         self.after: Fields = {}
         self.loaded = 0
+        self._answers: dict[Hashable, tuple[Term, object]] = {}
 
     def load(self, memory: str, index: str, prefix: str, *, after: bool = False) -> None:
         """Read the words of a state; fields are then bits of them."""
@@ -129,6 +130,21 @@ class Function(Writer, ABC):
             )
         except Mistake:
             return None
+
+    def once(self, e: n.Expr, ask: Callable[[], Term]) -> Term:
+        """A condition that is met in many cases of the loops around it is worked out once for
+        those that it can tell apart, if it takes no lines and nothing can go wrong in it."""
+        given = [self.fields, self.after, e, *map(self.env.get, self.static.variables(e))]
+        key = tuple([x.table if type(x) is Known and not x.scans else id(x) for x in given])
+        if key in self._answers:
+            term = self._answers[key][0]
+            self.program.spend(entries=t.size_of(term))
+            return term
+        before = len(self.lines), self.checks
+        term = ask()
+        if before == (len(self.lines), self.checks):
+            self._answers[key] = term, given  # which keep their identities
+        return term
 
     @abstractmethod
     def value(self, e: n.Expr) -> Val:

@@ -84,12 +84,12 @@ def conjuncts(f: Function, parts: Iterable[n.Expr]) -> Iterator[tuple[n.Expr, En
             case n.Not(of=n.Not(of=inner)):
                 work.append((inner, env))
             case n.Not(of=n.Or(parts=inner_parts)):
-                work.extend((n.Not(p, span=p.span), env) for p in reversed(inner_parts))
+                work.extend((f.static.negated(p), env) for p in reversed(inner_parts))
             case n.Not(of=n.Implies(left=left, right=right)):
-                work.append((n.Not(right, span=right.span), env))
+                work.append((f.static.negated(right), env))
                 work.append((left, env))
             case n.Not(of=n.Bind() as bind):
-                body = n.Not(bind.body, span=bind.body.span)
+                body = f.static.negated(bind.body)
                 work.append((replace(bind, body=body, sort=BOOL), env))
             case n.Bind():
                 before = f.env

@@ -38,6 +38,8 @@ class Static:
         self._python = Stateless(spec, codec)
         self._free: dict[int, tuple[n.Expr, frozenset[str] | None]] = {}
         self._functions: dict[int, tuple[list[str], Callable[..., Value]]] = {}
+        self._variables: dict[int, tuple[n.Expr, set[str]]] = {}
+        self._derived: dict[tuple[int, ...], tuple[object, n.Expr]] = {}
         self._values: dict[tuple[Any, ...], Value] = {}
 
     def free(self, e: n.Expr) -> frozenset[str] | None:
@@ -46,6 +48,22 @@ class Static:
         if known is None:
             known = self._free[id(e)] = (e, self._find_free(e))
         return known[1]
+
+    def variables(self, e: n.Expr) -> set[str]:
+        """All that an expression mentions."""
+        if id(e) not in self._variables:
+            self._variables[id(e)] = e, walk.variables(e)
+        return self._variables[id(e)][1]
+
+    def derived(self, of: tuple[object, ...], make: Callable[[], n.Expr]) -> n.Expr:
+        """An expression made of others: the same object each time, so that it is known again."""
+        key = tuple(map(id, of))
+        if key not in self._derived:
+            self._derived[key] = of, make()
+        return self._derived[key][1]
+
+    def negated(self, e: n.Expr) -> n.Expr:
+        return self.derived((e,), lambda: n.Not(e, span=e.span))
 
     def _find_free(self, e: n.Expr) -> frozenset[str] | None:
         match e:

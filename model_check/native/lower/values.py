@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from msgspec import Struct
+
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...backends.codec import Value
@@ -24,8 +26,7 @@ class Scan:
     domain: tuple[Value, ...]
 
 
-@dataclass(frozen=True)
-class Known:
+class Known(Struct, frozen=True):
     """A value known beforehand, or as soon as one knows where some loops are.
 
     ``table`` has one value for each combination of places, the last scan running fastest; exactly
@@ -54,8 +55,7 @@ class Known:
         return self.table[number]
 
 
-@dataclass(frozen=True)
-class Computed:
+class Computed(Struct, frozen=True):
     """A value in lanes."""
 
     shape: Shape
@@ -66,16 +66,14 @@ class Computed:
         return self.shape.sort
 
 
-@dataclass(frozen=True)
-class Product:
+class Product(Struct, frozen=True):
     """A record or tuple, part by part."""
 
     sort: RecordSort | TupleSort
     parts: tuple[Val, ...]
 
 
-@dataclass(frozen=True)
-class Optional:
+class Optional(Struct, frozen=True):
     """A value that is there if ``present``; if it is not, ``of`` means nothing."""
 
     sort: OptionSort
@@ -83,16 +81,14 @@ class Optional:
     of: Val
 
 
-@dataclass(frozen=True)
-class Display:
+class Display(Struct, frozen=True):
     """A sequence, set or bag with its elements written out; a set may have one of them twice."""
 
     sort: SeqSort | SetSort | BagSort
     items: tuple[Val, ...]
 
 
-@dataclass(frozen=True)
-class Entries:
+class Entries(Struct, frozen=True):
     """A map, entry by entry in the order of the keys."""
 
     sort: MapSort

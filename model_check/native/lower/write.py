@@ -18,9 +18,10 @@ from ....spec.lang.errors import Span, Unsupported
 from ...backends.codec import Codec
 from . import terms as t
 from .bounds import BRIEF, ELSEWHERE, Bounds
+from .facts import follows
 from .layout import Layout
 from .shapes import Shape
-from .terms import FALSE, TRUE, Const, Name, Term
+from .terms import FALSE, TRUE, Name, Term
 from .values import Computed, Display, Entries, Known, Optional, Product, Val
 
 __all__ = ["Lines", "MISTAKE", "Program", "TooLong", "Writer", "Written", "render", "written"]
@@ -179,10 +180,11 @@ class Writer:
         self.layout = layout
         self.codec: Codec = layout.codec
         self.lines: Lines = []
-        self.facts: frozenset[Term] = frozenset()
+        self.facts: tuple[Term, ...] = ()
         self.repeats = 1
         self.span: Span | None = None
         self.needed: list[Term] | None = None
+        self.checks = 0  # that were asked for, whether or not they had to be written
         self._fresh = 0
 
     def line(self, text: str) -> None:
@@ -275,31 +277,15 @@ class Writer:
 
     def assume(self, *facts: Term) -> None:
         """These terms are true from here on."""
-        if not facts:
-            return
-        found = set(self.facts)
-        work = list(facts)
-        while work:
-            fact = work.pop()
-            if isinstance(fact, t.Op) and fact.op == "and":
-                work.extend(fact.args)
-            elif not isinstance(fact, Const):
-                found.add(fact)
-        self.facts = frozenset(found)
+        self.facts += facts
 
     def follows(self, term: Term) -> bool:
         """Whether a term is true because of what is known here."""
-        if term == TRUE or term in self.facts:
-            return True
-        if isinstance(term, t.Test):
-            for f in self.facts:
-                if isinstance(f, t.Test) and f.word == term.word:
-                    if f.mask & term.mask == term.mask and f.value & term.mask == term.value:
-                        return True
-        return False
+        return term == TRUE or follows(term, self.facts)
 
     def need(self, condition: Term, code: int = MISTAKE, when: Term = TRUE) -> None:
         """The function stops with ``code`` unless the condition holds."""
+        self.checks += condition != TRUE
         if self.follows(condition):
             return
         failing = t.both((when, t.negation(condition)))
@@ -333,9 +319,8 @@ class Writer:
     def lazily(self, asks: Iterable[Callable[[], Term]], stop: bool) -> Term:
         """All of the conditions, or with ``stop`` some of them, asked one after the other and only
         as long as the answer is open."""
-        pure: list[Term] = []
+        so_far: list[Term] = []  # what holds while it is
         for ask in asks:
-            so_far = [t.negation(p) for p in pure] if stop else pure
             lines, term = self.apart(ask, *so_far)
             if lines:
                 open_ = t.both(so_far)
@@ -348,11 +333,11 @@ class Writer:
                     self.line(f"{result.text} = {int(stop)}")
                     lines.append(f"{result.text} = {t.show(term)}")
                     self.lines += [f"if {t.show(open_)}:", lines]
-                    pure, term = [], result
-            pure.append(term)
-            if term == (TRUE if stop else FALSE):
+                    so_far, term = [], result
+            so_far.append(t.negation(term) if stop else term)
+            if so_far[-1] == FALSE:
                 break
-        return t.either(pure) if stop else t.both(pure)
+        return t.negation(t.both(so_far)) if stop else t.both(so_far)
 
 
 def render(lines: Lines, indent: int = 1) -> list[str]:
