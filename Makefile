@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-versions test-lowest test-newest agree-tlc kill-test test-scale soak bench verify lint types docs site translations player support fix coverage build lock venv clean
+.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-versions test-lowest test-newest agree-tlc kill-test test-scale soak bench verify lint types mypy pyright pytest docs site translations player support fix coverage build lock venv clean
 
 help:  ## this list (the first call of any target also installs: half a minute)
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -78,9 +78,14 @@ lint: $(READY_DEV)  ## ruff: rules and format (1 s)
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 
-types: $(READY_DEV)  ## mypy --strict and pyright, on the source (a minute the first time)
+types: mypy pyright  ## mypy --strict and pyright, on the source (over a minute)
+
+mypy: $(READY_DEV)
 	$(BIN)/mypy
-	$(BIN)/basedpyright
+
+# Beside the tests, it takes the time in which they wait for servers, disks and browsers.
+pyright: $(READY_DEV)
+	nice $(BIN)/basedpyright
 
 conform: $(READY)  ## the programs held against their specifications, three ways (three to four minutes)
 	$(BIN)/python -m ballotproof.impl.refine.conform
@@ -121,7 +126,10 @@ support: $(READY_DEV)  ## which lemma supports which, for the documentation: all
 	$(BIN)/ballotproof prove --all --no-cache --quiet --graph docs/reference/support.json
 
 test: lint  ## all that a change must pass: lint, types, docs, tests and doctests (about twelve minutes on two cores)
-	$(MAKE) --no-print-directory --jobs 2 types docs
+	$(MAKE) --no-print-directory --jobs 2 mypy docs
+	$(MAKE) --no-print-directory --jobs 2 pytest pyright
+
+pytest: $(READY_DEV)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet
 
 test-long: $(READY_DEV)  ## the slow tests (minutes)

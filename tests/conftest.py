@@ -25,3 +25,7 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # Searches keep many objects and make few cycles: looking for them as often as usual takes 7 %.
 gc.set_threshold(50_000, 20, 20)
+
+
+def pytest_collection_finish():
+    gc.freeze()  # modules and tests stay to the end

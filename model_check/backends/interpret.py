@@ -14,6 +14,7 @@ from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Se
 from dataclasses import replace
 from functools import cached_property, lru_cache, partial
 from operator import itemgetter
+from types import CodeType
 from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 from ...spec.lang.classes import dataclass
@@ -29,6 +30,7 @@ from ..ir.show import show_stmt
 from ..ir.wellformed import Stage, wellformed
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
+from ..passes.once import once
 from ..passes.premise import premise
 from .bounds import Bounds
 from .cells import Cells
@@ -68,8 +70,7 @@ class Interpreter:
         self.model = model
         self.protocol = model.protocol if protocol is None else protocol
         self.read = spec
-        self.spec = inline_effects(spec)
-        wellformed(self.spec, Stage.EFFECTS_INLINED)
+        self.spec = _without_effects(spec)
         universe = None if refined_by is None else refined_by.codec.universe
         records = all_records(spec) if refined_by is None else refined_by.codec.records
         self.codec: Codec = Codec(
@@ -544,7 +545,7 @@ def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", SyntaxWarning)  # code that never runs may take None apart
         try:
-            code = compile(text, name, "exec")
+            code = _code(text, name)
         except (SyntaxError, MemoryError, RecursionError) as error:
             if isinstance(error, SyntaxError) and not error.msg.startswith("too many"):
                 raise  # not one of Python's limits on brackets and blocks
@@ -553,6 +554,19 @@ def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
     return namespace
 
 
+@lru_cache(maxsize=256)
+def _code(text: str, name: str) -> CodeType:
+    return compile(text, name, "exec")
+
+
+@once
+def _without_effects(spec: n.Spec) -> n.Spec:
+    made = inline_effects(spec)
+    wellformed(made, Stage.EFFECTS_INLINED)
+    return made
+
+
+@once
 def _premises(spec: n.Spec) -> dict[str, n.Expr]:
     """The premise of each invariant that has one."""
     found: dict[str, n.Expr] = {}

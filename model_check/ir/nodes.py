@@ -698,7 +698,7 @@ class Refinement(Node):
     doc: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)  # without slots, so that it can be referred to weakly
 class Spec(Node):
     """A protocol, with the network model and restarts of one model already written out."""
 

@@ -12,6 +12,7 @@ from ..ir.show import show_stmt
 from ..ir.sorts import BOOL, SeqSort, Sort, TupleSort, common_sort
 from ..ir.wellformed import always_returns
 from .names import Names
+from .once import once
 
 __all__ = ["inline"]
 
@@ -28,6 +29,7 @@ SMALL = 60
 """But none of fewer nodes, where a loop counts as two thirds of them."""
 
 
+@once
 def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
     """Expand every helper that is called for its value.
 

@@ -11,6 +11,7 @@ from ..ir import walk
 from ..ir.sorts import Sort
 from ..ir.wellformed import always_returns
 from .names import Names
+from .once import once
 
 __all__ = ["inline_effects"]
 
@@ -18,6 +19,7 @@ Block = tuple[n.Stmt, ...]
 Renaming = Mapping[str, str]
 
 
+@once
 def inline_effects(spec: n.Spec) -> n.Spec:
     """Expand every helper that is called for its effect.
 

@@ -52,6 +52,12 @@ def part(of: Any, low: int | None, high: int | None) -> Any:
 class _Counting(ast.NodeTransformer):
     """Lookups and slices as calls, at the place of what they replace; implications as ``or``."""
 
+    def visit_Name(self, node: ast.Name) -> ast.expr:
+        return node
+
+    def visit_Constant(self, node: ast.Constant) -> ast.expr:
+        return node
+
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
         self.generic_visit(node)
         for mark in node.decorator_list:
@@ -78,11 +84,12 @@ class _Counting(ast.NodeTransformer):
             case ast.Subscript(ctx=ast.Store() | ast.Del()) | ast.Subscript(slice=ast.Constant()):
                 return node
             case ast.Subscript(slice=ast.Slice(step=None) as cut):
-                bounds = [x or ast.Constant(None) for x in (cut.lower, cut.upper)]
-                call = ast.Call(ast.Name(PART, ast.Load()), [node.value, *bounds], [])
+                none = ast.copy_location(ast.Constant(None), node)
+                name, given = PART, [cut.lower or none, cut.upper or none]
             case _:
-                call = ast.Call(ast.Name(ITEM, ast.Load()), [node.value, node.slice], [])
-        return ast.fix_missing_locations(ast.copy_location(call, node))
+                name, given = ITEM, [node.slice]
+        called = ast.copy_location(ast.Name(name, ast.Load()), node)
+        return ast.copy_location(ast.Call(called, [node.value, *given], []), node)
 
 
 def counting(body: list[ast.stmt]) -> list[ast.stmt]:
@@ -117,7 +124,7 @@ def _prepare(method: FunctionType) -> None:
         method.__code__ = new
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=128)
 def _counted(file: str, text: str, flags: int) -> dict[tuple[str, int], CodeType]:
     """The functions of a file, compiled anew, by name and first line."""
     try:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable
+from types import FunctionType
 from typing import (
     Annotated,
     Any,
@@ -144,5 +145,5 @@ def methods_of(protocol: type[Protocol], kind: str) -> dict[str, Callable[..., A
     return {
         name: method
         for name, method in names.items()
-        if inspect.isfunction(method) and getattr(method, "__kind__", None) == kind
+        if isinstance(method, FunctionType) and getattr(method, "__kind__", None) == kind
     }

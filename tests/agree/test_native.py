@@ -64,6 +64,9 @@ SEEDS = range(40)
 Outcome = Exploration | str
 CHECKED: Callable[[str], Code] = partial(Compiled, checked=True, cache=False)
 
+_BY_INTERPRETER = {id(f.model): {} for f in MODELS + CONSTRUCTS}
+"""What the interpreter has found in the models with which many tests compare."""
+
 
 def outcome(search: Callable[[], Exploration]) -> Outcome:
     """What a search finds; the code of the mistake that it meets, if any."""
@@ -92,7 +95,10 @@ def both(
     def mine() -> Exploration:
         return native(system, claims(), limits, code=code, resources=resources, checked=checked)
 
-    return outcome(mine), outcome(lambda: breadth_first(system, claims(), limits))
+    known = _BY_INTERPRETER.get(id(model), {})
+    if (limits, selected) not in known:
+        known[limits, selected] = outcome(lambda: breadth_first(system, claims(), limits))
+    return outcome(mine), known[limits, selected]
 
 
 def shortest(found: Exploration) -> int | None:

@@ -83,24 +83,28 @@ def loaded(text: str) -> Iterator[list[Model]]:
         path.write_text(text, encoding="utf-8")
         spec = importlib.util.spec_from_file_location(name, path)
         assert spec is not None
-        assert spec.loader is not None
         module = importlib.util.module_from_spec(spec)
         sys.modules[name] = module
+        known = [len(memory) for memory in _MEMORIES]
         try:
-            spec.loader.exec_module(module)
+            exec(compile(text, str(path), "exec", dont_inherit=True), vars(module))
             yield cast("list[Model]", module.MODELS)
         finally:
             del sys.modules[name]
             linecache.clearcache()
-            _forget()
+            for memory, size in zip(_MEMORIES, known, strict=True):
+                while len(memory) > size:
+                    memory.popitem()
 
 
-def _forget() -> None:
-    """Empty what the language remembers of classes and methods, so that thousands can pass."""
-    for module in (execute, protocol, source):
-        for name, value in vars(module).items():
-            if name.startswith("_") and not name.startswith("__") and type(value) is dict:
-                value.clear()
+_MEMORIES = [
+    value
+    for module in (execute, protocol, source)
+    for name, value in vars(module).items()
+    if name.startswith("_") and not name.startswith("__") and type(value) is dict
+]
+"""What the language remembers of classes and methods. What a text adds is taken out again, so that
+thousands can pass."""
 
 
 # ---------------------------------------------------------------------------------- the definition

@@ -11,6 +11,7 @@ import ast
 import copy
 import random
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 __all__ = ["mutant", "specifications"]
@@ -103,7 +104,7 @@ def mutant(text: str, package: str, rng: random.Random) -> str:
     tree = ast.parse(text)
     _make_absolute(tree, package)
     for _ in range(rng.randint(1, 3)):
-        _change(tree, rng)
+        _change(tree, *_words(text), rng)
     return ast.unparse(ast.fix_missing_locations(tree))
 
 
@@ -120,12 +121,18 @@ Place = tuple[ast.AST, str, int | None]
 """Where a node hangs in the tree: its parent, the attribute, the place in a list."""
 
 
-def _change(tree: ast.Module, rng: random.Random) -> None:
+@cache
+def _words(text: str) -> tuple[list[str], list[str]]:
+    """The names in a text, and its attributes."""
+    nodes = list(ast.walk(ast.parse(text)))
+    names = sorted({x.id for x in nodes if isinstance(x, ast.Name)})
+    return names, sorted({x.attr for x in nodes if isinstance(x, ast.Attribute)})
+
+
+def _change(tree: ast.Module, names: list[str], fields: list[str], rng: random.Random) -> None:
     classes = [x for x in tree.body if isinstance(x, ast.ClassDef)]
-    heavy = max(classes, key=lambda c: len(list(ast.walk(c))))
+    heavy = max(classes, key=lambda c: c.end_lineno - c.lineno)
     target = heavy if rng.random() < 0.9 else rng.choice(classes)
-    names = sorted({x.id for x in ast.walk(tree) if isinstance(x, ast.Name)})
-    fields = sorted({x.attr for x in ast.walk(tree) if isinstance(x, ast.Attribute)})
     match rng.randint(0, 5):
         case 0 | 1:
             _replace_expression(target, names, fields, rng)

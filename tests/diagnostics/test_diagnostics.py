@@ -52,7 +52,7 @@ def test_a_report_fills_what_its_text_leaves_open() -> None:
         for path in sorted((PACKAGE / room).rglob("*.py")):
             text = path.read_text(encoding="utf-8")
             used.update(re.findall(r"\bDiagnostic\.([A-Z_]+)\b", text))
-            for call in ast.walk(ast.parse(text)):
+            for call in ast.walk(ast.parse(text)) if "Diagnostic." in text else ():
                 if isinstance(call, ast.Call) and (name := _reported(call)) is not None:
                     given = {k.arg for k in call.keywords if k.arg is not None}
                     if given != placeholders(Diagnostic[name]):

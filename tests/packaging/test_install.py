@@ -10,13 +10,15 @@ import shutil
 import subprocess
 import sys
 import sysconfig
+import tarfile
 import venv
+import zipfile
 from pathlib import Path
 
 import pytest
 
 from ..docs.pages import blocks
-from .test_layout import ROOT, SOURCES, checkout_only
+from .test_layout import ROOT, SOURCES, checkout_only, modules
 
 
 def succeeded(*command: str | Path, cwd: Path) -> str:
@@ -36,7 +38,7 @@ def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     for name in SOURCES:
         source = ROOT / name
         if source.is_dir():
-            junk = shutil.ignore_patterns("__pycache__", "_build")
+            junk = shutil.ignore_patterns("__pycache__", "_build", "node_modules", ".*")
             shutil.copytree(source, copy / name, symlinks=True, ignore=junk)
         else:
             shutil.copy(source, copy / name)
@@ -51,6 +53,24 @@ def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
         succeeded("git", *known, "commit", "-q", "-m", "all", cwd=copy)
         found["repository"] = f"git+{copy.as_uri()}"
     return found
+
+
+@checkout_only
+def test_the_distributions_hold_every_module(forms: dict[str, str]) -> None:
+    distributions = Path(forms["wheel"]).parent
+    expected = modules(distributions.parent / "src" / "ballotproof")
+
+    (wheel,) = distributions.glob("*.whl")
+    with zipfile.ZipFile(wheel) as archive:
+        held = {name for name in archive.namelist() if ".dist-info/" not in name}
+    assert {name.removeprefix("ballotproof/") for name in held} == expected
+
+    (source,) = distributions.glob("*.tar.gz")
+    with tarfile.open(source) as archive:
+        names = {member.name.partition("/")[2]: member for member in archive.getmembers()}
+    assert {name for name in expected if f"src/ballotproof/{name}" not in names} == set()
+    assert not any(member.issym() for member in names.values())
+    assert names.keys() >= {"LICENSE", "README.md", "pyproject.toml"}
 
 
 @checkout_only

@@ -8,8 +8,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tarfile
-import zipfile
 from pathlib import Path
 
 import pytest
@@ -45,7 +43,7 @@ def modules(package: Path) -> set[str]:
 @pytest.fixture
 def copy(tmp_path: Path) -> Path:
     """A copy of the sources, links kept."""
-    leave = shutil.ignore_patterns("__pycache__", "_build", ".*")
+    leave = shutil.ignore_patterns("__pycache__", "_build", "node_modules", ".*")
     for name in SOURCES:
         source = ROOT / name
         if source.is_dir():
@@ -83,27 +81,3 @@ def test_a_type_checker_reads_the_whole_source(checker: str, copy: Path) -> None
 
     found = re.findall(r"^ *(\S+\.py):1\b.* error:", report, flags=re.MULTILINE)
     assert files - {(copy / name).resolve() for name in found} == set()
-
-
-@pytest.fixture
-def distributions(copy: Path) -> Path:
-    """A folder with the source distribution, and the wheel that was built from it."""
-    report = tool("build", "--no-isolation", "--outdir", "dist", cwd=copy)
-    assert "Successfully built" in report, report
-    return copy / "dist"
-
-
-def test_the_distributions_hold_every_module(distributions: Path) -> None:
-    expected = modules(distributions.parent / "src" / "ballotproof")
-
-    (wheel,) = distributions.glob("*.whl")
-    with zipfile.ZipFile(wheel) as archive:
-        held = {name for name in archive.namelist() if ".dist-info/" not in name}
-    assert {name.removeprefix("ballotproof/") for name in held} == expected
-
-    (source,) = distributions.glob("*.tar.gz")
-    with tarfile.open(source) as archive:
-        names = {member.name.partition("/")[2]: member for member in archive.getmembers()}
-    assert {name for name in expected if f"src/ballotproof/{name}" not in names} == set()
-    assert not any(member.issym() for member in names.values())
-    assert names.keys() >= {"LICENSE", "README.md", "pyproject.toml"}

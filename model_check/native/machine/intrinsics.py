@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import struct
 from array import array
+from functools import lru_cache
 
 __all__ = [
     "ctz", "div", "equal", "fit", "gather", "ld", "ld8", "ld32", "ldu", "lshr", "matches", "mod",
@@ -139,25 +140,30 @@ def fit(x: int, most: int) -> int:
 
 def gather(word: int, mask: int) -> int:
     """The bits of a word that are in a mask, side by side."""
-    made = at = 0
-    while mask:
-        low = mask & -mask
-        made |= bool(word & low) << at
-        mask ^= low
-        at += 1
+    made = 0
+    for run, gaps in runs_of(mask):
+        made |= (word & run) >> gaps
     return made
 
 
 def scatter(bits: int, mask: int) -> int:
     """The word of which these are the bits in the mask."""
     made = 0
-    while mask:
-        low = mask & -mask
-        if bits & 1:
-            made |= low
-        bits >>= 1
-        mask ^= low
+    for run, gaps in runs_of(mask):
+        made |= bits << gaps & run
     return made
+
+
+@lru_cache(maxsize=1024)
+def runs_of(mask: int) -> list[tuple[int, int]]:
+    """Each run of ones in a mask, with the number of zeros below it."""
+    found, ones = [], 0
+    while mask:
+        run = mask & ~(mask + (mask & -mask))
+        found.append((run, ctz(run) - ones))
+        mask ^= run
+        ones += run.bit_count()
+    return found
 
 
 def placed(i: int) -> int:

@@ -14,7 +14,7 @@ import time
 from array import array
 from collections.abc import Callable
 from contextlib import suppress
-from functools import lru_cache
+from functools import lru_cache, partial
 from types import CodeType
 from typing import Any, Protocol
 
@@ -63,7 +63,17 @@ class Interpreted:
     def __init__(self, source: str) -> None:
         self._names: dict[str, Any] = {x: getattr(intrinsics, x) for x in intrinsics.__all__}
         for part in source.replace("\ndef ", "\n\0def ").split("\0"):
-            exec(_compiled(part), self._names)  # made by kernel, of the IR alone
+            if part.startswith("def ") and not UNINDENTED.search(part):
+                name = part[4 : part.index("(")]
+                self._names[name] = partial(self._first_call, name, part)
+            else:
+                exec(_compiled(part), self._names)  # made by kernel, of the IR alone
+
+    def _first_call(self, name: str, text: str, *given: Any) -> int:
+        """A small search calls few of the functions, so each is compiled when it is needed."""
+        if isinstance(self._names[name], partial):
+            exec(_compiled(text), self._names)
+        return self.function(name)(*given)
 
     def function(self, name: str) -> Function:
         found: Function = self._names[name]
@@ -88,6 +98,7 @@ class Interpreted:
         return False
 
 
+UNINDENTED = re.compile(r"\n\w")
 ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
 
 

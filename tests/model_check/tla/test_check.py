@@ -81,7 +81,16 @@ def test_tlc_agrees(module: str, tmp_path: Path) -> None:
     assert spec is not None
     assert spec.origin is not None
     jar = Path(spec.origin).parent / "tla2tools.jar"
-    command = ["java", "-cp", str(jar), "tlc2.TLC", "-deadlock", "-workers", "1"]
+    command = [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-cp",
+        str(jar),
+        "tlc2.TLC",
+        "-deadlock",
+        "-workers",
+        "1",
+    ]
     command += ["-metadir", str(tmp_path)]
     run = subprocess.run(
         [*command, module], cwd=MODULES, capture_output=True, text=True, check=False
