@@ -46,6 +46,7 @@ class Code(Protocol):
     many bytes from one on, to be released before the memory grows. ``release`` says that the bytes
     from ``first`` to ``end`` are needed no more, as was said of those up to ``before``. ``shed``
     gives back the memory of the compiler, and says whether that had run since the last time.
+    ``expect`` says how many times the work so far is still to come.
     """
 
     def function(self, name: str) -> Function: ...
@@ -54,6 +55,7 @@ class Code(Protocol):
     def view(self, memory: Any, first: int, size: int) -> memoryview: ...
     def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
     def shed(self) -> bool: ...
+    def expect(self, times: float) -> None: ...
 
 
 # --------------------------------------------------------------------------------- by CPython
@@ -96,6 +98,9 @@ class Interpreted:
 
     def shed(self) -> bool:
         return False
+
+    def expect(self, times: float) -> None:
+        pass
 
 
 UNINDENTED = re.compile(r"\n\w")
@@ -204,9 +209,13 @@ LARGE_BYTES = 1 << 22
 """Memories of this size are asked for in huge pages: they are reached into at random."""
 
 
-PATIENCE_S = 1.6e-6
-"""For each character of a program, how long it runs before it is optimised: about a quarter of
-the time that this takes."""
+PATIENCE_S = 8e-6
+"""For each character of a program, how much time it must have before it to be worth optimising:
+somewhat more than this takes."""
+AHEAD = 4.5
+MOST_AHEAD = 20.0
+"""How many times its work so far a program is thought to have before it, unless told, and at most.
+Half of that work is always added, so that no wrong forecast keeps it from being optimised."""
 
 TUNED = re.compile(r"^def (\w+).*\n(?: .*\n)*? .*\bTUNED\b", re.MULTILINE)
 """Functions that ask this constant, which is 0 in quick code: what it guards is not translated."""
@@ -216,7 +225,7 @@ class Compiled:
     """The program as code of this machine.
 
     Most searches are over before LLVM could have optimised them. So the first code is made
-    ``quick``, and replaced between two calls once it has run for a while; a program keeps nothing
+    ``quick``, and replaced between two calls once that is likely to pay; a program keeps nothing
     but in its memories. Until then, what only large searches need is compiled when it is called.
     """
 
@@ -242,7 +251,7 @@ class Compiled:
         self._translated: dict[str, Assembly] = {}
         self._shed_at = 0
         self._lock = threading.Lock()
-        self._left_s = PATIENCE_S * len(source)
+        self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
         self.quick = quick and self._cache.get(self._name) is None
         first = tuple(x for x in FIRST if x in self._sizes)
         self._load(first if self.quick and "run" in first else exported, quick=self.quick)
@@ -288,7 +297,7 @@ class Compiled:
 
     def _provide(self, name: str) -> None:
         with self._lock:
-            if self.quick and self._left_s < 0:
+            if self.quick and self._spent_s * (0.5 + self._ahead) > self._patience_s:
                 self._load(self._exported, quick=False)
             if name not in self._calls:
                 self._load((name,), quick=True)
@@ -306,7 +315,7 @@ class Compiled:
                 start_s = time.thread_time()
                 result = call(*given)
                 used_s = time.thread_time() - start_s
-                self._left_s -= used_s
+                self._spent_s += used_s
             else:
                 result = call(*given)
             if broken is not None:
@@ -317,6 +326,9 @@ class Compiled:
             return result
 
         return run
+
+    def expect(self, times: float) -> None:
+        self._ahead = min(times, MOST_AHEAD)
 
     def shed(self) -> bool:
         loaded, self._shed_at = self._shed_at, len(self._engines)

@@ -7,15 +7,28 @@ from collections.abc import Iterable, Sequence
 from ..machine.interface import Meta
 from ..program.rank import rank_of
 from .checkpoint import Archive
-from .store import Shard
+from .store import Shard, to_come
 from .team import Team
 
-__all__ = ["Ahead"]
+__all__ = ["Ahead", "forecast"]
 
 WIDE = 10_000
 """A level of fewer states in each shard is not worth preparing for."""
 SORTED = 150_000
 """Nor one of fewer in all worth sorting."""
+HORIZON = 10
+"""So many levels can be foretold from the last three."""
+
+
+def forecast(levels: Sequence[int], most: int | None) -> float:
+    """How many times the states that were expanded are soon to be, if there may be so many in all.
+
+    >>> forecast([10] * 23, None), forecast([10] * 23, 242)
+    (0.5, 0.1)
+    """
+    *_, first, second, third = 0, 0, 0, *levels[-3:]
+    done, coming = sum(levels) - third, to_come(first, second, third, HORIZON)
+    return (coming if most is None else min(coming, most - done)) / max(1, done)
 
 
 def _highest(shard: Shard) -> int:

@@ -34,7 +34,7 @@ from ..machine.machine import Code
 from ..program.programs import Programs, own_text
 from ..program.source import Source
 from . import room, store
-from .ahead import Ahead
+from .ahead import Ahead, forecast
 from .checkpoint import Header, read_header
 from .deal import dealt
 from .disk import Disk
@@ -166,6 +166,7 @@ class Native(Search):
     def _begin_level(self) -> None:
         result = self.result
         self.stored.remember_some()
+        self.code.expect(forecast(result.levels, self.limits.states))
         self._divide()
         self._inside = sum(s.inside for s in self.shards)
         for shard, start in zip(self.shards, self.starts[-1], strict=True):

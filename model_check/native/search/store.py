@@ -23,7 +23,7 @@ from ..machine.machine import Code
 from ..program.source import Source
 from .freezer import Freezer
 
-__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "shards_of"]
+__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "shards_of", "to_come"]
 
 OUTSIDE = 1 << 31
 """Added to the parent of a state outside the constraint, with the sign reversed."""
@@ -596,7 +596,7 @@ class Shard:
         self.meta[Meta.NEXT] = end
 
 
-def to_come(first: int, second: int, third: int) -> float:
+def to_come(first: int, second: int, third: int, levels: int = 100) -> float:
     """About how many states there are from the third of three levels on, if the ratio of one level
     to the one before goes on falling as it did: the sizes of levels mostly make a bell.
 
@@ -606,7 +606,7 @@ def to_come(first: int, second: int, third: int) -> float:
     ratio = third / max(1, second)
     fall = min(1.0, ratio * first / max(1, second)) if first else 1.0
     total = size = float(third)
-    for _ in range(100):
+    for _ in range(levels):
         ratio *= fall
         size *= ratio
         total += size
