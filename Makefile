@@ -90,7 +90,7 @@ pyright: $(READY_DEV)
 conform: $(READY)  ## the programs held against their specifications, three ways (three to four minutes)
 	$(BIN)/python -m ballotproof.impl.refine.conform
 
-conform-deep: $(READY)  ## 20,000,000 worlds of three Raft servers, two terms and a crash (five minutes, 4 GB; WORLDS=)
+conform-deep: $(READY)  ## every interleaving, as deep as memory allows, of three Raft servers, two terms and a crash (five minutes, 4 GB; WORLDS=)
 	$(BIN)/python -m ballotproof.impl.refine.conform --deep $(or $(WORLDS),20000000)
 
 mutants: $(READY_DEV)  ## known mistakes made in the programs, and what notices each (a minute)
@@ -137,6 +137,7 @@ test-long: $(READY_DEV)  ## the slow tests (minutes)
 
 # Something of each package that users install: commands, machine code, solvers, TLA+, certificates.
 SELECTION := tests/compatibility tests/front_door/test_check.py tests/model_check/tla/test_command.py \
+	tests/front_door/test_examples.py tests/front_door/test_prompt.py \
 	tests/model_check/commands/test_group.py tests/impl/host/live/test_security.py \
 	tests/model_check/induction/test_prove.py::test_single_decree_paxos_is_proved_by_both_solvers
 

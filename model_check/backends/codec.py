@@ -31,7 +31,7 @@ from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
-from ...spec.lang.source import hints_of
+from ...spec.lang.source import hints_of, written_methods
 from ...spec.lang.values import Bag, Map, Set, Universe
 from ..ir import nodes as n
 from ..ir.sorts import (
@@ -322,8 +322,8 @@ def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
     for const in constants_of(protocol).values():
         visit(const.annotation())
     for cls in reversed(protocol.__mro__):
-        for method in vars(cls).values():
-            if inspect.isfunction(method) and cls not in (Protocol, object):
+        for method in written_methods(cls).values():
+            if cls not in (Protocol, object):
                 for annotation in hints_of(method).values():
                     visit(annotation)
                 for value in _globals_used(method.__code__, method.__globals__):

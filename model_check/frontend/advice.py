@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ast
 import dataclasses
-import inspect
 import re
 import typing
 from collections.abc import Callable
@@ -20,8 +19,8 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ...spec.lang.network import Network
 from ...spec.lang.protocol import Protocol
-from ...spec.lang.source import import_of, show_type, text_of
-from ...spec.lang.values import Bag, Map, Set, Sort, TotalOrder
+from ...spec.lang.source import annotated_names, import_of, show_type, text_of
+from ...spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ..ir import sorts as ir
 
 __all__ = ["first_value", "for_decorator", "for_loading", "for_mistake", "for_type"]
@@ -68,6 +67,8 @@ def for_type(annotation: Any, *, whole: bool) -> str | None:
         return "only records can be alternatives: put each into a class marked @record"
     if origin is typing.Literal:
         return "declare these names, `class Kind(Enum)`, and write `Kind`"
+    if origin is Const:
+        return f"a constant is assigned, not annotated: write `name = {show_type(annotation)}()`"
     if origin is not None:
         return _collection(annotation, whole=whole)
     if not isinstance(annotation, type):
@@ -85,7 +86,7 @@ def for_type(annotation: Any, *, whole: bool) -> str | None:
         return None
     if issubclass(annotation, Protocol):
         return f"a protocol is no value: take over its fields with `class ...({name}):`"
-    if inspect.get_annotations(annotation):
+    if annotated_names(annotation):
         return (
             f"write `@record` above `class {name}:`, and leave out its other decorators and bases"
         )

@@ -11,7 +11,7 @@ from typing import Any
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import inherited
-from ...spec.lang.source import span_of
+from ...spec.lang.source import sound_hints, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from .coercion import some
@@ -40,8 +40,8 @@ def call(m: Method, target: Function, node: ast.Call, scope: Scope, after: bool)
 
 def perform(m: Method, target: Function, node: ast.Call, scope: Scope) -> list[n.Stmt]:
     """A helper, or an overridden action, called for its effect."""
-    returns = inspect.signature(target).return_annotation
-    if returns in (None, "None") or target.__name__ == "init":
+    hints, _ = sound_hints(target)
+    if hints.get("return") is type(None) or target.__name__ == "init":
         m.only_looks(node)
     function = _function(m.declared, target, False, m.span(node))
     if function.result is not None:

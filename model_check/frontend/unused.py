@@ -11,13 +11,20 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from difflib import SequenceMatcher
-from inspect import get_annotations
 from pathlib import Path
 from typing import Any
 
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.protocol import Protocol, field_names
-from ...spec.lang.source import class_ast, member_span, method_ast, span_of, tree_of
+from ...spec.lang.source import (
+    annotated_names,
+    class_ast,
+    member_span,
+    method_ast,
+    span_of,
+    tree_of,
+    written_methods,
+)
 from ..explore.system import NoEffect
 
 __all__ = ["unused"]
@@ -57,7 +64,7 @@ def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
     for name in [*field_names(protocol), *constants_of(protocol)]:
-        owner = next((c for c in classes if name in {*vars(c), *get_annotations(c)}), protocol)
+        owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
         if name not in read and not _named_beside(name, Path(class_ast(owner)[0])):
             at = member_span(protocol, name)
             yield NoEffect(
@@ -69,17 +76,21 @@ def _uncalled(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]
     """The helpers of a protocol that no claim, action or init() comes to, each with the method of a
     base class that it may be meant to replace."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
-    helpers = {name for c in classes for name, x in vars(c).items() if _is_helper(name, x)}
+    helpers = {
+        name for c in classes for name, x in written_methods(c).items() if _is_helper(name, x)
+    }
     named = _reached([(where, {x.attr for x in its}) for where, its in parts], helpers)
     seen: set[str] = set()
     for i, cls in enumerate(classes):
-        for name, method in vars(cls).items():
+        for name, method in written_methods(cls).items():
             if not _is_helper(name, method) or name in seen:
                 continue
             seen.add(name)
             if name in named or _named_beside(name, Path(class_ast(cls)[0])):
                 continue
-            meant = _meant(method, [x for base in classes[i + 1 :] for x in vars(base).items()])
+            meant = _meant(
+                method, [x for base in classes[i + 1 :] for x in written_methods(base).items()]
+            )
             advice = f"write `def {meant}(...)` to replace that one" if meant else _unmarked(method)
             yield NoEffect(f"{name}() is called by nobody", span_of(method), advice)
 

@@ -1,5 +1,7 @@
 """The IR: a protocol as data. Small, typed, immutable; every node knows where it came from.
 
+The file is as long as the grammar: each node is a class.
+
 Grammar (``e`` expression, ``s`` statement, ``x`` name; brackets mean a tuple of nodes)::
 
     Spec     ::= name fields constants records init actions functions properties refinements
@@ -34,8 +36,6 @@ Grammar (``e`` expression, ``s`` statement, ``x`` name; brackets mean a tuple of
         | Call(function, [e])                         a helper called for its value
 
     Generator ::= x in e, where e                     later generators see earlier names
-
-The file is as long as the grammar: each node is a class.
 
 Actions, properties and functions are closed: their variables are their parameters, their locals and
 those bound by Fold, MapOf, Loop and Bind. A name is bound once on each path, except by Let.

@@ -1,3 +1,4 @@
+# One file however long: the lemmas rest on each other, and are read as one argument.
 """Why Raft is safe: whoever is elected has what may be committed, because a voter has seen to it.
 
 **Claim** All that :mod:`ballotproof.spec.raft.replication` claims, for any number of servers, terms

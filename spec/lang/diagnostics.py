@@ -24,7 +24,7 @@ class Diagnostic(Enum):
     NO_SOURCE = (
         "BP101",
         "the source text of {name} cannot be read",
-        "put the protocol in a .py file or a notebook: Python forgets what is typed at its prompt",
+        "put the protocol in a .py file or a notebook: Python has not kept this text",
     )
     NOT_A_PROTOCOL = (
         "BP102",

@@ -12,7 +12,6 @@ import __future__
 
 import ast
 import copy
-import inspect
 import linecache
 from collections.abc import Callable
 from functools import lru_cache
@@ -21,6 +20,7 @@ from typing import Any
 from weakref import WeakSet
 
 from .recursion import deeper
+from .source import written_methods
 
 __all__ = ["NegativeBound", "count_from_start", "counting", "known_to"]
 
@@ -107,8 +107,8 @@ def known_to(method: Callable[..., Any]) -> dict[str, Any]:
 def count_from_start(cls: type[Any]) -> None:
     """Let the indices of all methods of a class, and of its bases, count from the start."""
     for base in cls.__mro__:
-        for method in vars(base).values():
-            if inspect.isfunction(method) and method not in _prepared:
+        for method in written_methods(base).values():
+            if method not in _prepared:
                 _prepared.add(method)
                 _prepare(method)
 

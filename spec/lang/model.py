@@ -25,6 +25,7 @@ from .source import (
     repeated_keys,
     show_type,
     sound_hints,
+    written_methods,
 )
 from .values import Const, QuorumOf, Sort, SubsetOf, Universe
 
@@ -332,8 +333,8 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
         with wrong.noted():
             visit(const.annotation())
     for cls in protocol.__mro__:
-        for method in vars(cls).values():
-            if inspect.isfunction(method) and cls not in (Protocol, object):
+        for method in written_methods(cls).values():
+            if cls not in (Protocol, object):
                 abstract = getattr(method, "__abstract__", None)
                 if is_class(abstract, Protocol):
                     found.update(dict.fromkeys(sorts_of(abstract)))

@@ -21,7 +21,7 @@ from typing import (
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
-from .source import called_from, class_span, hints_of
+from .source import annotated_names, called_from, class_span, hints_of
 
 __all__ = ["Disabled", "Durable", "Protocol", "Volatile", "action", "implies", "require"]
 
@@ -125,7 +125,7 @@ def fields_of(protocol: type[Protocol]) -> dict[str, Any]:
 def field_names(protocol: type[Protocol]) -> list[str]:
     """The state fields in order of declaration, base class first."""
     classes = reversed(protocol.__mro__)
-    names = (name for cls in classes for name in inspect.get_annotations(cls))
+    names = (name for cls in classes for name in annotated_names(cls))
     return list(dict.fromkeys(name for name in names if not name.startswith("_")))
 
 

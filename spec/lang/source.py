@@ -13,7 +13,7 @@ import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from pathlib import Path
-from types import FrameType, TracebackType, UnionType
+from types import FrameType, FunctionType, TracebackType, UnionType
 from typing import Any
 
 from .classes import dataclass
@@ -21,6 +21,7 @@ from .diagnostics import Diagnostic
 from .errors import Mistakes, Span, SpecError
 
 __all__ = [
+    "annotated_names",
     "called_from",
     "class_ast",
     "class_span",
@@ -29,9 +30,9 @@ __all__ = [
     "innermost_frame",
     "member_span",
     "method_ast",
-    "node_at",
     "name_span",
     "nearest",
+    "node_at",
     "part_of_annotation",
     "part_of_call",
     "repeated_keys",
@@ -41,6 +42,7 @@ __all__ = [
     "span_of",
     "text_of",
     "tree_of",
+    "written_methods",
 ]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
@@ -140,25 +142,47 @@ _methods: dict[Any, Function] = {}
 _classes: dict[type[Any], tuple[str, ast.ClassDef]] = {}
 
 
+def written_methods(cls: type[Any]) -> dict[str, FunctionType]:
+    """The methods in the body of a class. Python 3.14 adds a function for its annotations."""
+    members = vars(cls).items()
+    return {n: x for n, x in members if inspect.isfunction(x) and not n.startswith("__annotate")}
+
+
+def annotated_names(cls: type[Any]) -> list[str]:
+    """The names that the body of a class annotates, also where an annotation has no meaning."""
+    if sys.version_info >= (3, 14):
+        import annotationlib  # noqa: PLC0415  # new in 3.14
+
+        return list(annotationlib.get_annotations(cls, format=annotationlib.Format.STRING))
+    return list(inspect.get_annotations(cls))
+
+
 def method_ast(method: Callable[..., Any]) -> Function:
     """The syntax tree of a method, with the line and column numbers of its file.
 
     **Errors** BP101 if there is no source text, BP305 for a lambda.
     """
     if method not in _methods:
-        code = method.__code__
-        found = _source(code.co_filename).functions.get(code.co_firstlineno)
+        found = _source(_file_of(method)).functions.get(method.__code__.co_firstlineno)
         if found is None:
             raise Diagnostic.NO_SOURCE.error(name=method.__qualname__)
         if isinstance(found, ast.Lambda):
-            raise Diagnostic.LAMBDA.error(span_in(code.co_filename, found))
+            raise Diagnostic.LAMBDA.error(span_in(_file_of(method), found))
         _methods[method] = found
     return _methods[method]
 
 
+def _file_of(method: Callable[..., Any]) -> str:
+    if method.__module__ == "__main__" and not linecache.getlines(method.__code__.co_filename):
+        from .prompt import recall  # noqa: PLC0415  # seldom needed
+
+        recall(method)
+    return method.__code__.co_filename
+
+
 def span_of(method: Callable[..., Any]) -> Span:
     """The name of a method where it is defined."""
-    return name_span(method.__code__.co_filename, method_ast(method))
+    return name_span(_file_of(method), method_ast(method))
 
 
 def name_span(file: str, node: Function | ast.ClassDef) -> Span:
@@ -182,14 +206,16 @@ def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
 
 
 def _files_of(cls: type[Any]) -> Iterator[str]:
-    """Where a class may be written: in its module, or else in a cell of a notebook. A class with
-    methods knows which cell; of one without, the last cell that has such a class counts."""
+    """Where a class may be written: in its module, or else in a cell of a notebook or at the
+    prompt. A class with methods knows where; of one without, the last such class counts."""
     module = sys.modules.get(cls.__module__)
     if module is not None and getattr(module, "__file__", None):
         yield module.__file__ or ""
-    elif cls.__module__ == "__main__":
-        methods = [m for m in vars(cls).values() if inspect.isfunction(m)]
-        yield from (m.__code__.co_filename for m in methods)
+    if cls.__module__ == "__main__":
+        from .prompt import typed  # noqa: PLC0415  # seldom needed
+
+        yield from [_file_of(m) for m in written_methods(cls).values()]
+        yield from typed(cls.__name__)
         yield from reversed([name for name in linecache.cache if not Path(name).is_file()])
 
 
@@ -213,7 +239,7 @@ def member_span(cls: type[Any], name: str) -> Span | None:
     """The annotation of a field, or the value of a constant, where a class or its nearest base
     declares it; None where that is nowhere."""
     for base in cls.__mro__:
-        if name not in vars(base) and name not in vars(base).get("__annotations__", {}):
+        if name not in vars(base) and name not in annotated_names(base):
             continue
         try:
             file, node = class_ast(base)
@@ -302,7 +328,7 @@ def _annotations_of(annotated: Any) -> Iterator[tuple[str, ast.expr, str]]:
             yield "return", node.returns, file
         return
     for cls in annotated.__mro__:
-        if vars(cls).get("__annotations__"):
+        if annotated_names(cls):
             file, tree = class_ast(cls)
             for statement in tree.body:
                 match statement:

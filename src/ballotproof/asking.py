@@ -58,6 +58,8 @@ def check(
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
     from .model_check.explore.search import Limits  # noqa: PLC0415  # likewise
 
+    if isinstance(properties, str):
+        properties = [properties]
     given = {
         "sizes": sizes,
         "constants": constants,

@@ -211,3 +211,7 @@ def test_a_search_without_end_says_so_while_it_goes_on(
     assert capsys.readouterr().err == ""
     check(Endless, {Client: 2}, max_states=5_000)
     assert capsys.readouterr().err.startswith("warning: `now` keeps growing (")
+
+
+def test_one_property_may_be_named_by_itself() -> None:
+    assert check(Lease, {Client: 2}, properties="one_holder").counterexample.steps == 4

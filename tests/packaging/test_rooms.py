@@ -1,6 +1,6 @@
 """The rooms of `model_check` stand along one road."""
 
-import ast
+import re
 from functools import cache
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
@@ -107,10 +107,11 @@ def test_no_modules_need_each_other() -> None:
 
 
 def test_long_files_say_why() -> None:
-    """A file of more than 700 lines has its reason in the text that it begins with."""
+    """A file of more than 700 lines has its reason in its first ten."""
     unexplained = []
     for path in (p for room in PACKAGE.iterdir() if room.is_dir() for p in room.rglob("*.py")):
         text = path.read_text(encoding="utf-8")
-        if text.count("\n") > 700 and "long" not in (ast.get_docstring(ast.parse(text)) or ""):
+        head = "\n".join(text.splitlines()[:10])
+        if text.count("\n") > 700 and not re.search(r"\bfile\b.*\blong\b", head):
             unexplained.append(path.relative_to(PACKAGE))
     assert unexplained == []

@@ -10,7 +10,8 @@ from typing import Any
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
-from ....spec.lang.source import nearest, text_of
+from ....spec.lang.protocol import Protocol
+from ....spec.lang.source import nearest, text_of, written_methods
 from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
@@ -171,7 +172,8 @@ def method_named(m: Method, name: str, node: ast.AST) -> Callable[..., Any]:
         return method
     if name in m.declared.fields:
         raise m.fail(Diagnostic.FIELD_CALLED, node, name=name)
-    methods = ", ".join(x for x in dir(cls) if inspect.isfunction(getattr_static(cls, x)))
+    written = {x for base in cls.__mro__ if base is not Protocol for x in written_methods(base)}
+    methods = ", ".join(sorted(written))
     error = m.fail(
         Diagnostic.UNKNOWN_METHOD, node, name=name, protocol=cls.__name__, methods=methods or "none"
     )

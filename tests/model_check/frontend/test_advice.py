@@ -42,6 +42,7 @@ class Put:
 
 # Each with how the advice on it begins.
 FIELDS = {
+    "most: Const[int]": "a constant is assigned, not annotated: write `name = Const[int]()`",
     "a: dict[Node, int]": "write `Map[Node, int]`",
     "b: Map[Node, list[int]]": "write `tuple[int, ...]`",
     "c: set[Node]": "write `Set[Node]`",

@@ -1,0 +1,58 @@
+"""The text of classes that were typed at Python's own prompt.
+
+Before 3.13 Python forgets it, but the history of the line editor has it. A text counts as that of
+a method only if it compiles to the very code that the method has: the history also holds earlier
+versions, and it drops empty and repeated lines.
+"""
+
+from __future__ import annotations
+
+import linecache
+import re
+import sys
+import warnings
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from types import CodeType
+from typing import Any
+
+__all__ = ["recall", "typed"]
+
+CLASS = re.compile(r"^(?:@.*\n)*class\b.*\n(?:[\s#)].*\n)*", re.MULTILINE)
+"""A class statement among lines, none of which is empty."""
+
+_names: dict[str, str] = {}
+
+
+def typed(name: str) -> Iterator[str]:
+    """The inputs that define a class of this name, the latest first, as files of ``linecache``."""
+    for text in reversed(_inputs()):
+        if re.search(rf"\bclass\s+{re.escape(name)}\b", text):
+            file = _names.setdefault(text, f"<prompt {len(_names) + 1}>")
+            linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
+            yield file
+
+
+def recall(method: Callable[..., Any]) -> None:
+    """Give a method the input that it was typed in as its file, if that is found."""
+    import __future__  # noqa: PLC0415  # here it is a module like any other
+
+    old = method.__code__
+    flags = old.co_flags & __future__.annotations.compiler_flag
+    for file in typed(old.co_qualname.partition(".")[0]):
+        with suppress(SyntaxError), warnings.catch_warnings(action="ignore"):
+            codes = [compile("".join(linecache.getlines(file)), file, "exec", flags, True)]
+            for code in codes:  # grows while it is read
+                if code == old:  # in all but the name of the file
+                    method.__code__ = code
+                    return
+                codes += [x for x in code.co_consts if isinstance(x, CodeType)]
+
+
+def _inputs() -> list[str]:
+    kept = getattr(linecache, "_interactive_cache", {}).values()  # from Python 3.13.3 on
+    found = ["".join(entry[2]) for entry in kept]
+    if not found and (editor := sys.modules.get("readline")):
+        lines = map(editor.get_history_item, range(1, editor.get_current_history_length() + 1))
+        found = CLASS.findall("".join(f"{line}\n" for line in lines if line))
+    return found
