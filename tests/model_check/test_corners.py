@@ -46,6 +46,40 @@ MODELS = [Model(name="one", protocol=Counter, integers=(0, 3))]
 PROOF = "PROOFS = [Proof(name='p', protocol=Counter, of=Counter, instances=MODELS)]\n"
 
 
+CLASSES = """
+from ballotproof import *
+
+class Node(Sort): ...
+
+@record
+class Ping:
+    source: Node
+
+@record
+class Pong:
+    source: Node
+
+class Counter(Protocol):
+    sent: Set[Ping | Pong]
+
+    def init(self) -> None:
+        self.sent = Set()
+
+    @action
+    def send(self, a: Node, b: Node) -> None:
+        if a == b:
+            self.sent.add(Ping(a))
+        else:
+            self.sent.add(Pong(a))
+
+    @invariant
+    def only_pings(self) -> bool:
+        return all(m in self.sent.of(Ping) for m in self.sent)
+
+MODELS = [Model(name="too small to show it", protocol=Counter, sizes={Node: 1})]
+"""
+
+
 @pytest.fixture
 def run(tmp_path, monkeypatch):
     """Runs a command line, in which SPEC stands for a file with the text."""
@@ -142,3 +176,9 @@ def test_nothing_is_kept_outside_the_folder_that_is_named(run, tmp_path, monkeyp
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "home" / "kept"))
     assert run("mutate SPEC -j 1 --limit 1", COUNTER + PROOF)[0] == 0
     assert [x.name for x in (tmp_path / "home").iterdir()] == ["kept"]
+
+
+@pytest.mark.parametrize(("other", "code"), [("Pong(a)", 14), ("Ping(b)", 0)])
+def test_a_record_is_not_among_those_of_another_class(run, other, code):
+    text = CLASSES.replace("Pong(a)", other) + PROOF
+    assert run("prove SPEC -j 1 --no-cache --resources 20000", text)[0] == code

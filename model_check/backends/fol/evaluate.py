@@ -19,6 +19,7 @@ from ...ir.sorts import (
     INT,
     EnumSort,
     MapSort,
+    OptionSort,
     RecordSort,
     SeqSort,
     Sort,
@@ -138,8 +139,7 @@ class Evaluator:
             case n.Attr():
                 return self._attribute(e, env)
             case n.IsRecord():
-                cases = fields_of(self.value(e.of, env))
-                return t.either(when for when, r in cases if r.sort == e.record)
+                return _is_a(self.value(e.of, env), e.record)
             case n.As():
                 return self._narrowed(self.value(e.of, env), e.sort)
             case n.Tuple():
@@ -400,7 +400,7 @@ class Evaluator:
                 record, collection = e.record, self.set_of(e.collection, env)
                 return SetValue(
                     Root(
-                        lambda v: contains(collection, v),
+                        lambda v: t.both((_is_a(v, record), contains(collection, v))),
                         lambda: list(of_class(families(collection, record), (record,))),
                     )
                 )
@@ -664,6 +664,10 @@ class Evaluator:
 
 
 # -------------------------------------------------------------------------------------- helpers
+def _is_a(v: Value, record: RecordSort) -> Term:
+    return t.either(when for when, r in fields_of(v) if r.sort == record)
+
+
 def _with(parts: Value, f: Family) -> Tup:
     assert isinstance(parts, Tup)
     return Tup((*parts.parts, f.value))
@@ -671,4 +675,4 @@ def _with(parts: Value, f: Family) -> Tup:
 
 def _as_option(v: Value, sort: Sort) -> Value:
     """A field that is optional in other records of a union only."""
-    return Option(t.TRUE, v) if type(sort).__name__ == "OptionSort" else v
+    return Option(t.TRUE, v) if isinstance(sort, OptionSort) else v
