@@ -6,7 +6,6 @@ does with this text.
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable
 from types import FunctionType
 from typing import (
