@@ -36,11 +36,19 @@ class Expanding(Statements):
     """Draws statements, with the constructs among their values and domains."""
 
     left = SETS_OF_CHOICES
+    nested = 0
 
     def value(self, sort: ir.Sort, scope: Scope, depth: int, typed: int = UNTYPED) -> Expr:
-        """There are sets of bools here, and ``a < b in group`` would be a chain."""
+        """There are sets of bools here, and ``a < b in group`` would be a chain. A bool may ask
+        for bools at any depth, so that has to be ended."""
+        if sort != BOOL:
+            return super().value(sort, scope, depth, typed)
+        if self.nested > 3:
+            return Expr(self.c.pick(("False", "True")), BOOL)
+        self.nested += 1
         e = super().value(sort, scope, depth, typed)
-        return replace(e, text=f"({e.text})") if sort == BOOL and not e.path else e
+        self.nested -= 1
+        return e if e.path else replace(e, text=f"({e.text})")
 
     def _general(
         self, sort: ir.Sort, scope: Scope, depth: int, typed: int
@@ -89,9 +97,14 @@ class Expanding(Statements):
     def domain(
         self, scope: Scope, depth: int, *, ordered: bool = False, binding: ir.Sort | None = None
     ) -> Domain:
+        hides = self._hides
         if self.left and not ordered and binding is None and self.c.chance(25):
-            return self.choices(scope)
-        return super().domain(scope, depth, ordered=ordered, binding=binding)
+            d = self.choices(scope)
+        else:
+            d = super().domain(scope, depth, ordered=ordered, binding=binding)
+        if not hides:  # a comprehension within the domain must not let a later variable hide one
+            self._hides = ()
+        return d
 
     def choices(self, scope: Scope) -> Domain:
         """All subsets, sequences or functions."""
