@@ -152,12 +152,13 @@ def tell(attempt: Attempt[Proved], options: Options, paint: Paint) -> None:
 
 # -------------------------------------------------------------------------------- the one table
 def shown(table: Mapping[str, Row], steps: int) -> list[str]:
-    """A row for each specification."""
+    """A row for each specification; where it has several proofs, one more for each."""
     rows = [
         ("specification", "models", "states", "explored", f"{steps} steps", "every size", "time")
     ]
     for name, row in table.items():
         states = sum(r.states for r in row.explored)
+        several = row.proofs if len(row.proofs) > 1 else []
         rows.append(
             (
                 name,
@@ -165,11 +166,18 @@ def shown(table: Mapping[str, Row], steps: int) -> list[str]:
                 f"{states:,}" if row.explored else "",
                 verdicts(row.explored),
                 verdicts(row.bounded),
-                ", ".join(map(closed, row.proofs)) or "-",
+                "" if several else "".join(map(closed, row.proofs)) or "-",
                 duration(seconds(row)),
             )
         )
+        rows += [(f"  {a.found.identity}", "", "", "", "", closed(a), "") for a in several]
     return columns(rows)
+
+
+def is_limited(attempt: Attempt[Proved]) -> bool:
+    """Whether an assumption of the proof bounds a sort, so that it is not for every size."""
+    scope = None if attempt.made is None else attempt.made.scope
+    return scope is not None and bool(scope.limits)
 
 
 def verdicts(results: Sequence[Judged]) -> str:
@@ -185,6 +193,7 @@ def closed(attempt: Attempt[Proved]) -> str:
         return "error!"
     results = attempt.made.results.values()
     said = f"{sum(r.status.holds for r in results):,} of {len(results):,}"
+    said += " (small sizes)" * is_limited(attempt)
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
@@ -210,4 +219,6 @@ def closing(table: Mapping[str, Row], steps: int, code: ExitCode, paint: Paint) 
     asked = sum(len(row.bounded) for row in table.values())
     also = " and" if asked == models else f", {asked:,} of them also"
     said = f"{count(models, 'model')} as they should be, explored{also} by Z3 within {steps} steps"
-    return paint("good", f"{said}; {count(proofs, 'proof')} for every size")
+    limited = sum(is_limited(a) for row in table.values() for a in row.proofs)
+    said += f"; {count(proofs - limited, 'proof')} for every size"
+    return paint("good", said + f", {limited} for small sizes only" * bool(limited))

@@ -83,6 +83,26 @@ def test_a_file_has_models_and_proofs_of_its_own(tmp_path: Path) -> None:
     assert "proved for every size" in result.stdout
 
 
+FEW = """
+class Few(Counter):
+    @assumption
+    def few(self) -> bool:
+        return all(a == b or b == c or a == c for a in Node for b in Node for c in Node)
+
+MODELS = MODELS + [Model(name="few", protocol=Few, sizes={Node: 2})]
+PROOFS += [Proof(name="few", protocol=Few, of=Few, instances=MODELS[1:])]
+"""
+
+
+def test_two_proofs_have_two_rows_and_one_is_not_for_every_size(tmp_path: Path) -> None:
+    file = Path(counter(tmp_path, "self.count <= 3"))
+    file.write_text(file.read_text() + FEW)
+    *_, first, second, _, last = survey(str(file), "--quiet").stdout.splitlines()
+    assert re.search(r"/any-size +5 of 5$", first)
+    assert re.search(r"/few +5 of 5 \(small sizes\)$", second)
+    assert last.endswith("1 proof for every size, 1 for small sizes only")
+
+
 def test_a_broken_claim_is_found_by_all_three(tmp_path: Path) -> None:
     result = survey(counter(tmp_path, "self.count < 3", model=""), "--quiet")
     assert result.exit_code == 12
