@@ -69,7 +69,7 @@ class Row(tuple[Any, ...]):  # a tuple can have no slots of its own
             return Row.of(self.stock, len(places))
         return tuple(map(self.stock.items.__getitem__, places))
 
-    def __add__(self, more: tuple[Any, ...]) -> Row:  # type: ignore[override]  # one overload serves
+    def __add__(self, more: tuple[Any, ...]) -> Row:
         stock, new = self.stock, list(more)
         there = stock.items[self.length : self.length + len(new)]
         if there != new[: len(there)]:
