@@ -293,7 +293,6 @@ class Examination:
                 *lines,
                 *self.cut_off(found),
                 *(self.impossible(a) for a in dead if found.complete and a.name not in written),
-                *(() if found.halted else without_effect(system, found)),
             ),
             cut_off=any(self.cut_off(found)),
             growing=self.grown(system, found),
@@ -377,13 +376,6 @@ def dead_actions(system: System, found: Exploration) -> tuple[DeadAction, ...]:
         for name, count in found.actions.items()
         if not count.enabled_in
     )
-
-
-def without_effect(system: System, found: Exploration) -> tuple[NoEffect, ...]:
-    """What is written and made no difference, if the engine can tell. It is asked with some of the
-    states, evenly spread."""
-    tell = getattr(system, "without_effect", None)
-    return () if tell is None else tuple(tell(spread(found.expanded, STATES_FOR_GUARDS)))
 
 
 def spread(states: Sequence[State], most: int) -> Sequence[State]:

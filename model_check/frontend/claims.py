@@ -16,7 +16,8 @@ from ...spec.lang.source import show_type, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import everything_in
-from .helpers import always_returns, is_natural, parameters
+from ..ir.wellformed import always_returns
+from .helpers import is_natural, parameters
 from .method import Declared, Method
 from .reading import block, expr
 from .recovery import follows

@@ -14,13 +14,14 @@ from ...spec.lang.execute import inherited
 from ...spec.lang.source import sound_hints, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.wellformed import always_returns
 from .coercion import some
 from .method import Declared, Method, getattr_static
 from .reading import block, expr
 from .scope import Local, Names, Scope
 
 __all__ = [
-    "action", "always_returns", "call", "is_natural", "overridden", "parameters", "perform",
+    "action", "call", "is_natural", "overridden", "parameters", "perform",
 ]  # fmt: skip
 
 Function = Callable[..., Any]
@@ -242,12 +243,3 @@ def _all_chosen(m: Method, given: list[n.Parameter], scope: Scope) -> None:
 def is_natural(sort: ir.Sort) -> bool:
     """Whether a parameter of this sort ranges over all its values by itself."""
     return isinstance(some(sort), NATURAL)
-
-
-def always_returns(body: tuple[n.Stmt, ...]) -> bool:
-    """Whether every path through a block ends in a Return."""
-    return any(
-        isinstance(s, n.Return)
-        or (isinstance(s, n.Branch) and always_returns(s.then) and always_returns(s.orelse))
-        for s in body
-    )

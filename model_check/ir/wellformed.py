@@ -35,7 +35,7 @@ from .sorts import (
 )
 from .walk import children, everything_in
 
-__all__ = ["Stage", "wellformed"]
+__all__ = ["Stage", "always_returns", "wellformed"]
 
 
 class Stage(Enum):

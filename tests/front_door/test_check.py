@@ -15,7 +15,6 @@ from click.testing import CliRunner
 from ballotproof import Deadlocks, Holds, Model, Violated, check, verify
 from ballotproof.model_check import examination
 from ballotproof.model_check.answers import verdict as verdicts
-from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.check import check as check_model
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore.system import NoEffect
@@ -96,9 +95,9 @@ def test_it_prints_what_the_command_prints(tmp_path: Path) -> None:
 
 
 def test_what_had_no_effect_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The engine tells; an answer shows it, and ``--strict`` ends with 15."""
+    """The front end tells; an answer shows it, and ``--strict`` ends with 15."""
     idle = NoEffect("believed is called by nobody", None, "leave it out")
-    monkeypatch.setattr(Interpreter, "without_effect", lambda *_: [idle], raising=False)
+    monkeypatch.setattr(examination, "unused", lambda _: [idle])
     assert check(Repaired, {Client: 2}).verdict.evidence.warnings == (idle,)
     target = ["check", f"{LOCKS}::Repaired", "--size", "Client=2"]
     told = CliRunner().invoke(main, target)

@@ -19,6 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import field
+from functools import cache
 
 from ....spec.lang.classes import dataclass
 from . import terms as t
@@ -69,17 +70,11 @@ class Definitions:
         is True, those in a negative place if it is False."""
         if not self.meanings:
             return f
-        memo: dict[tuple[Term, bool | None], Term] = {}
 
+        @cache
         def go(f: Term, positive: bool | None) -> Term:
-            if f.sort != t.BOOL or not any(g in self.meanings for g in t.functions_in(f)):
+            if f.sort != t.BOOL or not self._names(f):
                 return f
-            key = f, positive
-            if key not in memo:
-                memo[key] = one(f, positive)
-            return memo[key]
-
-        def one(f: Term, positive: bool | None) -> Term:
             if f.function in self.meanings:
                 if keep is not None and positive is keep:
                     return f

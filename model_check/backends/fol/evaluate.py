@@ -50,9 +50,11 @@ from .values import (
     followed,
     joined,
     of_class,
+    of_families,
     one_of,
     same,
     scalar,
+    union,
     within,
 )
 
@@ -381,15 +383,7 @@ class Evaluator:
             case n.SetOf():
                 return SetValue(NOTHING, tuple((t.TRUE, self.value(x, env)) for x in e.items))
             case n.UnionOf():
-                left, right = self.set_of(e.left, env), self.set_of(e.right, env)
-                if right.root is NOTHING:
-                    return SetValue(left.root, (*left.added, *right.added))
-                return SetValue(
-                    Root(
-                        lambda v: t.either((contains(left, v), contains(right, v))),
-                        lambda: [*families(left), *families(right)],
-                    )
-                )
+                return union(self.set_of(e.left, env), self.set_of(e.right, env))
             case n.Intersect():
                 left, right = self.set_of(e.left, env), self.set_of(e.right, env)
                 return filtered(left, lambda v: contains(right, v))
@@ -435,10 +429,7 @@ class Evaluator:
         if isinstance(sort, SubsetSort):
             return self.signature.is_member(sort, scalar(v), scalar(self.value(collection, env)))
         if isinstance(sort, SeqSort):
-            found = self.families_of(collection, env)
-            return t.either(
-                t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found
-            )
+            return contains(of_families(lambda: self.families_of(collection, env)), v)
         return contains(self.set_of(collection, env), v)
 
     def _bounds(self, e: n.Range, env: Env) -> tuple[Term, Term]:
@@ -590,17 +581,13 @@ class Evaluator:
                 for f, inner in self.rounds(e.generators, env)
             ]
 
+        return self.gathered(elements)
+
+    def gathered(self, elements: Callable[[], list[Family]]) -> SetValue:
+        """A set whose elements are evaluated when they are wanted, and now for the obligations."""
         if self.collecting:
             elements()
-        found = self.later(elements)
-        return SetValue(
-            Root(
-                lambda v: t.either(
-                    t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found()
-                ),
-                found,
-            )
-        )
+        return of_families(self.later(elements))
 
     def rounds(self, generators: Sequence[n.Generator], env: Env) -> Iterator[tuple[Family, Env]]:
         """Every way of going through the generators: the variables and when they are met."""

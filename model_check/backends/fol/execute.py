@@ -36,6 +36,7 @@ from .values import (
     joined,
     one_of,
     same,
+    union,
 )
 
 __all__ = ["Case", "cases"]
@@ -406,15 +407,7 @@ class _Executor:
 
     def united(self, old: Value, elements: Callable[[], list[Family]]) -> Value:
         assert isinstance(old, SetValue)
-        if self.ev.collecting:
-            elements()
-        found = self.ev.later(elements)
-
-        def contained(v: Value) -> Term:
-            added = (t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found())
-            return t.either((contains(old, v), *added))
-
-        return SetValue(Root(contained, lambda: [*families(old), *found()]))
+        return union(old, self.ev.gathered(elements))
 
     def put(self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: Env) -> Value:
         """The map with the entries that the rounds give it. The key tells the round."""

@@ -10,7 +10,8 @@ of the relation, so fewer things follow, and what follows is true of the parts i
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
+from functools import cache
 
 from . import terms as t
 from .terms import BOOL, Function, Term
@@ -42,15 +43,9 @@ def closed(
     if not shared:
         return None
     relations = {k: f"closed.{i}" for i, k in enumerate(shared)}
-    memo: dict[Term, Term] = {}
 
+    @cache
     def go(x: Term) -> Term:
-        found = memo.get(x)
-        if found is None:
-            found = memo[x] = replaced(x)
-        return found
-
-    def replaced(x: Term) -> Term:
         if x.binders and wanted(x):
             name = relations.get(_key(x))
             leaves = _leaves(x)
@@ -59,9 +54,6 @@ def closed(
         return t.rebuild(x, go) if x.args else x
 
     return [(name, go(f)) for name, f in formulas]
-
-
-_known: dict[Term, tuple[Term, tuple[Term, ...]]] = {}
 
 
 def _key(part: Term) -> Term:
@@ -74,14 +66,8 @@ def _leaves(part: Term) -> tuple[Term, ...]:
     return _taken_apart(part)[1]
 
 
+@cache
 def _taken_apart(part: Term) -> tuple[Term, tuple[Term, ...]]:
-    found = _known.get(part)
-    if found is None:
-        found = _known[part] = _apart(part)
-    return found
-
-
-def _apart(part: Term) -> tuple[Term, tuple[Term, ...]]:
     numbered: dict[Term, Term] = {}
 
     def visit(x: Term) -> None:
@@ -90,17 +76,9 @@ def _apart(part: Term) -> tuple[Term, tuple[Term, ...]]:
         for a in x.args:
             visit(a)
 
+    @cache
+    def put(x: Term) -> Term:
+        return numbered.get(x) or (t.rebuild(x, put) if x.args else x)
+
     visit(part)
-    return t.renamed(_put(part, numbered.get)), tuple(numbered)
-
-
-def _put(x: Term, leaf: Callable[[Term], Term | None]) -> Term:
-    memo: dict[Term, Term] = {}
-
-    def go(x: Term) -> Term:
-        found = memo.get(x)
-        if found is None:
-            found = memo[x] = leaf(x) or (t.rebuild(x, go) if x.args else x)
-        return found
-
-    return go(x)
+    return t.renamed(put(part)), tuple(numbered)

@@ -66,7 +66,7 @@ from .values import (
     Union,
     Value,
     fields_of,
-    same,
+    of_families,
     scalar,
 )
 
@@ -544,12 +544,7 @@ class Signature:
             applied = t.app(there, (*args, x))
             yield Family((x,), applied, self._object(name, element, x, own), ((applied,),))
 
-        def contained(v: Value) -> Term:
-            return t.either(
-                t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in objects()
-            )
-
-        return Root(contained, objects)
+        return of_families(objects).root
 
     def _object(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
         """What an object consists of, as functions of it."""

@@ -432,13 +432,7 @@ def subterms(t: Term) -> Iterator[Term]:
                 work += ps
 
 
-_functions: dict[Term, tuple[Function, ...]] = {}
-
-
+@cache
 def functions_in(t: Term) -> tuple[Function, ...]:
     """The functions that a term mentions, each once, in an order that the term alone decides."""
-    found = _functions.get(t)
-    if found is None:
-        found = tuple(dict.fromkeys(x.function for x in subterms(t) if x.function is not None))
-        _functions[t] = found
-    return found
+    return tuple(dict.fromkeys(x.function for x in subterms(t) if x.function is not None))

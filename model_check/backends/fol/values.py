@@ -29,7 +29,7 @@ from .terms import Term
 __all__ = [
     "Family", "MapValue", "Option", "Rec", "Root", "SeqValue", "SetValue", "Tup", "Union", "Value",
     "choice", "contains", "families", "fields_of", "filtered", "followed", "joined", "of_class",
-    "one_of", "same", "scalar",
+    "of_families", "one_of", "same", "scalar", "union", "within",
 ]  # fmt: skip
 
 
@@ -275,6 +275,26 @@ def followed(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
         return choice(t.compare("<", i, left.length), left.at(i), second)
 
     return at
+
+
+def of_families(found: Callable[[], Iterable[Family]]) -> SetValue:
+    """The set of the values that some families stand for."""
+
+    def contained(v: Value) -> Term:
+        return t.either(t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found())
+
+    return SetValue(Root(contained, found))
+
+
+def union(a: SetValue, b: SetValue) -> SetValue:
+    if b.root is NOTHING:
+        return SetValue(a.root, (*a.added, *b.added))
+    return SetValue(
+        Root(
+            lambda v: t.either((contains(a, v), contains(b, v))),
+            lambda: [*families(a), *families(b)],
+        )
+    )
 
 
 def filtered(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:

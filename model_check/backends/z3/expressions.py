@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import field
+from operator import add, eq, floordiv, le, lt, mod, mul, sub
 from typing import TypeGuard, assert_never, cast
 
 from ....spec.lang.classes import dataclass
@@ -23,6 +24,7 @@ from ...ir.sorts import (
     SeqSort,
     SetSort,
     Sort,
+    SubsetSort,
 )
 from ...ir.walk import loop_of
 from ..codec import Codec, Value
@@ -36,6 +38,11 @@ State = dict[str, Guarded]
 """The guarded value of each field."""
 
 Names = Mapping[str, Guarded]
+
+OPERATORS: dict[type[n.Expr], Callable[[Value, Value], Value]] = {
+    n.Add: add, n.Sub: sub, n.Mul: mul, n.Div: floordiv, n.Mod: mod, n.Min: min, n.Max: max,
+    n.Concat: add, n.Eq: eq, n.Lt: lt, n.Le: le,
+}  # fmt: skip
 
 SIMPLE = {n.Literal, n.First, n.Field, n.After}
 """What is found faster than it is remembered."""
@@ -123,10 +130,6 @@ class Expressions:
             self.wrong(known[1])
         return known[0]
 
-    def forget(self) -> None:
-        """Drop what was computed, to give back memory; the next questions compute it anew."""
-        self._memo.clear()
-
     def _expr(self, e: n.Expr, names: Names, state: State) -> Guarded:
         values, circuit = self.values, self.circuit
         e = cast("n.AnyExpr", e)
@@ -186,28 +189,20 @@ class Expressions:
                 return self._if(e, names, state)
             case n.Eq():
                 if _counted(e.left) or _counted(e.right):
-                    return self._compare(e, names, state, lambda v, w: bool(v == w))
+                    return self._compare(e, names, state)
                 if e.left.sort == e.right.sort:
                     left, right = self.expr(e.left, names, state), self.expr(e.right, names, state)
                     return values.equal(left, right, e.left.sort)
                 x, y = self.cases(e.left, names, state), self.cases(e.right, names, state)
-                return values.test(x, y, lambda v, w: bool(v == w))
-            case n.Lt():
-                return self._compare(e, names, state, lambda v, w: bool(v < w))
-            case n.Le():
-                return self._compare(e, names, state, lambda v, w: bool(v <= w))
-            case n.Add():
-                return self._arithmetic(e, names, state, lambda v, w: v + w)
-            case n.Sub():
-                return self._arithmetic(e, names, state, lambda v, w: v - w)
-            case n.Mul():
-                return self._arithmetic(e, names, state, lambda v, w: v * w)
-            case n.Div() | n.Mod():
-                return self._divided(e, names, state)
-            case n.Min():
-                return self._arithmetic(e, names, state, min)
-            case n.Max():
-                return self._arithmetic(e, names, state, max)
+                return values.test(x, y, eq)
+            case n.Lt() | n.Le():
+                return self._compare(e, names, state)
+            case n.Add() | n.Sub() | n.Mul() | n.Div() | n.Mod() | n.Min() | n.Max() | n.Concat():
+                x, y = self.cases(e.left, names, state), self.cases(e.right, names, state)
+                if isinstance(e, n.Div | n.Mod):
+                    self.wrong(y.get(0, FALSE))
+                    y = {v: c for v, c in y.items() if v != 0}
+                return values.map2(x, y, OPERATORS[type(e)])
             case n.Get():
                 assert isinstance(e.of.sort, MapSort)
                 entries = self.expr(e.of, names, state)
@@ -260,9 +255,6 @@ class Expressions:
                 return self._at(e, names, state)
             case n.Slice():
                 return self._slice(e, names, state)
-            case n.Concat():
-                x, y = self.cases(e.left, names, state), self.cases(e.right, names, state)
-                return values.map2(x, y, lambda v, w: v + w)
             case n.Seq():
                 return self._product((), e.items, names, state)
             case n.All():
@@ -271,20 +263,13 @@ class Expressions:
                 x, y = self.cases(e.low, names, state), self.cases(e.high, names, state)
                 return values.map2(x, y, lambda v, w: tuple(range(v, w)))
             case n.Members():
-                assert_subset = e.of.sort
-                members = self.codec.members(assert_subset)  # type: ignore[arg-type]  # by sort
+                assert isinstance(e.of.sort, SubsetSort)
+                members = self.codec.members(e.of.sort)
                 found = self.cases(e.of, names, state)
                 return values.of_cases(e.sort, values.map(found, lambda v: frozenset(members[v])))
             case n.Of():
                 tag = self.codec.tags[e.record]
-                held = self.expr(e.collection, names, state)
-                if isinstance(e.collection.sort, BagSort):
-                    return {
-                        x: circuit.no(counts.get(0, FALSE))
-                        for x, counts in held.items()
-                        if x[0] == tag
-                    }
-                return {x: c for x, c in held.items() if x[0] == tag}
+                return {x: c for x, c in self.elements(e.collection, names, state) if x[0] == tag}
             case n.Call():
                 raise InternalError("helpers are expanded before a formula is made")
             case _:
@@ -344,15 +329,9 @@ class Expressions:
         orelse = self.under(no, lambda: self._as_sort(e.orelse, e.sort, names, state), {})
         return self.values.choose(test, then, orelse, e.sort)
 
-    def _compare(
-        self,
-        e: n.Eq | n.Lt | n.Le,
-        names: Names,
-        state: State,
-        holds: Callable[[Value, Value], bool],
-    ) -> Literal:
+    def _compare(self, e: n.Eq | n.Lt | n.Le, names: Names, state: State) -> Literal:
         x, y = self._measured(e.left, e.right, names, state)
-        return self.values.test(x, y, holds)
+        return self.values.test(x, y, OPERATORS[type(e)])
 
     def _measured(
         self, left: n.Expr, right: n.Expr, names: Names, state: State
@@ -366,24 +345,6 @@ class Expressions:
             x = self.cases(left, names, state)
             return x, self._size(right, names, state, most=max(x, default=0) + 1)
         return self.cases(left, names, state), self.cases(right, names, state)
-
-    def _arithmetic(
-        self,
-        e: n.Add | n.Sub | n.Mul | n.Min | n.Max,
-        names: Names,
-        state: State,
-        f: Callable[[Value, Value], Value],
-    ) -> Cases:
-        x, y = self.cases(e.left, names, state), self.cases(e.right, names, state)
-        return self.values.map2(x, y, f)
-
-    def _divided(self, e: n.Div | n.Mod, names: Names, state: State) -> Cases:
-        x, y = self.cases(e.left, names, state), self.cases(e.right, names, state)
-        self.wrong(y.get(0, FALSE))
-        some = {v: c for v, c in y.items() if v != 0}
-        return self.values.map2(
-            x, some, (lambda v, w: v // w) if isinstance(e, n.Div) else (lambda v, w: v % w)
-        )
 
     def _keys(self, e: n.Expr, sort: MapSort, names: Names, state: State) -> Cases:
         found = self.cases(e, names, state)
@@ -448,11 +409,9 @@ class Expressions:
             if e.items:
                 raise InternalError("a bag is built by adding to it")
             return {}
-        parts: dict[Value, list[Literal]] = {}
-        for item in e.items:
-            for v, c in self.cases(item, names, state).items():
-                parts.setdefault(v, []).append(c)
-        return {v: self.circuit.any(cs) for v, cs in parts.items()}
+        return self.values.gathered(
+            way for item in e.items for way in self.cases(item, names, state).items()
+        )
 
     def _size(self, e: n.Size, names: Names, state: State, *, most: int | None = None) -> Cases:
         """The number of elements; ``most`` stands for each that is greater."""
@@ -519,11 +478,8 @@ class Expressions:
             case _:
                 longest = max((len(s) for s in held), default=0)
                 for place in range(longest):
-                    parts: dict[Value, list[Literal]] = {}
-                    for s, c in held.items():
-                        if place < len(s):
-                            parts.setdefault(s[place], []).append(c)
-                    yield from [(v, self.circuit.any(cs)) for v, cs in parts.items()]
+                    ways = ((s[place], c) for s, c in held.items() if place < len(s))
+                    yield from self.values.gathered(ways).items()
 
     def bindings(
         self, generators: tuple[n.Generator, ...], names: Names, state: State
@@ -555,12 +511,7 @@ class Expressions:
             case n.Op.ANY:
                 return self._decided(e, names, state)
             case n.Op.SET:
-                assert isinstance(e.sort, SetSort)
-                parts: dict[Value, list[Literal]] = {}
-                for bound, c in self.bindings(e.generators, names, state):
-                    for v, d in self.cases(e.body, bound, state).items():
-                        parts.setdefault(v, []).append(circuit.both(c, d))
-                return {v: circuit.any(cs) for v, cs in parts.items()}
+                return self._yielded(e, names, state)
             case n.Op.LOOP:
                 name, first, rounds = loop_of(e)
                 carried = self.expr(first, names, state)
@@ -573,19 +524,27 @@ class Expressions:
                 for bound, c in self.bindings(e.generators, names, state):
                     value = self.cases(e.body, bound, state)
                     part = self.values.choose(c, value, {0: TRUE}, INT)
-                    total = self.values.map2(total, part, lambda v, w: v + w)
+                    total = self.values.map2(total, part, add)
                 return total
             case n.Op.SEQ:
                 made: Cases = {(): TRUE}
                 for bound, c in self.bindings(e.generators, names, state):
                     value = self.values.map(self.cases(e.body, bound, state), lambda v: (v,))
                     part = self.values.choose(c, value, {(): TRUE}, SeqSort(INT))
-                    made = self.values.map2(made, part, lambda v, w: v + w)
+                    made = self.values.map2(made, part, add)
                 return made
             case n.Op.MIN | n.Op.MAX:
                 return self._extremum(e, names, state)
             case _:
                 assert_never(e.op)
+
+    def _yielded(self, e: n.Fold, names: Names, state: State) -> Cases:
+        """The set of the values that the body takes."""
+        return self.values.gathered(
+            (v, self.circuit.both(c, d))
+            for bound, c in self.bindings(e.generators, names, state)
+            for v, d in self.cases(e.body, bound, state).items()
+        )
 
     def _decided(self, e: n.Fold, names: Names, state: State) -> Literal:
         """That some element makes ``any`` true, or ``all`` false."""
@@ -616,11 +575,7 @@ class Expressions:
     def _extremum(self, e: n.Fold, names: Names, state: State) -> Guarded:
         """The least or greatest value, or the default of nothing."""
         circuit = self.circuit
-        parts: dict[Value, list[Literal]] = {}
-        for bound, c in self.bindings(e.generators, names, state):
-            for v, d in self.cases(e.body, bound, state).items():
-                parts.setdefault(v, []).append(circuit.both(c, d))
-        present = {v: circuit.any(cs) for v, cs in parts.items()}
+        present = self._yielded(e, names, state)
         made: Cases = {}
         none_better = TRUE
         for v in sorted(present, reverse=e.op is n.Op.MAX):

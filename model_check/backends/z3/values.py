@@ -79,24 +79,14 @@ class Values:
             case BagSort():
                 made = {frozenset(): TRUE}
                 for element, counts in x.items():
-                    made = {
-                        (s | {(element, n)} if n else s): lit
-                        for s, d in made.items()
-                        for n, c in counts.items()
-                        if (lit := both(c, d)) != FALSE
-                    }
+                    pairs = self.pairs(made, counts)
+                    made = {(s | {(element, n)} if n else s): c for s, n, c in pairs}
                 return made
             case _:
                 assert isinstance(sort, MapSort)
                 made = {(): TRUE}
                 for entry in x:
-                    its = self.cases(sort.value, entry)
-                    made = {
-                        (*s, v): lit
-                        for s, d in made.items()
-                        for v, c in its.items()
-                        if (lit := both(c, d)) != FALSE
-                    }
+                    made = self.map2(made, self.cases(sort.value, entry), lambda s, v: (*s, v))
                 return made
 
     def of_cases(self, sort: Sort, cases: Cases) -> Guarded:
@@ -105,11 +95,7 @@ class Values:
             case BoolSort():
                 return cases.get(True, FALSE)
             case SetSort():
-                members: dict[Value, list[Literal]] = {}
-                for s, c in cases.items():
-                    for element in s:
-                        members.setdefault(element, []).append(c)
-                return {e: self.circuit.any(cs) for e, cs in members.items()}
+                return self.gathered((element, c) for s, c in cases.items() for element in s)
             case BagSort() | MapSort():
                 return self.mux([(c, self.constant(sort, v)) for v, c in cases.items()], sort)
             case _:
@@ -140,14 +126,16 @@ class Values:
             case _:
                 return self._join(chosen)
 
-    def _join(self, chosen: list[tuple[Literal, Cases]]) -> Cases:
+    def gathered(self, ways: Iterable[tuple[Value, Literal]]) -> Cases:
+        """Each value once, with the condition that one of its ways is taken."""
         parts: dict[Value, list[Literal]] = {}
-        for c, x in chosen:
-            for v, d in x.items():
-                lit = self.circuit.both(c, d)
-                if lit != FALSE:
-                    parts.setdefault(v, []).append(lit)
-        return {v: self.circuit.any(ls) for v, ls in parts.items()}
+        for v, c in ways:
+            parts.setdefault(v, []).append(c)
+        return {v: self.circuit.any(cs) for v, cs in parts.items()}
+
+    def _join(self, chosen: list[tuple[Literal, Cases]]) -> Cases:
+        ways = [(v, self.circuit.both(c, d)) for c, x in chosen for v, d in x.items()]
+        return self.gathered([way for way in ways if way[1] != FALSE])
 
     def choose(self, test: Literal, then: Guarded, orelse: Guarded, sort: Sort) -> Guarded:
         if test == TRUE or then is orelse:
@@ -175,7 +163,7 @@ class Values:
                     for i, entry in enumerate(old)
                 )
             case BoolSort():
-                return self._bit([(s, x) for s, x in changed], old)
+                return self._bit(changed, old)
             case SetSort():
                 bits = _by_element(changed, old, FALSE)
                 return {**old, **{e: self._bit(x, old.get(e, FALSE)) for e, x in bits.items()}}
@@ -186,11 +174,8 @@ class Values:
                 return {**old, **new}
             case _:
                 kept = no(self.circuit.any(s for s, _ in changed))
-                parts: dict[Value, list[Literal]] = {v: [both(kept, c)] for v, c in old.items()}
-                for s, x in changed:
-                    for v, c in x.items():
-                        parts.setdefault(v, []).append(both(s, c))
-                made = {v: self.circuit.any(cs) for v, cs in parts.items()}
+                options = [(kept, old), *changed]
+                made = self.gathered((v, both(s, c)) for s, x in options for v, c in x.items())
                 return {v: c for v, c in made.items() if c != FALSE}
 
     def _bit(self, options: list[tuple[Literal, Literal]], old: Literal) -> Literal:
@@ -203,17 +188,11 @@ class Values:
 
     def map(self, x: Cases, f: Callable[[Value], Value]) -> Cases:
         """Apply a function in each case."""
-        parts: dict[Value, list[Literal]] = {}
-        for v, c in x.items():
-            parts.setdefault(f(v), []).append(c)
-        return {v: self.circuit.any(cs) for v, cs in parts.items()}
+        return self.gathered(zip(map(f, x), x.values(), strict=True))
 
     def map2(self, x: Cases, y: Cases, f: Callable[[Value, Value], Value]) -> Cases:
         """Apply a function in each pair of cases."""
-        parts: dict[Value, list[Literal]] = {}
-        for v, w, lit in self.pairs(x, y):
-            parts.setdefault(f(v, w), []).append(lit)
-        return {v: self.circuit.any(cs) for v, cs in parts.items()}
+        return self.gathered([(f(v, w), c) for v, w, c in self.pairs(x, y)])
 
     def pairs(self, x: Cases, y: Cases) -> Iterator[tuple[Value, Value, Literal]]:
         for v, c in x.items():

@@ -9,9 +9,9 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Mistakes
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.wellformed import always_returns
 from ..coercion import in_order, joined
 from ..facts import facts_of
-from ..helpers import always_returns
 from ..loops import order_dependence
 from ..method import Method
 from ..reading import block, boolean, describe, expr, head, statement

@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ...backends.codec import Codec, Value
+from ...backends.prelude import order
 from ...backends.python.stateless import Stateless
 from ...ir import nodes as n
 from ...ir import walk
@@ -134,16 +135,4 @@ class Static:
 
 def in_order(found: frozenset[Value]) -> list[Value]:
     """The elements of a set in a fixed order."""
-    return sorted(found, key=_order)
-
-
-def _order(x: Any) -> tuple[Any, ...]:
-    match x:
-        case None:
-            return (0,)
-        case tuple():
-            return (2, len(x), *map(_order, x))
-        case frozenset():
-            return (3, len(x), *sorted(map(_order, x)))
-        case _:
-            return (1, x)
+    return list(order(found))

@@ -11,8 +11,8 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ....spec.lang.errors import UsageError
+from ...explore.resources import processors
 from ...explore.search import Stopped, Why
-from .team import processors
 
 __all__ = ["Lost", "Spread", "failure", "start"]
 

@@ -16,7 +16,7 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
 from ...explore.claims import Claims
 from ...explore.fingerprint import Fingerprint
-from ...explore.resources import Resources
+from ...explore.resources import Resources, processors
 from ...explore.search import (
     Limits,
     Path,
@@ -46,7 +46,7 @@ from .recognise import compare, identity, is_known, program_name
 from .room import TooNarrow, observe_state, targets_of
 from .states import States
 from .store import OUTSIDE, Shard, shards_of
-from .team import Team, processors
+from .team import Team
 
 __all__ = ["Native"]
 

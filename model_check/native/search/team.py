@@ -5,23 +5,14 @@ Machine code that is called through ctypes lets other threads run meanwhile.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from typing import TypeVar
 
-__all__ = ["Team", "processors"]
+__all__ = ["Team"]
 
 T = TypeVar("T")
 R = TypeVar("R")
-
-
-def processors() -> int:
-    """How many threads can run at once."""
-    try:
-        return len(os.sched_getaffinity(0))
-    except AttributeError:  # not known on this system
-        return os.cpu_count() or 1
 
 
 class Team:
