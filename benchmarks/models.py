@@ -62,9 +62,10 @@ MODELS: dict[str, Model] = {
     "raft-2x3": raft(2, 3, 1),
     "raft-3x2": raft(3, 2, 1),
     "raft-3x3": raft(3, 3, 1, BagNetwork(capacity=2, loses=True)),
+    "raft-3x4": raft(3, 4, 1, BagNetwork(capacity=2, loses=True)),
 }
 """By the name under which :mod:`.search` finds them. Terms count the first, in which nobody leads;
-the last model has two messages in flight, all others the network that loses, repeats, reorders."""
+the last two have two messages in flight, all others the network that loses, repeats, reorders."""
 
 
 def paxos_for_tlc(ballots: int, values: int = 2) -> Peer:

@@ -10,7 +10,7 @@ from .checkpoint import Archive
 from .store import Shard, to_come
 from .team import Team
 
-__all__ = ["Ahead", "forecast"]
+__all__ = ["Ahead", "forecast", "is_large"]
 
 WIDE = 10_000
 """A level of fewer states in each shard is not worth preparing for."""
@@ -29,6 +29,19 @@ def forecast(levels: Sequence[int], most: int | None) -> float:
     *_, first, second, third = 0, 0, 0, *levels[-3:]
     done, coming = sum(levels) - third, to_come(first, second, third, HORIZON)
     return (coming if most is None else min(coming, most - done)) / max(1, done)
+
+
+def is_large(levels: Sequence[int], most: int | None, states: int) -> bool:
+    """Whether a search has so many states: twice as many if levels get smaller, and a quarter if it
+    is about to have several times as many.
+
+    >>> [is_large(x, None, 100) for x in ([2, 8, 32], [14, 14, 14], [50, 50, 50], [60, 50, 40])]
+    [True, False, True, False]
+    """
+    found = sum(levels)
+    if 4 * found >= states and found * forecast(levels, most) >= 8 * states:
+        return True
+    return found >= states * (2 if max(levels, default=0) > sum(levels[-1:]) else 1)
 
 
 def _highest(shard: Shard) -> int:

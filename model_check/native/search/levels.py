@@ -34,7 +34,7 @@ from ..machine.machine import Code
 from ..program.programs import Programs, own_text
 from ..program.source import Source
 from . import room, store
-from .ahead import Ahead, forecast
+from .ahead import Ahead, forecast, is_large
 from .checkpoint import Header, read_header
 from .deal import dealt
 from .disk import Disk
@@ -52,13 +52,13 @@ __all__ = ["Native"]
 
 BUDGET = 1 << 16
 """States to expand between two looks at the clock."""
-SHARED_BUDGET = 1 << 18
+SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
 """How much each of several shards does before they exchange what they have found."""
-SHED_BYTES = 24 << 20
+SHED_BYTES = 8 << 20
 """When states take so much, the compiler gives back what it can."""
 STATES_TO_DIVIDE = 300_000
-"""From so many states on several threads are worth it; from twice as many if levels get smaller."""
+"""From so many states on several threads are worth it, see :func:`.ahead.is_large`."""
 
 
 def _disk_full(stop: BaseException) -> bool:
@@ -331,7 +331,7 @@ class Native(Search):
             if self._divided:  # new keys belong to other shards
                 with reached.disk.refusals():
                     self._home = home_bits(reached.stored, threads, rewriter.key, -2)
-            stored.shards = shards_of(self.code, self.source, threads, BOX, home=self._home)
+            stored.shards = shards_of(self.code, self.source, threads, self._box, home=self._home)
             self.team = Team(self.resources.threads or threads)
             self._begin_archive()
             reached.give(stored, rewriter, self.disk, self.budget, self.team)
@@ -371,7 +371,12 @@ class Native(Search):
         """States that a shard expands at once; fewer where memory has to be watched."""
         if len(self.shards) == 1:
             return BUDGET
-        return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 8 + 1
+        return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
+
+    @property
+    def _box(self) -> int:
+        """Larger for a large search: at each exchange all wait for the slowest."""
+        return 4 * BOX if self._divided and self.resources.memory_bytes is None else BOX
 
     def _prepare(self, pending: int) -> None:
         for shard in self.shards:
@@ -485,8 +490,7 @@ class Native(Search):
     def _divide(self) -> None:
         """Give every thread a shard: at once if their number is given, and for good when there
         is enough to do, which shows how states are best dealt."""
-        waning = max(self.result.levels, default=0) > sum(self.result.levels[-1:])
-        enough = self.result.states >= STATES_TO_DIVIDE * (2 if waning else 1)
+        enough = is_large(self.result.levels, self.limits.states, STATES_TO_DIVIDE)
         threads = self.resources.threads or (processors() if enough else 1)
         if self._divided or self.shards[0].base:
             return
@@ -507,7 +511,13 @@ class Native(Search):
     def _deal(self, threads: int, *, halfway: bool = False) -> None:
         stored = self.stored
         stored.shards, stored.starts = dealt(
-            self.shards, self.starts, threads, BOX, halfway=halfway, home=self._home, team=self.team
+            self.shards,
+            self.starts,
+            threads,
+            self._box,
+            halfway=halfway,
+            home=self._home,
+            team=self.team,
         )
 
     # ---------------------------------------------------------------------------- checkpoints
@@ -579,7 +589,7 @@ class Native(Search):
         stored = self.stored
         self._home = int(header.home, 16)
         self._divided = (number > 1 and sum(header.levels) >= STATES_TO_DIVIDE) or bool(self._home)
-        stored.shards = shards_of(self.code, self.source, number, BOX, home=self._home)
+        stored.shards = shards_of(self.code, self.source, number, self._box, home=self._home)
         stored.starts = [list(s) for s in header.starts]
         into_memory = self._would_fit(header)
         archive.load(header, self.shards, into_memory=into_memory)

@@ -219,12 +219,13 @@ class States:
             self.remember_some()
             return self._kept
         step = max(1, sum(s.inside for s in self.shards) // SHOWN)
+        all_inside = all(s.inside == s.count for s in self.shards)
         try:
             some = [
                 (shard, number)
                 for shard in self.shards
                 for number in range(0, shard.expanded, step)
-                if not shard.is_outside(number)
+                if all_inside or not shard.is_outside(number)
             ]
             made = Sample(some, lambda at: self.state(*at))
             # What is on disk has to be looked at now: the files are about to be closed.

@@ -35,7 +35,9 @@ FULL = 0.85
 """How much of the table is used at most: beyond, one looks into more and more places in vain."""
 GROWTH = 2.0
 SLOW_GROWTH = 1.25
-"""How much larger the next table is at most and at least."""
+"""How much larger the next table is as a rule and at least; one that will be the last, by both."""
+MARGIN = 1.1
+"""For so many times the states that are foretold."""
 SMALL = 1 << 20
 """A table of fewer places grows twice at once: time is worth more than its room."""
 MOST_PLACES = (1 << 31) - 1
@@ -79,7 +81,7 @@ class Shard:
         self.room = STATES
         self.places = 2 * STATES
         self._widest = 0  # states of the widest level: what has been written of their actions
-        self._before = (0, 0)  # states of the two levels before
+        self._before = [0, 0]  # states of the levels before
         self.base = 0
         self.past = 0  # so many states have left the table, see :mod:`..program.rank`
         self._stale = False  # whether it lacks others
@@ -223,7 +225,7 @@ class Shard:
     @property
     def _foreseen(self) -> int:
         """States in memory at the end of the level, if it grows as the one before did."""
-        ratio = min(GROWTH, self.size / max(1, self._before[1]))
+        ratio = min(GROWTH, self.size / max(1, self._before[-1]))
         return 0 if self.base else self.first + int(self.size * (1 + ratio))
 
     def sweep(self) -> None:
@@ -256,8 +258,12 @@ class Shard:
             return (GROWTH + SLOW_GROWTH) / 2
         if self.places < SMALL:
             return GROWTH * GROWTH
-        at_last = self.first - self.base + to_come(*self._before, self.size) + self.batch
-        return min(GROWTH, max(SLOW_GROWTH, at_last / FULL / self.places))
+        # Single levels go up and down, so several count as one.
+        sizes, n = [*self._before, self.size], 1 + len(self._before) // 8
+        first, second, third = (sum(sizes[-k * n :][:n]) for k in (3, 2, 1))
+        coming = MARGIN * (to_come(first, second, third) - third)
+        wanted = (self.first + self.size - self.base + coming + self.batch) / FULL / self.places
+        return max(SLOW_GROWTH, wanted) if wanted <= GROWTH * SLOW_GROWTH else GROWTH
 
     def reserve(self, states: int) -> None:
         """Make room for so many states, whatever it takes."""
@@ -434,7 +440,8 @@ class Shard:
         """Expand the states from this number on, to the last one or to another one; the first ones
         of them are done."""
         self._widest = max(self._widest, self.count - self.first - self.size)
-        self.first, self._before = start, (self._before[1], self.size)
+        self.first = start
+        self._before.append(self.size)
         self.size = (self.count if end is None else end) - start
         self.meta[Meta.NEXT] = done
         if self.marks is not None:
