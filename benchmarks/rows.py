@@ -157,9 +157,33 @@ def memory(settings: Settings) -> list[Row]:
             f"{found.peak_bytes / found.states:.1f}",
             "20",
             "10",
+            f"{found.peak_bytes / kept:.1f} with the {found.outside:,} beyond the constraint"
+            * bool(found.outside),
         )
-        for name in ("paxos-4", "paxos-4x4", "two-phase-9", "raft-3x3")
+        for name in ("paxos-4", "paxos-4x4", "two-phase-9", "raft-3x3", "raft-3x4")
         for found in [search(name)]
+        for kept in [found.states + found.outside]
+    ]
+
+
+def widening(settings: Settings) -> list[Row]:
+    """Whole commands, which differ in whether a late value has room."""
+
+    def cpu_s(model: str, *options: str) -> float:
+        target = f"benchmarks/jackpot.py/{model}"
+        return ours("check", target, "--engine=native", "--no-cache", *options).cpu_s
+
+    return [
+        Row(
+            f"a search {where} whose int is widened near the end, over one that has room, CPU",
+            Spread(
+                tuple(
+                    cpu_s("large", *options) / cpu_s("small", *options)
+                    for _ in range(settings.repeats)
+                )
+            ).shown(2, "times"),
+        )
+        for where, options in (("in memory", ()), ("on disk", ("--memory=200M",)))
     ]
 
 
@@ -282,6 +306,7 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "one-thread": one_thread,
     "two-threads": two_threads,
     "memory": memory,
+    "widening": widening,
     "symmetry": symmetry,
     "first-verdict": first_verdict,
     "compile": compiling,

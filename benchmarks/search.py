@@ -39,6 +39,7 @@ class Searched:
     compile_s: float
     search_s: float
     wall_s: float
+    outside: int = 0
     whole_cpu_s: float = 0.0
     peak_bytes: int = 0
 
@@ -108,6 +109,7 @@ def measured(model: Model, threads: int, symmetry: bool, claims: str) -> Searche
         compile_s,
         end_s - ready_s,
         end_wall_s - ready_wall_s,
+        found.outside,
     )
 
 

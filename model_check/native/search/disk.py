@@ -10,10 +10,19 @@ from pathlib import Path
 from ...explore.resources import Resources
 from ...explore.search import Stopped, Why
 from ..machine.machine import Code
-from .checkpoint import Archive
+from . import store
+from .checkpoint import Archive, Header
+from .memory import Budget
 from .store import Shard
 
-__all__ = ["Disk"]
+__all__ = ["Disk", "would_fit"]
+
+
+def would_fit(header: Header, shards: Sequence[Shard], budget: Budget) -> bool:
+    """Whether the states of a checkpoint fit into memory."""
+    counts = [sum(p.states for p in s.pieces) for s in header.shards]
+    needed = sum(s.needed(n) for s, n in zip(shards, counts, strict=True))
+    return budget.left(needed) >= 0 and max(counts) <= store.MOST_HELD
 
 
 class Disk:

@@ -33,11 +33,11 @@ from ..machine.interface import NEVER, Meta, Status
 from ..machine.machine import Code
 from ..program.programs import Programs, own_text
 from ..program.source import Source
-from . import room, store
+from . import room
 from .ahead import Ahead, forecast, is_large
 from .checkpoint import Header, read_header
 from .deal import dealt
-from .disk import Disk
+from .disk import Disk, would_fit
 from .home import home_bits
 from .interruption import interruptions
 from .memory import Budget, process_bytes
@@ -55,7 +55,7 @@ BUDGET = 1 << 16
 SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
 """How much each of several shards does before they exchange what they have found."""
-SHED_BYTES = 8 << 20
+SHED_BYTES = 16 << 20
 """When states take so much, the compiler gives back what it can."""
 STATES_TO_DIVIDE = 300_000
 """From so many states on several threads are worth it, see :func:`.ahead.is_large`."""
@@ -591,7 +591,7 @@ class Native(Search):
         self._divided = (number > 1 and sum(header.levels) >= STATES_TO_DIVIDE) or bool(self._home)
         stored.shards = shards_of(self.code, self.source, number, self._box, home=self._home)
         stored.starts = [list(s) for s in header.starts]
-        into_memory = self._would_fit(header)
+        into_memory = would_fit(header, self.shards, self.budget)
         archive.load(header, self.shards, into_memory=into_memory)
         if not known:
             compare(header, archive, self.system, self.claims, self.stored)
@@ -618,12 +618,6 @@ class Native(Search):
         if anew:
             self._begin_archive()
         self._within_level(header.levels)
-
-    def _would_fit(self, header: Header) -> bool:
-        """Whether the states of a checkpoint fit into memory."""
-        counts = [sum(p.states for p in s.pieces) for s in header.shards]
-        needed = sum(s.needed(n) for s, n in zip(self.shards, counts, strict=True))
-        return self.budget.left(needed) >= 0 and max(counts) <= store.MOST_HELD
 
     def _initially_judged(self) -> None:
         for state in self.system.initial():

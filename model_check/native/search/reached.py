@@ -104,6 +104,10 @@ class Reached:
             new[0].counts[i] = count
 
     def close(self) -> None:
+        """Give back memory and files, whoever else still knows the shards."""
+        for shard in self.stored.shards:
+            shard.keys = shard.parents = shard.acts = shard.boxes = shard.freezer.memory = None
+            shard.front = shard.reached = None
         self.stored.shards = []
         self.disk.close()
 

@@ -182,7 +182,7 @@ class Shard:
     def used(self) -> int:
         """Bytes that are in use."""
         source = self.source
-        fixed = source.scratch + self.shards * self.box * source.record
+        fixed = source.scratch + (self.shards - 1) * self.box * source.record
         acts = max(self._widest, self.base + self.held - self.first - self.size)
         each = source.stride + 4
         windows = self.window * each if self.base else 0

@@ -169,6 +169,18 @@ def test_code_that_has_run_for_a_while_is_optimised_and_kept_so(tmp_path, monkey
     assert not Compiled(ONCE).quick
 
 
+def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) -> None:
+    text = "N = 1\nTUNED = 1\ndef run(x):\n    return x + TUNED\n"
+    monkeypatch.setattr(machine, "PATIENCE_S", 3.2 / len(text))
+    monkeypatch.setattr(machine.time, "thread_time", iter(range(100)).__next__)
+    code = Compiled(text, cache=False)
+    code.expect(0)
+    assert [code.function("run")(0) for _ in range(9)] == [0] * 7 + [1] * 2
+    code = Compiled(text, cache=False)
+    code.expect(10)
+    assert [code.function("run")(0) for _ in range(2)] == [0, 1]
+
+
 def number(chance, depth):
     if not depth:
         return chance.choice(["a", "b", "c", "x", "y", "0", "3", "OFF", "ld(m, 1)"])

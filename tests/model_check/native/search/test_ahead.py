@@ -106,3 +106,18 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
         result = native(system, Claims(system, claims), code=Interpreted)
         found.append((figures(result), result.findings))
     assert found[0] == found[1] == found[2]
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
+    def plain(text):
+        assert "\nTUNED = 1\n" in text
+        return Interpreted(text.replace("\nTUNED = 1\n", "\nTUNED = 0\n"))
+
+    system, resources = interpreter(counting(2, protocol=Broken)), Resources(threads=threads)
+    for claims, most in (((), 150), (("no_second_message",), None)):
+        one, other = (
+            native(system, Claims(system, claims), Limits(states=most), code=x, resources=resources)
+            for x in (Interpreted, plain)
+        )
+        assert (figures(one), one.findings) == (figures(other), other.findings)
