@@ -37,6 +37,7 @@ from .cells import Cells
 from .codec import Codec, all_records
 from .prelude import NonePassed
 from .python import Emitted, Routine, emit
+from .steps import Steps
 
 if TYPE_CHECKING:
     from .symmetry import Symmetry
@@ -86,7 +87,9 @@ class Interpreter:
         self._functions = self._compiled(self._emitted)
         self._initial = self._function(self._emitted.initial)
         self._successors = self._function(self._emitted.successors)
-        self._actions = [self._function(routine) for routine in self._emitted.actions]
+        self._actions = Steps(
+            [(self._function(x), x.cells) for x in self._emitted.actions], len(self.cells.all)
+        )
 
         self.actions = tuple(a.name for a in self.spec.actions)
         self.invariants = self._names(Kind.INVARIANT)
@@ -242,10 +245,8 @@ class Interpreter:
 
     def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """The same as plain tuples, which are made far sooner."""
-        steps: list[tuple[str, Any, State]] = []
         try:
-            for action in self._actions:
-                action(state, steps)
+            steps = self._actions.of(state)
         except Exception:
             return self.successors(state)  # which explains it
         if self._bounds.any and not all(self._bounds.hold(_cells(t[2])) for t in steps):

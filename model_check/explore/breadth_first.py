@@ -123,8 +123,12 @@ class BreadthFirst(Search):
             self.found(stuck, partial(self._path, number))
         seen, outside = self._store.numbers, self._outside
         of_steps, view = self.claims.of_steps, self.claims.view
-        judged: set[Hashable] = set() if view is None else self._judged[view(state)]
+        read = state if view is None else view(state)
+        judged: set[Hashable] = set() if view is None else self._judged[read]
+        idles = not of_steps or (view is not None and read in judged)
         for action, arguments, target in steps:
+            if idles and target == state:  # far quicker than a hash: equal cells are one object
+                continue
             if of_steps and (read := target if view is None else view(target)) not in judged:
                 self._looking_at = target
                 if broken := self.claims.step(state, target):

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
+from ballotproof.model_check.backends import steps
 from ballotproof.model_check.native.lower import calls, layout, shapes, write
 from ballotproof.model_check.native.search import room
 from ballotproof.model_check.passes import inline
@@ -24,6 +25,7 @@ def quickly(seed: int) -> Iterator[None]:
     with ExitStack() as stack:
         stack.enter_context(patch.object(write, "WRITTEN_OUT", LINES[seed % len(LINES)]))
         stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
+        stack.enter_context(patch.object(steps, "BEGINNING", 3))
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))

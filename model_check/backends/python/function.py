@@ -200,7 +200,7 @@ class Function:
         return self.after[cell.number]
 
     def state(self) -> str:
-        return f"({', '.join(self.cell(c) for c in self.module.cells.all)},)"
+        return f"({', '.join(self.now[c.number].name for c in self.module.cells.all)},)"
 
     def tag(self, cell: Cell) -> int:
         """What stands first in each record of a cell that has one class of them."""

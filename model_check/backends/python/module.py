@@ -137,14 +137,17 @@ class Module(Tables):
         made.write(f"({', '.join(made.before[c.number].name for c in self.cells.all)},) = state")
         chosen = {p.name: made.bound(p.name) for p in a.parameters}
 
+        used: set[int] = set()
+
         def reached() -> None:
             arguments = "".join(f"{chosen[p.name]}, " for p in a.parameters)
+            used.update(c for c, slot in made.now.items() if slot != made.before[c])
             target = made.state() if walk.fields_written(a.body) else "state"
             made.write(f"out.append(({a.name!r}, ({arguments}), {target}))")
 
         steps(a, made, reached)
         self.blocks.append([f"def {name}(state, out):", *made.lines])
-        return Routine(name)
+        return Routine(name, tuple(sorted(used | made.read)))
 
     def counter(self, a: n.Action) -> Routine:
         """The action once more, counting how often each guard is asked and holds."""

@@ -18,6 +18,7 @@ from .domains import domain_of, each_bit, listing, loop_over, scanned
 from .expressions import Body
 from .fit import fit
 from .function import Env, Fields
+from .guards import Block, hoisted
 from .layout import Layout
 from .parts import as_record, entries_of, is_record, pieces_of, unlaned
 from .rooms import changing
@@ -63,6 +64,7 @@ class Action(Body):
         self.action = action
         self.successors = 0
         self.loaded_fields: Fields = {}
+        self._hoisted: dict[tuple[int, int], tuple[Block, Block]] = {}
         self.assigned_at: dict[str, Span] = {}
 
     def write(self) -> None:
@@ -83,10 +85,11 @@ class Action(Body):
     def instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
         """The body for all values of these parameters, behind the guards that need none of them."""
         if not parameters:
-            self.instance(body)
+            first, body = self.hoisted(body, parameters)
+            self.instance((*first, *body))
             return
         domains = [tuple(self.codec.values(p.sort)) for p in parameters]
-        first = self.hoisted(body, {p.name for p in parameters}) if all(domains) else 0
+        first, body = self.hoisted(body, parameters) if all(domains) else ((), body)
         p, *rest = parameters
 
         def each() -> None:
@@ -94,7 +97,7 @@ class Action(Body):
 
             def visit(x: Val) -> None:
                 self.env, self.fields = {**env, p.name: x}, fields
-                self.instances(rest, body[first:])
+                self.instances(rest, body)
 
             if self.program.compact:
                 loop_over(self, Known(SeqSort(p.sort), (domains[0],)), visit)
@@ -103,16 +106,14 @@ class Action(Body):
                 visit(Known(p.sort, (x,)))
                 self.facts = facts
 
-        self.run(body[:first], each)
+        self.run(first, each)
 
-    def hoisted(self, body: tuple[n.Stmt, ...], names: set[str]) -> int:
-        """How many statements at the start are guards and locals without any of these names."""
-        for i, s in enumerate(body):
-            plain = isinstance(s, n.Require) or (isinstance(s, n.Let) and s.name not in names)
-            used = (e.name for e in walk.everything_in((s,)) if isinstance(e, n.Var))
-            if not plain or not names.isdisjoint(used):
-                return i
-        return len(body)
+    def hoisted(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+        """The guards and locals that can stand before these parameters, and what is left."""
+        key = id(body), len(parameters)
+        if key not in self._hoisted:
+            self._hoisted[key] = hoisted(body, {p.name for p in parameters})
+        return self._hoisted[key]
 
     def instance(self, body: tuple[n.Stmt, ...]) -> None:
         """Write the rest of the action for the parameters that are chosen."""
@@ -459,6 +460,8 @@ class Action(Body):
         layout = self.layout
         changes: list[Change] = []
         for name, shape in layout.fields.items():
+            if self.fields[name] is self.loaded_fields[name]:
+                continue
             made = fit(self, self.fields[name], shape)
             if self.program.checked and self.fields[name] != self.loaded_fields[name]:
                 self.span = self.assigned_at.get(name, self.action.span)
@@ -482,10 +485,9 @@ class Action(Body):
         for word in dict.fromkeys(c.word for c in changes):
             mine = [c for c in changes if c.word == word]
             cleared = 0
-            added: Term = Const(0)
             for c in mine:
                 cleared |= 0 if c.only_sets else c.mask
-                added = t.bor(added, t.shift_left(c.bits, Const(c.offset)))
+            added = t.side_by_side((c.bits, c.offset) for c in mine)
             kept = t.band(words[word], Const((1 << 63) - 1 ^ cleared)) if cleared else words[word]
             words[word] = t.bor(kept, added)
         return words
@@ -506,8 +508,8 @@ class Arrival(Action):
     def write_compact(self, parameters: list[n.Parameter]) -> None:
         self.instances(parameters, self.action.body)
 
-    def hoisted(self, body: tuple[n.Stmt, ...], names: set[str]) -> int:
-        return 0
+    def hoisted(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+        return (), body
 
     def instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words

@@ -22,14 +22,13 @@ PASSES: tuple[Callable[[Any], None], ...] = (
     lambda p: p.add_sroa_pass(),
     lambda p: p.add_simplify_cfg_pass(),
     lambda p: p.add_instruction_combine_pass(),
-    lambda p: p.add_new_gvn_pass(),
     lambda p: p.add_jump_threading_pass(),
     lambda p: p.add_simplify_cfg_pass(),
     lambda p: p.add_instruction_combine_pass(),
     lambda p: p.add_aggressive_dce_pass(),
 )
 """What pays for programs of this kind: they run as fast as with all that LLVM does at level 2, and
-are compiled in a third of the time."""
+are compiled in a third of the time. NewGVN is left out: on large programs it aborts the process."""
 
 TRANSLATOR = ("emit.py", "assembly.py", "abreast.py", "vectors.py", "interface.py", "objects.py")
 """The modules that decide what code a program becomes."""

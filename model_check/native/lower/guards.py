@@ -1,0 +1,39 @@
+"""Guards are asked as early as they can be: once, and not for each choice that they ignore."""
+
+from __future__ import annotations
+
+from ...ir import nodes as n
+from ...ir import walk
+from .static import can_fail
+
+__all__ = ["Block", "hoisted"]
+
+Block = tuple[n.Stmt, ...]
+
+
+def hoisted(body: Block, names: set[str]) -> tuple[Block, Block]:
+    """The guards and locals that can stand before these names get values, and the rest.
+
+    A guard overtakes a statement only if neither can be a mistake, so the same mistakes are met.
+    """
+    first: list[n.Stmt] = []
+    passed: list[n.Stmt] = []
+    for s in body:
+        if not isinstance(s, n.Require | n.Let | n.Choose):
+            break
+        free = names.isdisjoint(walk.variables((s,)))
+        if isinstance(s, n.Require) and free and (not passed or _is_safe(s)):
+            first.append(s)
+        elif isinstance(s, n.Let) and free and not passed and s.name not in names:
+            first.append(s)
+        elif _is_safe(s):
+            passed.append(s)
+            names = names if isinstance(s, n.Require) else names | {s.name}
+        else:
+            break
+    return tuple(first), (*passed, *body[len(first) + len(passed) :])
+
+
+def _is_safe(s: n.Stmt) -> bool:
+    (e,) = walk.expressions_of(s)
+    return not can_fail(e) and not any(isinstance(x, n.As) for x in walk.everything_in(e))
