@@ -77,6 +77,10 @@ def emit(
     )
 
 
+def _mentions(text: str, name: str) -> bool:
+    return any(not after[:1].isalnum() for after in text.split(name)[1:])
+
+
 def _loops(f: n.Function) -> bool:
     return any(isinstance(e, n.Fold) for e in walk.everything_in(f.body))
 
@@ -137,17 +141,22 @@ class Module(Tables):
         made.write(f"({', '.join(made.before[c.number].name for c in self.cells.all)},) = state")
         chosen = {p.name: made.bound(p.name) for p in a.parameters}
 
-        used: set[int] = set()
+        written: set[int] = set()
 
         def reached() -> None:
             arguments = "".join(f"{chosen[p.name]}, " for p in a.parameters)
-            used.update(c for c, slot in made.now.items() if slot != made.before[c])
+            written.update(c for c, slot in made.now.items() if slot != made.before[c])
             target = made.state() if walk.fields_written(a.body) else "state"
             made.write(f"out.append(({a.name!r}, ({arguments}), {target}))")
 
         steps(a, made, reached)
         self.blocks.append([f"def {name}(state, out):", *made.lines])
-        return Routine(name, tuple(sorted(used | made.read)))
+        # `read` also has the cells of a field that are only handed on, so the text is asked.
+        apart = ("#", "out.append((")
+        _, *lines = (x for x in made.lines if not x.lstrip().startswith(apart))
+        text = " ".join(lines)
+        read = {c for c in made.read if _mentions(text, made.before[c].name)}
+        return Routine(name, tuple(sorted(written | read)))
 
     def counter(self, a: n.Action) -> Routine:
         """The action once more, counting how often each guard is asked and holds."""

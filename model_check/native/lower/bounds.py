@@ -93,12 +93,16 @@ class Bounds:
         match which:
             case "low":
                 self.low[place] = 2 * self.low[place] - 1
+            case "high" if place.startswith("temporary"):  # it mostly holds what some field does
+                self.high[place] = max(2 * self.high[place] + 1, min(63, max(self.high.values())))
             case "high":
                 self.high[place] = 2 * self.high[place] + 1
             case "brief":
                 del self.room[place]
             case "pattern":
                 self.patterns.widen(place)
+            case _ if place.startswith(("temporary ", "local ")):  # which no state pays for
+                self.room[place] += max(min(self.room[place], 64), self.room[place] // 2)
             case _:
                 self.room[place] += max(1, self.room[place] // 2)
         self.level()

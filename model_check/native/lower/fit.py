@@ -27,6 +27,7 @@ from .parts import (
 )
 from .rooms import shape_of
 from .rounds import Carried, each_element, most_elements, written_out
+from .scratch import Area, is_long
 from .sequences import item_at, of_codes
 from .shapes import (
     IntShape,
@@ -51,6 +52,7 @@ __all__ = [
     "empty",
     "fit",
     "gathered",
+    "growing",
     "in_lanes",
     "in_sequence",
     "is_member",
@@ -246,14 +248,29 @@ def gathered(
             f.program.spend(1)
             start = with_element(f, start, x, t.both((when, there, wanted(x))))
         return start
-    made = Carried(f, start)
-
-    def visit(x: Val) -> None:
-        made.write(with_element(f, made.read(), x, wanted(x)))
-
+    made, add = growing(f, start)
     with f.when(when):
-        each_element(f, source, visit, copies=True)
-    return made.value
+        each_element(f, source, lambda x: add(x, wanted(x)), copies=True)
+    return made
+
+
+def growing(f: Writer, start: Computed) -> tuple[Computed, Callable[[Val, Term], None]]:
+    """A set or bag as it is after a loop, and what adds an element there if a condition holds."""
+    shape = start.shape
+    if not (isinstance(shape, ListShape) and is_long(start.lanes)):
+        made = Carried(f, start)
+        return made.value, lambda x, when: made.write(with_element(f, made.read(), x, when))
+    area = Area(f, len(start.lanes), spare=len(shape.groups))
+    area.fill(start.lanes)
+
+    def add(x: Val, when: Term) -> None:
+        if when != FALSE:
+            with f.when(when):
+                code = packed(shape, fit(f, x, shape.of))
+                fitted = area.insert(code, once=isinstance(shape.sort, SetSort))
+                f.need_bound("room", shape.place, fitted)
+
+    return Computed(shape, area.lanes), add
 
 
 def in_lanes(f: Writer, v: Val) -> Computed:

@@ -9,6 +9,7 @@ from ...ir.sorts import BagSort
 from . import terms as t
 from .codes import codes_in, decoded, is_same
 from .parts import pieces_of
+from .scratch import Area, is_long
 from .shapes import WORD_BITS, ListShape, SetShape
 from .terms import Const, Name, Term
 from .values import Computed, Known, Val
@@ -27,13 +28,18 @@ class Carried:
     def __init__(self, f: Writer, first: Computed) -> None:
         self._f = f
         self.shape = first.shape
-        self.value = Computed(first.shape, tuple(f.fresh("a") for _ in first.lanes))
+        self._area = Area(f, len(first.lanes)) if is_long(first.lanes) else None
+        lanes = self._area.lanes if self._area else tuple(f.fresh("a") for _ in first.lanes)
+        self.value = Computed(first.shape, lanes)
         self.write(first)
 
     def read(self) -> Computed:
         return Carried(self._f, self.value).value
 
     def write(self, v: Computed) -> None:
+        if self._area:
+            self._area.fill(v.lanes)
+            return
         for name, x in zip(self.value.lanes, v.lanes, strict=True):
             self._f.line(f"{t.show(name)} = {t.show(x)}")
 
@@ -112,7 +118,12 @@ def _each_in_bits(
 def _each_in_list(
     f: Writer, shape: ListShape, lanes: Sequence[Term], visit: Callable[[Val], None], copies: bool
 ) -> None:
-    at = _in_memory(f, (*lanes, Const(0)))
+    # A list of the state is stored word by word, which vectors can do for several states at once.
+    of_state = isinstance(lanes[0], t.Bits) and lanes[0].word.text[0] == "w"
+    if is_long(lanes) and (f.program.compact or not of_state):
+        at = Area.holding(f, lanes)
+    else:
+        at = _in_memory(f, (*lanes, Const(0)))
     place = f.fresh("u").text  # it counts alike in all states: see ..machine.vectors
     once = isinstance(shape.sort, BagSort) and not copies
     last = tuple(f.assigned(Const(0), "c") for _ in shape.groups if once)

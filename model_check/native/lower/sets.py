@@ -11,10 +11,11 @@ from . import terms as t
 from .bounds import OutOfBounds
 from .domains import domain_of, scanned
 from .encoding import seat_of
-from .fit import with_element
+from .fit import empty, growing, with_element
 from .folds import each_binding
 from .function import Function
 from .parts import glued, looked_up, pieces_of
+from .scratch import is_long
 from .shapes import ListShape, SetPart, SetShape, SplitShape
 from .sieve import masks_of, separated
 from .static import Mistake
@@ -41,6 +42,10 @@ def collected(f: Function, e: n.Fold) -> Val:
         shape = replace(shape, parts=tuple(roomy(f, p, e.generators) for p in shape.parts))
     else:
         shape = roomy(f, shape, e.generators)
+    if isinstance(shape, ListShape) and is_long(shape.lanes):
+        made, add = growing(f, empty(shape))
+        each_binding(f, e.generators, e.body, lambda x: add(x, t.TRUE))
+        return made
     names = tuple(f.fresh("a") for _ in shape.lanes)
     for name in names:
         f.line(f"{name.text} = 0")

@@ -185,6 +185,7 @@ class Writer:
         self.span: Span | None = None
         self.needed: list[Term] | None = None
         self.checks = 0  # that were asked for, whether or not they had to be written
+        self.areas: dict[tuple[Term, ...], int] = {}  # where these lanes are: see .scratch
         self._fresh = 0
 
     def line(self, text: str) -> None:

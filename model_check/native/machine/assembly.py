@@ -26,6 +26,7 @@ class Assembly:
         self._learnt: list[str] = []
         self._in_memory: dict[str, None] = {}
         self._entered: set[str] = set()
+        self._renewed: dict[str, int] = {}
         self._labels = 0
         self._parameters = ", ".join(f"i64 %a{i}" for i in range(len(parameters)))
         for i, name in enumerate(parameters):
@@ -66,6 +67,13 @@ class Assembly:
         self._lines.append((name, value))
         self._known[name] = value
         self._learnt.append(name)
+
+    def renew(self, name: str) -> None:
+        """A local is 0 at the start of a round. Said of an inner loop, it replaces the outer."""
+        if name in self._renewed:
+            self._lines[self._renewed[name]] = ""
+        self._renewed[name] = len(self._lines)
+        self._lines.append((name, "0"))
 
     def local(self, name: str) -> str:
         value = self._known.get(name)

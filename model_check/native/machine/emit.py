@@ -4,7 +4,9 @@ A program is a module of constant tables (tuples of ints) and functions of ints 
 Statements: assignment to a local, ``if``/``else``, ``while``, ``break``, ``continue``, ``return``,
 and calls. Every value is a signed 64-bit integer, and a local is 0 until it is assigned. The same
 text runs in CPython (:mod:`.machine`); the machine code does what CPython does as long as no number
-leaves 64 bits, and wraps around where it would, which only the hash does.
+leaves 64 bits, and wraps around where it would, which only the hash does. A *numbered* local, such
+as ``x1``, that is mentioned only within a loop must not be relied on from one round to the next:
+LLVM would carry thousands of them round every loop, which takes it seconds.
 
 **Source** the instruction set is that of LLVM; llvmlite turns it into code of this machine.
 """
@@ -13,6 +15,7 @@ from __future__ import annotations
 
 import ast
 import re
+from functools import cached_property
 
 from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has no types
 
@@ -93,9 +96,10 @@ EAGER = 250
 """An operand of at most so many characters that can do no harm is computed whether it is needed or
 not: that costs less than a jump which the processor cannot foresee."""
 
-HARMFUL = re.compile(r"\w[(\[]")
+HARMFUL = re.compile(r"\w(?<!\bmin)(?<!\bmax)[(\[](?!(?<=\bld.)tmp, \d+\))")
 HARMFUL_IF_CHECKED = re.compile(r"\w[(\[]|(<<|>>) (?!\d+\))")
 ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
+NUMBERED = re.compile(r"\b[a-z]\d+\b")
 STATEMENT = re.compile(r"\n(?=[^\s)])")
 
 DECLARED = """\
@@ -216,6 +220,15 @@ class _Function:
         self.out = Assembly(parameters)
         self.loops: list[tuple[str, str]] = []
 
+    @cached_property
+    def mentions(self) -> dict[str, tuple[int, int]]:
+        """The first and the last line of each numbered local."""
+        found: dict[str, tuple[int, int]] = {}
+        for i, line in enumerate(self.lines, 1):
+            for name in NUMBERED.findall(line):
+                found[name] = found.get(name, (i,))[0], i
+        return found
+
     def made(self) -> Assembly:
         self.block(self.definition.body)
         self.out.end("ret i64 0")
@@ -271,7 +284,12 @@ class _Function:
         head, body, end = out.label(), out.label(), out.label()
         out.jump(head)
         out.begin(head)
-        out.forget(ASSIGNED.findall("\n".join(self.lines[s.lineno : s.end_lineno])))
+        assigned = ASSIGNED.findall("\n".join(self.lines[s.lineno : s.end_lineno]))
+        out.forget(assigned)
+        for name in dict.fromkeys(assigned):
+            first, last = self.mentions.get(name, (0, 0))
+            if s.lineno < first and last <= (s.end_lineno or 0):
+                out.renew(name)
         if self.module.checked:  # what is wrong may go on for ever
             on, stop = out.label(), out.label()
             out.fork(out.pure(f"icmp eq i64 {out.anew('load i64, ptr @broken_at')}, 0"), on, stop)

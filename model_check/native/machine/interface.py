@@ -30,7 +30,7 @@ EXPORTED = (
 FIRST = ("run", "rehash", "recount", "canonical")
 """Those of them that a small search needs."""
 
-LOOPS = (
+LOOPS = ("area_filled", "area_spread", "area_inserted_1",
     "grouped", "taken", "moving", "ordered", "routed", "expanded", "probed", "doubtful", "entered",
     "recognise", "screened", "passed", "one_by_one", "insert", "frozen_as",
 )  # fmt: skip

@@ -1,0 +1,122 @@
+"""Long values in scratch memory, where loops work on them.
+
+As locals, a list with room for hundreds of elements takes as many lines each time it is copied or
+gets an element. In an *area* it takes one call. Its lanes are then loads, which stand for one
+number each for as long as a local would: until the lines that fill the area run again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from . import terms as t
+from .codes import Code, is_below, is_same
+from .terms import Const, Name, Term
+from .write import Lines, Writer, written
+
+__all__ = ["Area", "is_long"]
+
+LONG = 12
+"""A value of more lanes is kept in an area while a loop changes it."""
+
+ZERO = Const(0)
+
+
+def is_long(lanes: Sequence[object]) -> bool:
+    return len(lanes) > LONG
+
+
+class Area:
+    """So many words, and after them ``spare`` ones that stay 0."""
+
+    def __init__(self, f: Writer, words: int, spare: int = 1) -> None:
+        self._f = f
+        self.start = f.program.scratch(words + spare)
+        self.end = self.start + words
+        self.lanes = tuple(Name(f"ld(tmp, {i})") for i in range(self.start, self.end))
+        f.areas[self.lanes] = self.start
+
+    def fill(self, lanes: Sequence[Term]) -> None:
+        """With these, none of which reads the area itself."""
+        f, lanes = self._f, _trimmed(lanes)
+        source = f.areas.get(lanes)
+        copied = 0 if source is None else len(lanes)
+        f.line(_call(f, "area_filled", FILLED, self.start, self.end, source or 0, copied))
+        i = copied
+        while i < len(lanes):
+            x, count = lanes[i], _run(lanes, i)
+            if isinstance(x, t.Bits) and count > 2:
+                whole = t.show(t.Bits(x.word, x.offset, count * x.width))
+                f.line(_call(f, "area_spread", SPREAD, self.start + i, whole, x.width))
+                i += count
+                continue
+            if x != ZERO:
+                f.line(f"sto(tmp, {self.start + i}, {t.show(x)})")
+            i += 1
+
+    @classmethod
+    def holding(cls, f: Writer, lanes: Sequence[Term]) -> int:
+        """Where a list stands, with a 0 behind it."""
+        if (start := f.areas.get(_trimmed(lanes))) is not None:
+            return start
+        area = cls(f, len(lanes))
+        area.fill(lanes)
+        return area.start
+
+    def insert(self, code: Code, *, once: bool) -> Term:
+        """Put an element into the list, which has a code to spare; whether there was room."""
+        f, fitted = self._f, self._f.fresh("b")
+        given = self.start, self.end, int(once), *map(t.show, code)
+        call = _call(f, f"area_inserted_{len(code)}", _inserting(len(code)), *given)
+        f.line(f"{fitted.text} = {call}")
+        return fitted
+
+
+def _trimmed(lanes: Sequence[Term]) -> tuple[Term, ...]:
+    end = len(lanes)
+    while end and lanes[end - 1] == ZERO:
+        end -= 1
+    return tuple(lanes[:end])
+
+
+def _run(lanes: Sequence[Term], first: int) -> int:
+    """How many lanes from this one on are neighbours of one width in a word."""
+    x, count = lanes[first], 1
+    while isinstance(x, t.Bits) and first + count < len(lanes):
+        if lanes[first + count] != t.Bits(x.word, x.offset + count * x.width, x.width):
+            break
+        count += 1
+    return count
+
+
+def _call(f: Writer, name: str, function: tuple[str, Lines], *given: object) -> str:
+    f.program.helper(name, partial(written, name, *function))
+    return f"{name}({', '.join(map(str, given))}, tmp)"
+
+
+FILLED: tuple[str, Lines] = "p, end, source, copied, tmp", [
+    "i = 0",
+    "while i < copied:", ["sto(tmp, p + i, ld(tmp, source + i))", "i = i + 1"],
+    "while p + i < end:", ["sto(tmp, p + i, 0)", "i = i + 1"],
+    "return 0",
+]  # fmt: skip
+SPREAD: tuple[str, Lines] = "p, word, width, tmp", [
+    "while word:", ["sto(tmp, p, word & (1 << width) - 1)", "word = word >> width", "p = p + 1"],
+    "return 0",
+]  # fmt: skip
+
+
+def _inserting(words: int) -> tuple[str, Lines]:
+    new = tuple(Name(f"c{k}") for k in range(words))
+    here = tuple(Name(f"ld(tmp, p + {k})") for k in range(words))
+    exchange: Lines = []
+    for k in range(words):
+        exchange += [f"old = ld(tmp, p + {k})", f"sto(tmp, p + {k}, c{k})", f"c{k} = old"]
+    return f"p, end, once, {', '.join(x.text for x in new)}, tmp", [
+        f"while {t.show(is_below(new, here))}:", [f"p = p + {words}"],
+        f"if once and {t.show(is_same(new, here))}:", ["return 1"],
+        f"if ld(tmp, end - {words}):", ["return 0"],
+        "while c0:", [*exchange, f"p = p + {words}"],
+        "return 1",
+    ]  # fmt: skip
