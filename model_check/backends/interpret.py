@@ -571,9 +571,9 @@ def _without_effects(spec: n.Spec) -> n.Spec:
 def _premises(spec: n.Spec) -> dict[str, n.Expr]:
     """The premise of each invariant that has one."""
     found: dict[str, n.Expr] = {}
-    for p in spec.of_kind(Kind.INVARIANT):
-        alone = inline(replace(spec, actions=(), properties=(p,), refinements=()), sparing=True)
-        condition = premise(alone.properties[0].value)
+    alone = replace(spec, actions=(), properties=spec.of_kind(Kind.INVARIANT), refinements=())
+    for p in inline(alone, sparing=True).properties:
+        condition = premise(p.value)
         if condition is not None:
             found[p.name] = condition
     return found

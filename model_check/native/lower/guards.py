@@ -22,7 +22,11 @@ def hoisted(body: Block, names: set[str]) -> tuple[Block, Block]:
         if not isinstance(s, n.Require | n.Let | n.Choose):
             break
         free = names.isdisjoint(walk.variables((s,)))
-        if (isinstance(s, n.Require) and free and (not passed or _is_safe(s))) or (isinstance(s, n.Let) and free and not passed and s.name not in names):
+        if isinstance(s, n.Require):
+            moves = not passed or _is_safe(s)
+        else:
+            moves = isinstance(s, n.Let) and not passed and s.name not in names
+        if free and moves:
             first.append(s)
         elif _is_safe(s):
             passed.append(s)

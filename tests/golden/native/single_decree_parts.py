@@ -5,85 +5,85 @@ def act_2(st, s, out, o, tmp):
         if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0xf8000000 == 0)):
             x5 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11)
             b9 = (x5 & 4 != 0) or (popcount(x5) <= 0) or (x5 & 13 == 1)
-        b18 = 1
+        b17 = 1
         if not b9:
-            b17 = 0
+            b16 = 0
             if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x13 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
-                b17 = (x13 & 4 != 0) or (popcount(x13) <= 0) or (x13 & 13 == 1)
-            b18 = b17
-        b27 = 1
-        if not b18:
-            b26 = 0
+                x12 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                b16 = (x12 & 4 != 0) or (popcount(x12) <= 0) or (x12 & 13 == 1)
+            b17 = b16
+        b24 = 1
+        if not b17:
+            b23 = 0
             if (not (w0 & 0xf8000000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x22 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
-                b26 = (x22 & 4 != 0) or (popcount(x22) <= 0) or (x22 & 13 == 1)
-            b27 = b26
-        if b27:
+                x19 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                b23 = (x19 & 4 != 0) or (popcount(x19) <= 0) or (x19 & 13 == 1)
+            b24 = b23
+        if b24:
             sto(out, o, w0 | 0x800000000000)
             o = o + 1
-        b35 = 0
+        b30 = 0
         if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0xf8000000 == 0)):
-            x31 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11)
-            b35 = (x31 & 8 != 0) or (popcount(x31) <= 0) or (x31 & 14 == 2)
-        b44 = 1
-        if not b35:
-            b43 = 0
+            x26 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11)
+            b30 = (x26 & 8 != 0) or (popcount(x26) <= 0) or (x26 & 14 == 2)
+        b37 = 1
+        if not b30:
+            b36 = 0
             if (not (w0 & 0x3e0000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x39 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                x32 = ((((w0 >> 17) & 0x3fffffff) & 30) >> 1) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
+                b36 = (x32 & 8 != 0) or (popcount(x32) <= 0) or (x32 & 14 == 2)
+            b37 = b36
+        b44 = 1
+        if not b37:
+            b43 = 0
+            if (not (w0 & 0xf8000000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
+                x39 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
                 b43 = (x39 & 8 != 0) or (popcount(x39) <= 0) or (x39 & 14 == 2)
             b44 = b43
-        b53 = 1
-        if not b44:
-            b52 = 0
-            if (not (w0 & 0xf8000000 == 0)) and (not (w0 & 0x3e000000000 == 0)):
-                x48 = ((((w0 >> 17) & 0x3fffffff) & 0x7800) >> 11) | ((((w0 >> 17) & 0x3fffffff) & 0x1e00000) >> 21)
-                b52 = (x48 & 8 != 0) or (popcount(x48) <= 0) or (x48 & 14 == 2)
-            b53 = b52
-        if b53:
+        if b44:
             sto(out, o, w0 | 0x1000000000000)
             o = o + 1
     if w0 & 0x6000000000000 == 0:
-        b62 = 0
+        b53 = 0
         if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x1f00000000 == 0)):
-            x58 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
-            b62 = (x58 & 4 != 0) or (popcount(x58) <= 0) or (x58 & 13 == 1)
-        b71 = 1
-        if not b62:
-            b70 = 0
+            x49 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
+            b53 = (x49 & 4 != 0) or (popcount(x49) <= 0) or (x49 & 13 == 1)
+        b61 = 1
+        if not b53:
+            b60 = 0
             if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x66 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b70 = (x66 & 4 != 0) or (popcount(x66) <= 0) or (x66 & 13 == 1)
-            b71 = b70
-        b80 = 1
-        if not b71:
-            b79 = 0
+                x56 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b60 = (x56 & 4 != 0) or (popcount(x56) <= 0) or (x56 & 13 == 1)
+            b61 = b60
+        b68 = 1
+        if not b61:
+            b67 = 0
             if (not (w0 & 0x1f00000000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x75 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b79 = (x75 & 4 != 0) or (popcount(x75) <= 0) or (x75 & 13 == 1)
-            b80 = b79
-        if b80:
+                x63 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b67 = (x63 & 4 != 0) or (popcount(x63) <= 0) or (x63 & 13 == 1)
+            b68 = b67
+        if b68:
             sto(out, o, w0 | 0x2000000000000)
             o = o + 1
-        b88 = 0
+        b74 = 0
         if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x1f00000000 == 0)):
-            x84 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
-            b88 = (x84 & 8 != 0) or (popcount(x84) <= 0) or (x84 & 14 == 2)
-        b97 = 1
-        if not b88:
-            b96 = 0
+            x70 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16)
+            b74 = (x70 & 8 != 0) or (popcount(x70) <= 0) or (x70 & 14 == 2)
+        b81 = 1
+        if not b74:
+            b80 = 0
             if (not (w0 & 0x7c00000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x92 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b96 = (x92 & 8 != 0) or (popcount(x92) <= 0) or (x92 & 14 == 2)
-            b97 = b96
-        b106 = 1
-        if not b97:
-            b105 = 0
+                x76 = ((((w0 >> 17) & 0x3fffffff) & 0x3c0) >> 6) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b80 = (x76 & 8 != 0) or (popcount(x76) <= 0) or (x76 & 14 == 2)
+            b81 = b80
+        b88 = 1
+        if not b81:
+            b87 = 0
             if (not (w0 & 0x1f00000000 == 0)) and (not (w0 & 0x7c0000000000 == 0)):
-                x101 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
-                b105 = (x101 & 8 != 0) or (popcount(x101) <= 0) or (x101 & 14 == 2)
-            b106 = b105
-        if b106:
+                x83 = ((((w0 >> 17) & 0x3fffffff) & 0xf0000) >> 16) | ((((w0 >> 17) & 0x3fffffff) & 0x3c000000) >> 26)
+                b87 = (x83 & 8 != 0) or (popcount(x83) <= 0) or (x83 & 14 == 2)
+            b88 = b87
+        if b88:
             sto(out, o, w0 | 0x4000000000000)
             o = o + 1
     return o

@@ -107,12 +107,11 @@ def act_1(st, s, out, o, tmp):
 
 def act_2(st, s, out, o, tmp):
     w0 = ld(st, s)
-    if w0 & 0x100 != 0:
-        if not ((w0 >> 4) & 1):
+    if not ((w0 >> 4) & 1):
+        if w0 & 0x100 != 0:
             sto(out, o, w0 | 64)
             o = o + 1
-    if w0 & 0x200 != 0:
-        if not ((w0 >> 4) & 1):
+        if w0 & 0x200 != 0:
             sto(out, o, w0 | 0x80)
             o = o + 1
     return o
