@@ -31,6 +31,7 @@ from .sorts import (
     TupleSort,
     UnionSort,
     ordered,
+    records_of,
     subsort,
 )
 from .walk import children, everything_in
@@ -570,13 +571,7 @@ class _Checker:
         return self.records_of(e.sort, node)
 
     def records_of(self, sort: Sort, node: n.Node) -> tuple[RecordSort, ...]:
-        match sort:
-            case RecordSort():
-                return (sort,)
-            case UnionSort():
-                return sort.records
-            case _:
-                self.fail(node, f"{sort} is no record")
+        return records_of(sort) or self.fail(node, f"{sort} is no record")
 
     def lookup(self, e: n.Get | n.Put) -> Sort:
         if not isinstance(e.of.sort, MapSort):

@@ -111,7 +111,11 @@ def test_every_state_is_one_assignment() -> None:
     seen = set()
     for snapshot in exhaustive.states():
         state = finite.codec.encode_state(snapshot)
-        literals = finite.free.is_state(finite.before, state)
+        values = finite.evaluator.values
+        literals = [
+            values.equal(finite.before[f.name], values.constant(f.sort, v), f.sort)
+            for f, v in zip(finite.spec.fields, state, strict=True)
+        ]
         assert finite.solver.ask(*literals) is Answer.SATISFIABLE
         assert finite.free.read(finite.before, finite.solver.true) == state
         seen.add(state)

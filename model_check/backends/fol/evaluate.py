@@ -25,6 +25,7 @@ from ...ir.sorts import (
     Sort,
     SubsetSort,
     UnionSort,
+    records_of,
 )
 from . import terms as t
 from .counting import compared_count
@@ -232,8 +233,7 @@ class Evaluator:
 
     def _narrowed(self, v: Value, sort: Sort) -> Value:
         """A union value known to be one of these records."""
-        wanted = sort.records if isinstance(sort, UnionSort) else (sort,)
-        cases = [(when, r) for when, r in fields_of(v) if r.sort in wanted]
+        cases = [(when, r) for when, r in fields_of(v) if r.sort in records_of(sort)]
         if not cases:
             return self._junk(sort)
         return one_of(cases)
@@ -454,7 +454,7 @@ class Evaluator:
             else:
                 self.cannot(e, f"going through {e.sort}")
         if isinstance(sort, RecordSort | UnionSort):
-            found = of_class(found, sort.records if isinstance(sort, UnionSort) else (sort,))
+            found = of_class(found, records_of(sort))
         return [f for f in found if f.guard is not t.FALSE]
 
     def _indices(self, low: Term, high: Term) -> Family:

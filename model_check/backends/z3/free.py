@@ -225,38 +225,6 @@ class FreeStates:
             case _:
                 return _case(x, holds)
 
-    def is_state(self, state: State, values: StateValue) -> list[Literal]:
-        """Literals that together say that a guarded state is this one.
-
-        **Errors** InternalError if the types of the instance do not allow it.
-        """
-        made: list[Literal] = []
-        for f, v in zip(self.spec.fields, values, strict=True):
-            self._is(f.sort, state[f.name], v, made)
-        return made
-
-    def _is(self, sort: Sort, x: Guarded, v: Value, made: list[Literal]) -> None:
-        no = self.circuit.no
-        match sort:
-            case BoolSort():
-                made.append(x if v else no(x))
-            case SetSort():
-                if not v <= x.keys():
-                    raise InternalError(f"{v} holds what no {sort} of the instance does")
-                made += [c if e in v else no(c) for e, c in x.items()]
-            case BagSort():
-                copies = dict(v)
-                if not copies.keys() <= x.keys():
-                    raise InternalError(f"{v} holds what no {sort} of the instance does")
-                made += [cases[copies.get(e, 0)] for e, cases in x.items()]
-            case MapSort():
-                for entry, y in zip(x, v, strict=True):
-                    self._is(sort.value, entry, y, made)
-            case _:
-                if v not in x:
-                    raise InternalError(f"{v} is no {sort} of the instance")
-                made.append(x[v])
-
 
 def _case(cases: Cases, holds: Callable[[Literal], bool]) -> Value:
     for v, c in cases.items():
