@@ -539,8 +539,16 @@ class _FromText(SourceFileLoader):
         return code
 
 
+_CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")
+_INSTALLED = frozenset({"site-packages", "dist-packages"})
+
+
 class _Neighbours(PathFinder):
-    """Finds what a user's file imports from its own folder, and loads it as it stands now too."""
+    """Finds what a user's file imports from its own folder, and loads it as it stands now too.
+
+    The folder may also hold an environment, or the checker itself. These keep their bytecode:
+    compiling them would take longer than most checks.
+    """
 
     folders: ClassVar[set[Path]] = set()
 
@@ -551,11 +559,14 @@ class _Neighbours(PathFinder):
         path: Sequence[str] | None = None,
         target: ModuleType | None = None,
     ) -> ModuleSpec | None:
+        if fullname.startswith(_CHECKER) or fullname.partition(".")[0] in sys.stdlib_module_names:
+            return None
         spec = super().find_spec(fullname, path, target)
         if spec is None or type(spec.loader) is not SourceFileLoader or spec.origin is None:
             return None
         file = Path(spec.origin).resolve()
-        if not any(file.is_relative_to(folder) for folder in cls.folders):
+        ways = (file.relative_to(x).parts for x in cls.folders if file.is_relative_to(x))
+        if not any(map(_INSTALLED.isdisjoint, ways)):
             return None
         spec.loader = _FromText(fullname, spec.origin)
         return spec

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from ballotproof.model_check.frontend import discover
 from ballotproof.model_check.frontend.discover import (
     SPEC,
     Found,
@@ -227,3 +228,16 @@ def test_slugs() -> None:
     assert slug_of("3 acceptors, 2 ballots") == "3-acceptors-2-ballots"
     assert slug_of("R2a (strict)") == "r2a-strict"
     assert SPEC == "ballotproof.spec"
+
+
+def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(discover._Neighbours, "folders", {tmp_path.resolve()})
+    for folder, name, from_text in (
+        (".", "helper", True),
+        ("src", "helper", True),
+        (".venv/lib/site-packages", "helper", False),
+        ("model_check", "ballotproof.model_check.helper", False),
+    ):
+        (tmp_path / folder).mkdir(parents=True, exist_ok=True)
+        (tmp_path / folder / "helper.py").touch()
+        assert bool(discover._Neighbours.find_spec(name, [str(tmp_path / folder)])) == from_text
