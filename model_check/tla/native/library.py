@@ -25,12 +25,8 @@ FILES = [
         "cycles",
     )
 ]  # fmt: skip
-OTHERS = (
-    __file__,
-    KERNEL / "layout.py",
-    KERNEL / "words.py",
-    *map(KERNEL.with_name, ("instructions.py", "translation.py")),
-)
+OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
+OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "translation.py"))
 CALLED = {
     "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
     "mark_action": 4, "mark_atom": 4, "accepts": 2,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
+from collections.abc import Iterator
 
 from ...native.machine.emit import to_llvm
 from .instructions import INSTRUCTIONS
@@ -21,17 +22,43 @@ APART = (
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 
 
+FUNCTION = re.compile(r"^def (\w+).*\n(?:[ )].*\n|\n)*", re.MULTILINE)
+PROSE = re.compile(r'"""[^"]*"""|#.*')
+CONSTANT = re.compile(r"\b(?:at\.)?([A-Z][A-Z_]*)\b")
+UPDATE = re.compile(r"(\w+) ([-+*&|^])= (.*)")
+SEVERAL = re.compile(r" in \(|<=? .* <=? ")
+
+
 def assembly(source: str, called: tuple[str, ...]) -> str:
     source += "".join(node_of(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source))
-    constants = vars(layout)
-    source = re.sub(r"(?m)^from .* import (\([^)]*\)|.*)", "", source)
-    source = re.sub(
-        r"\b(?:at\.)?([A-Z][A-Z_]*)\b", lambda x: str(constants.get(x[1], x[0])), source
-    )
-    functions = {d.name: d for d in ast.parse(source).body if isinstance(d, ast.FunctionDef)}
-    text = "\n".join(ast.unparse(_Plain().visit(d)) for d in functions.values())
+    functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
+    text = PROSE.sub("", "".join(functions.values()))
+    text = "\n".join(plain(CONSTANT.sub(lambda x: str(getattr(layout, x[1], x[0])), text)))
     exported = (*called, *APART, *(x for x in functions if x.startswith("do_")))
     return to_llvm(text, exported, inlined=tuple(functions), given=INSTRUCTIONS)
+
+
+def plain(text: str) -> Iterator[str]:
+    """The lines, in the few statements that the compiler takes. Rewriting the whole syntax tree
+    would take as long as compiling it."""
+    for number, line in enumerate(text.split("\n")):
+        said = line.strip()
+        margin = line[: len(line) - len(line.lstrip())]
+        if SEVERAL.search(said):
+            tree = ast.parse(said + " pass" * said.endswith(":"))
+            said = ast.unparse(_Pairs().visit(tree)).partition("\n")[0]
+        if said.startswith("for "):
+            _, i, _, over = said[:-1].split(" ", 3)
+            call = ast.parse(over, mode="eval").body
+            assert isinstance(call, ast.Call)
+            *_, first, end = "0", *(over[x.col_offset : x.end_col_offset] for x in call.args)
+            yield f"{margin}next_{number} = {first}\n{margin}end_{number} = {end}"
+            yield f"{margin}while next_{number} < end_{number}:"
+            yield f"{margin}    {i} = next_{number}\n{margin}    next_{number} = {i} + 1"
+        elif update := UPDATE.fullmatch(said):
+            yield "{0}{1} = {1} {2} ({3})".format(margin, *update.groups())
+        elif said:
+            yield margin + ("return 0" if said == "return" else said)
 
 
 def node_of(name: str, parameters: str) -> str:
@@ -39,7 +66,7 @@ def node_of(name: str, parameters: str) -> str:
     names: list[str] = re.findall(r"(\w+):", parameters)
     operands = [x for x in names if x in "abc"]
     meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
-    columns = "; ".join(
+    columns = "\n    ".join(
         f"{x} = operand(m, n, {i}, lanes, count, free + {i} * COLUMN)"
         for i, x in enumerate(operands)
     )
@@ -48,25 +75,20 @@ def node_of(name: str, parameters: str) -> str:
 def do_{name}(m, n, lanes, count, out, free):
     {columns}
     x = ld(n, X)
-    {"queue = free + 3 * COLUMN; waiting = no_drafts(queue)" * drafts}
+    {"queue = free + 3 * COLUMN" * drafts}
+    {"waiting = no_drafts(queue)" * drafts}
     for i in range(count):
         lane = ld32(lanes, i)
         v = op_{name}({", ".join(meant.get(x, x) for x in names)})
         sto32(out, lane, v)
-        {"if v == DRAFT: waiting = queued(m, queue, waiting, lane, out)" * drafts}
+        {"if v == DRAFT:" * drafts}
+            {"waiting = queued(m, queue, waiting, lane, out)" * drafts}
     {"settle(m, queue, waiting, out)" * drafts}
 """
 
 
-class _Plain(ast.NodeTransformer):
-    """Says the kernel in the few statements that the compiler takes."""
-
-    def visit_Return(self, node: ast.Return) -> ast.stmt:
-        return ast.Return(self.visit(node.value or ast.Constant(0)))
-
-    def visit_AugAssign(self, node: ast.AugAssign) -> ast.stmt:
-        value = ast.BinOp(node.target, node.op, self.visit(node.value))
-        return ast.Assign([node.target], value, lineno=node.lineno)
+class _Pairs(ast.NodeTransformer):
+    """Lets each comparison have two sides."""
 
     def visit_Compare(self, node: ast.Compare) -> ast.expr:
         self.generic_visit(node)
@@ -79,14 +101,3 @@ class _Plain(ast.NodeTransformer):
                 return ast.BoolOp(ast.And(), [below, ast.Compare(middle, [second], [last])])
             case _:
                 return node
-
-    def visit_For(self, node: ast.For) -> list[ast.stmt]:
-        self.generic_visit(node)
-        assert isinstance(node.iter, ast.Call)
-        *_, first, end = "0", *map(ast.unparse, node.iter.args)
-        i, last = ast.unparse(node.target), f"end_{node.lineno}"
-        made = ast.parse(f"{i} = {first}\n{last} = {end}\nwhile {i} < {last}: {i} = {i} + 1").body
-        assert isinstance(made[-1], ast.While)
-        assert not any(isinstance(x, ast.Continue) for x in ast.walk(node))
-        made[-1].body[:0] = node.body
-        return made
