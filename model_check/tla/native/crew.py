@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import copy_context
-from ctypes import PYFUNCTYPE, c_void_p, cast, pythonapi
+from ctypes import PYFUNCTYPE, c_void_p, cast, memmove, pythonapi
 from threading import Thread
 
 from ...explore.resources import processors
@@ -89,13 +89,33 @@ class Crew:
         batch = min(-((first - end) // threads), MOST)
         words[at.FIRST], words[at.END], words[at.BATCH] = first, end, batch
         words[at.DEALT], words[at.HALTED] = min(first + threads * batch, end), False
-        self.busy = runner.threads[:threads]
+        return self.run(task, threads)
+
+    def run(self, task: str, threads: int) -> bool:
+        """Whether a thread is in DOUBT afterwards."""
+        self.busy = self.runner.threads[:threads]
         self.brief(address(task), threads)
         try:
-            runner.call("together")
+            self.runner.call("together")
         finally:
-            words[at.THREADS] = 1
+            self.words[at.THREADS] = 1
         return any(own[at.DOUBT] for own in self.busy)
+
+    def started(self) -> bool:
+        """Fill the first thread's buffer with the initial states; whether that could be done."""
+        words, threads = self.words, self.runner.threads
+        self.hire()
+        words[at.BATCH] = FEWEST
+        if self.run("start", len(threads)):
+            return False
+        if sum(own[at.STEPS_USED] for own in threads) > words[at.STEPS_ROOM]:
+            return False
+        size = 4 * (words[at.RECORD] + at.STEP_HEAD)
+        for own in threads[1:]:
+            end = words[at.STEPS] + size * words[at.STEPS_USED]
+            memmove(end, own[at.STEPS], size * own[at.STEPS_USED])
+            words[at.STEPS_USED] += own[at.STEPS_USED]
+        return True
 
     def left(self) -> list[tuple[int, int]]:
         """The ranges of states that ``rush`` has not expanded, in order."""

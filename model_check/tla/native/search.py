@@ -35,6 +35,8 @@ __all__ = ["NativeSearch"]
 T = TypeVar("T")
 MOST_NUMBERS = (1 << 31) - 2
 LONG_WORK = 1 << 32
+LONG_INIT = 1 << 17
+"""The cost of some five choices within each other, as where Init is an inductive invariant."""
 WIDE = 512
 """A level of so many states is for :mod:`.kernel.wide`; but what a VIEW finds depends on the order
 of steps, so there it stays that of TLC."""
@@ -169,7 +171,11 @@ class NativeSearch(Search):
     def begin(self) -> None:
         words = self.heap.words
         self.set_levels(1, 1)
-        if not self.runner.call("acted", self.action(self.machine.starts()), 0, 1):
+        init = self.term(self.machine.starts())
+        words[at.INIT] = self.program.action(init)
+        alone = self.crew.wanted == 1 or self.view or self.group or self.program.python
+        started = not alone and init.cost >= LONG_INIT and self.crew.started()
+        if not started and not self.runner.call("acted", words[at.INIT], 0, 1):
             self.asked += 1
             steps: list[tuple[int, State]] = []
             self.machine.starts()(lambda state: steps.append((0, state)))

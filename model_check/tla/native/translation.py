@@ -17,7 +17,7 @@ APART = (
     "compared", "exchanged", "computed", "into", "operands", "having", "bodies", "collect", "sweep",
     "learn", "enlarge", "seat", "screened", "asked", "look_up", "linked", "taken", "is_fair",
     "descend", "shape_for", "acquire", "by_parents", "moving_steps", "keyed", "entered", "added",
-    "booked", "rush", "survey", "lacking",
+    "booked", "rush", "survey", "start", "lacking",
 )  # fmt: skip
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 

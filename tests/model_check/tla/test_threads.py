@@ -27,7 +27,7 @@ def eager(most=3):
 def both(path, threads=3, most=3, **settings):
     with patch.object(search, "WIDE", sys.maxsize):
         plain = outcome(path, "native", **settings)
-    with eager(most), patch.object(search, "WIDE", 2):
+    with eager(most), patch.multiple(search, WIDE=2, LONG_INIT=0):
         return plain, outcome(path, "native", threads=threads, **settings)
 
 
@@ -69,6 +69,14 @@ def test_what_is_amiss_goes_to_the_evaluator(more, broken, tmp_path):
     plain, wide = both(path)
     assert set(wide[0]) == {"deadlock", *broken}
     assert plain == wide == outcome(path, "interpret")
+
+
+@pytest.mark.parametrize("most", [90, 2_000_000_000])
+def test_initial_states_are_divided(most, tmp_path):
+    start = rf"x = 0 \/ \E a \in 1..100 : \E b \in a..100 : b < {most} /\ x = 100 * a + b % 3"
+    plain, wide = both(counter(tmp_path, "x' = x", start=start))
+    assert plain == wide
+    assert wide[1] == [3 * min(most - 1, 100) - 2]
 
 
 def test_symmetry(tmp_path):

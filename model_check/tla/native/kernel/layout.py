@@ -45,11 +45,11 @@ STATES, OUTSIDE, CUT, EDGES_USED, LINKED, DEALT, HALTED = range(25, 32)
 ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN, HORIZON = range(32, 43)
 
 # Registers that the others copy from it before each task.
-COPIED = range(48, 83)
+COPIED = range(48, 84)
 (
     ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, MOST_STATES,
     ACTIONS, COUNTS, FINDERS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
-    EDGES, EDGES_ROOM, FIRST_EDGE, LEVELS, LEVEL_END,
+    EDGES, EDGES_ROOM, FIRST_EDGE, LEVELS, LEVEL_END, INIT,
     THREADS, TASK, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, SPINS,
 ) = COPIED  # fmt: skip
 
@@ -58,8 +58,8 @@ START, TURN, FINISH, OWN = range(88, 92)
 (
     STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET,
-    HASHES, PLACES, TALLY, DOUBT, LEFT, LEFT_END,
-) = range(96, 122)  # fmt: skip
+    HASHES, PLACES, TALLY, DOUBT, LEFT, LEFT_END, UNDIVIDED,
+) = range(96, 123)  # fmt: skip
 
 # Slots: the variables, the primed variables, the origin of a lane, the level of the search, bound
 # names; then constants. LEVELS has two columns: the level of the parents, and that of their steps.

@@ -12,6 +12,7 @@ from . import layout as at
 from .columns import lacking
 from .control import into, operand
 from .layout import BAD, COLUMN, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
+from .threads import place_of
 from .values import (
     copy,
     drafted,
@@ -61,6 +62,21 @@ def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> 
     sto(m, ld(n, X), before)
     sto(m, at.FRAME, frame)
     sto(m, at.WORK, ld(m, at.WORK) + total * (2 + ld(slots, 0)))
+
+
+def divided(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+    """All threads have come here with the same choices of an action; each goes on with its part."""
+    least = ld(m, at.UNDIVIDED)
+    mine = 0
+    i = place_of(m)
+    while i < total:
+        sto32(elements, mine, ld32(elements, i))
+        sto32(owners, mine, ld32(owners, i))
+        mine += 1
+        i += ld(m, at.THREADS)
+    sto(m, at.UNDIVIDED, 0)
+    bodies(m, n, elements, owners, mine, out)
+    sto(m, at.UNDIVIDED, least)
 
 
 def decide(m: int, what: int, elements: int, owners: int, total: int, found: int, out: int) -> None:
@@ -125,7 +141,10 @@ def sweep(
             total += more
             taken += 1
         found = owners + 4 * total + at.SLACK
-        bodies(m, n, free, owners, total, found)
+        if what == at.EACH and 0 < ld(m, at.UNDIVIDED) <= total:
+            divided(m, n, free, owners, total, found)
+        else:
+            bodies(m, n, free, owners, total, found)
         if what > at.CHOOSE:
             collect(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
         elif what != at.EACH:

@@ -319,6 +319,14 @@ def rush(m: int, _: int) -> None:
     sto(m, at.LEFT_END, first + count)
 
 
+def start(m: int, _: int) -> None:
+    """The task of listing initial states. The first loop of BATCH rounds or more is divided; what
+    lies outside of such loops is listed by every thread, which does no harm."""
+    sto(m, at.UNDIVIDED, ld(m, at.BATCH))
+    sto(m, at.DOUBT, not acted(m, ld(m, at.INIT), 0, 1))
+    sto(m, at.UNDIVIDED, 0)
+
+
 def begun(m: int) -> int:
     """Add the initial states in the buffer; whether that could be done."""
     count = ld(m, at.STEPS_USED)
