@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
@@ -99,6 +100,7 @@ class Engine:
                 room //= 4
                 if room < LEAST_BYTES:
                     raise Unfit("so little memory") from None
+            gc.collect()  # gives back those that it has got
 
 
 AUTO = Engine()

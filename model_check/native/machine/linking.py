@@ -14,6 +14,7 @@ import os
 import re
 import struct
 import sys
+import weakref
 from contextlib import suppress
 from pathlib import Path
 
@@ -32,7 +33,11 @@ class Linked:
     """Code in memory, for as long as this lives."""
 
     def __init__(self, memory: mmap.mmap, functions: dict[bytes, int]) -> None:
-        self._memory, self._functions = memory, functions
+        self._functions = functions
+        # When Python ends after Ctrl-C, another thread may still be running it: it stays then.
+        held = ctypes.py_object(memory)
+        ctypes.pythonapi.Py_IncRef(held)
+        weakref.finalize(self, ctypes.pythonapi.Py_DecRef, held).atexit = False
 
     def get_function_address(self, name: str) -> int:
         """0 if there is none, as LLVM's engine says."""

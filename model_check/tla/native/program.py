@@ -22,7 +22,7 @@ from .terms import LOOPS, Procedure, Term, Terms, slots_of
 __all__ = ["Program"]
 
 CHUNK = 1 << 20
-MOST_OWNED = 1 << 27
+MOST_OWNED = 1 << 26
 MOST_PATHS = 3
 """A variable of which more parts are read is a key as a whole."""
 MOST_GUARDS = 30

@@ -1,5 +1,7 @@
 """Objects that we load compute what they do when LLVM loads them."""
 
+import subprocess
+import sys
 from ctypes import CFUNCTYPE, c_int64
 
 import pytest
@@ -40,3 +42,21 @@ def test_variables_and_other_libraries_are_left_to_llvm(before, body):
 def test_the_processor_is_known_without_linux(monkeypatch):
     monkeypatch.setattr(objects, "processor", str)
     assert objects.binding().get_host_cpu_name() in objects.identity()[-1]
+
+
+ENDING = """import ctypes, sys, threading, time
+from ballotproof.model_check.native.machine import objects
+class Slow:
+    def __del__(self, sleep=time.sleep):
+        del self.engine
+        sleep(0.1)
+kept = Slow()
+kept.engine = objects.loaded(sys.stdin.buffer.read())
+run = ctypes.CFUNCTYPE(None)(kept.engine.get_function_address("run"))
+threading.Thread(target=run, daemon=True).start()"""
+
+
+def test_python_may_end_while_a_thread_runs_the_code():
+    endless = "define void @run() nounwind {\nbr label %again\nagain: br label %again\n}"
+    code = objects.machine_code(endless, quick=True)[1]
+    subprocess.run([sys.executable, "-c", ENDING], input=code, check=True)
