@@ -341,7 +341,7 @@ class Native(Search):
         if rewriter is None:
             return False
         self._initially_judged()
-        for state in reached.witnesses:
+        for state in map(reached.stored.unpacked, reached.witnesses):
             self.claims.state(state)
             self._seen.append(self.source.layout.pack(stored.whole(state)))
         self.team.each(Shard.fill, self.shards)

@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ...backends.symmetry import Symmetry
 from ...explore.search import Limits
-from ...explore.system import State
 from ..machine.interface import Meta
 from ..machine.machine import Code
 from .deal import Dealer
@@ -43,7 +42,7 @@ class Reached:
     done: list[int]
     acts: list[bytes]
     counts: list[int]
-    witnesses: list[State]
+    witnesses: list[list[int]]
     clock: tuple[float, Limits]
     """When the search began, and its limits as counted from then."""
 
@@ -68,7 +67,7 @@ class Reached:
             [int(s.meta[Meta.NEXT]) for s in shards],
             [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
             [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
-            [stored.unpacked(words) for words in seen],
+            list(seen),
             clock,
         )
 

@@ -30,6 +30,7 @@ from ..machine.machine import Code, Compiled
 from ..program.programs import NOTHING_KEPT, Programs, selected_of
 from .checkpoint import has_checkpoint, read_header
 from .levels import Native
+from .reached import Reached
 from .room import TooNarrow, sample
 
 __all__ = ["native"]
@@ -119,7 +120,7 @@ def with_room(
     make: Callable[..., Native] | None = None,
 ) -> Exploration:
     """Search, and go on with wider bounds as often as they are too narrow."""
-    reached = None
+    reached: Reached | None = None
     try:
         while True:
             search = (make or Native)(
