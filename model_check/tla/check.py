@@ -239,7 +239,7 @@ class _Examination:
         """What says in which graphs to look for a fair behaviour that meets some formulas."""
         if graph.found.engine != "native":
             return lambda _: [graph.found]
-        from .native.liveness import Cycles  # noqa: PLC0415  # brings LLVM
+        from .native.liveness import Cycles  # noqa: PLC0415  # brings the kernel
 
         return Cycles(graph, self.reader, fairness).suspects
 

@@ -56,7 +56,7 @@ class Engine:
                 return finished(Search(machine, brief=self.name == "auto", **settings))
             except Outgrown:
                 pass
-        from .native.heap import Unfit  # noqa: PLC0415  # brings LLVM
+        from .native.heap import Unfit  # noqa: PLC0415  # brings the kernel
 
         try:
             return finished(self.native(machine, settings))
