@@ -30,10 +30,10 @@ __all__ = ["by_function", "by_thread"]
 
 PARTS = {
     "actions": r"act_.*|taken|listed",
-    "packing and hashing": r"run|expanded|grouped|moving|recorded|ordered|pack|unpack|kept",
-    "looking up and storing": r"insert|doubtful",
+    "packing and hashing": r"run|expanded|grouped|moving|recorded|pack|unpack|kept",
+    "looking up and storing": r"insert|probed|doubtful|recognise|frozen_as|entered|passed|ordered",
     "renewing the table": r"rehash|thaw|empty|sort",
-    "compressing": r"freeze|squeezed",
+    "compressing": r"freeze",
     "claims": r".*",
 }
 """The functions of each; small ones count where they are called."""
