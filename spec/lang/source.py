@@ -11,6 +11,7 @@ import linecache
 import sys
 import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from difflib import get_close_matches
 from pathlib import Path
 from types import FrameType, FunctionType, TracebackType, UnionType
 from typing import Any
@@ -363,8 +364,6 @@ def _evaluated(annotated: Any, name: str, part: ast.expr, file: str) -> Any:
 
 def nearest(word: str, known: Iterable[str], text: str) -> str | None:
     """``text`` with the name that is most like this one for ``{}``; None if none is like it."""
-    from difflib import get_close_matches  # noqa: PLC0415  # only for a mistake
-
     near = get_close_matches(word, list(known), n=1)
     return text.format(near[0]) if near else None
 

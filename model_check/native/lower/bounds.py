@@ -6,6 +6,7 @@ widened. Nothing is ever cut off.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from ...backends.codec import Codec
@@ -45,6 +46,14 @@ class Bounds:
         self.room: dict[str, int] = {}
         self.keys: list[tuple[str, str]] = []
         self._numbers: dict[tuple[str, str], int] = {}
+        self._met: dict[str, set[Any]] = {}
+
+    def new_among(self, place: str, elements: Iterable[Any]) -> list[Any]:
+        """Those for which no room was made at this place before."""
+        met = self._met.setdefault(place, set())
+        new = [x for x in elements if x not in met]
+        met.update(new)
+        return new
 
     def number(self, which: str, place: str) -> int:
         """The number by which a program names the bound that it has hit."""
@@ -63,6 +72,7 @@ class Bounds:
     ) -> None:
         """The bounds, and the numbers of their names, that another search has ended with."""
         self.low, self.high, self.room = dict(low), dict(high), dict(room)
+        self._met.clear()
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
@@ -172,11 +182,12 @@ def observe(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) ->
                 observe(sort.of, x, f"{place}[]", bounds, codec)
         case SetSort(UnionSort(records)):
             for record in records:
-                mine = frozenset(x for x in value if x[0] == codec.tags[record])
+                tag = codec.tags[record]
+                mine = [x for x in value if x[0] == tag]
                 observe(SetSort(record), mine, f"{place}.{record}", bounds, codec)
         case SetSort():
             bounds.admit_length(place, len(value))
-            for x in value:
+            for x in bounds.new_among(place, value):
                 bounds.patterns.note(sort.of, x)
                 observe(sort.of, x, f"{place}[]", bounds, codec)
         case BagSort():

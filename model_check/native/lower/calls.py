@@ -37,7 +37,7 @@ def called(f: Function, e: n.Call, blank: Callable[[], Function]) -> Val:
     arguments = [_passed(f, x) for x in e.args]
     given = tuple(x if isinstance(x, Known) else x.shape for x in arguments)
     write = partial(_function, blank, f.layout.spec.function(e.function), given)
-    helper = f.program.helper((f.static, e.function, given), write)
+    helper = f.program.helper(e.function, write, f.static, given)
     assert helper.result is not None
     words = _packed(x for x in arguments if isinstance(x, Computed))
     f.span, at = e.span, f.fresh("p")

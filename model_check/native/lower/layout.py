@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import field
+from functools import lru_cache
 from typing import TypeVar
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
-from ...backends.codec import Codec, State
+from ...backends.codec import Codec, State, Value
 from ...ir import nodes as n
 from ...ir.sorts import (
     BagSort,
@@ -85,6 +86,7 @@ class Layout:
         self._codes: dict[Shape, tuple[ListShape, list[tuple[int, ...]]]] = {}
         self.fields = {f.name: self._field_shape(f) for f in self.spec.fields}
         self._place()
+        self._bits = lru_cache(1 << 12)(self._bits_of)  # initial states share most of their values
 
     def _field_shape(self, f: n.FieldDecl) -> Shape:
         try:
@@ -188,11 +190,13 @@ class Layout:
     # ------------------------------------------------------------------------------ states
     def pack(self, state: State) -> list[int]:
         """A state of the interpreter as words. **Errors** OutOfBounds."""
-        words = [0] * self.words
-        for (name, shape), value in zip(self.fields.items(), state, strict=True):
-            for place, x in zip(self.places[name], encode(shape, value, self.codec), strict=True):
-                words[place.word] |= (x - place.lane.low) << place.offset
-        return words
+        whole = sum(map(self._bits, self.fields, state))
+        return [whole >> WORD_BITS * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
+
+    def _bits_of(self, name: str, value: Value) -> int:
+        """A field where it lies in all words, side by side."""
+        pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
+        return sum(x - p.lane.low << WORD_BITS * p.word + p.offset for p, x in pairs)
 
     def unpack(self, words: Iterable[int]) -> State:
         """Words as a state of the interpreter."""

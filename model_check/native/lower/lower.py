@@ -27,7 +27,8 @@ def _function(
 
     @wraps(write)
     def writing(self: Lowering, /, *args: P.args, **named: P.kwargs) -> Written:
-        return self.program.function(lambda: write(self, *args, **named))
+        name = f"{self.prefix}{write.__name__} {args[0]}"
+        return self.program.function(name, lambda: write(self, *args, **named))
 
     return writing
 

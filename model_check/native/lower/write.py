@@ -113,13 +113,15 @@ class Program:
     _left: float = math.inf
     _tables: dict[tuple[int, ...], str] = field(default_factory=dict)
 
-    def function(self, write: Callable[[], Written]) -> Written:
+    def function(self, name: str, write: Callable[[], Written]) -> Written:
         """What ``write`` makes: written out or, if that is too long, compact."""
         outer = self.compact, self._left
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
         helpers, brief = len(self.helpers), BRIEF in self.bounds.room
         most = min(WRITTEN_OUT, AT_FIRST) if brief else WRITTEN_OUT
+        if brief and f"{BRIEF} {name}" in self.bounds.room:  # too long with narrower bounds
+            most = 0
         try:
             self.compact, self._left = False, min(most, MOST_LINES / 4 - lines)
             with suppress(TooLong, RecursionError):
@@ -128,6 +130,7 @@ class Program:
                     return made
             if brief:
                 self.bounds.number("brief", BRIEF)
+                self.bounds.length(f"{BRIEF} {name}")
             new = list(self.helpers.values())[helpers:]  # they stay, with what they use
             self.lines = lines + sum(len(x.spans) for x in new)
             if not new:
@@ -138,10 +141,11 @@ class Program:
         finally:
             self.compact, self._left = outer
 
-    def helper(self, key: Hashable, write: Callable[[], Written]) -> Written:
+    def helper(self, name: str, write: Callable[[], Written], *which: Hashable) -> Written:
         """A function that is written when it is first asked for."""
+        key = name, *which
         if key not in self.helpers:
-            self.helpers[key] = self.function(write)
+            self.helpers[key] = self.function(name, write)
         return self.helpers[key]
 
     def spend(self, lines: float = 0, *, entries: int = 0) -> None:

@@ -21,10 +21,11 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Callable, Iterable, Mapping
+from typing import NamedTuple
 
 from .emit import ARITHMETIC, ASSIGNED, COMPARISONS
 
-__all__ = ["DECLARED", "LANES", "NotForVectors", "Vectors"]
+__all__ = ["DECLARED", "LANES", "Action", "InPlace", "NotForVectors", "Program"]
 
 LANES = 8
 PASSED_OVER = 600
@@ -65,7 +66,13 @@ class NotForVectors(Exception):
     """The action has something for which there are no vector instructions here."""
 
 
-class Vectors:
+class Program(NamedTuple):
+    constants: Mapping[str, int]
+    tables: Mapping[str, list[int]]
+    functions: Mapping[str, str]
+
+
+class Action:
     """The assembly of ``name(n, tmp)``, which takes an action in the first n states of a group.
 
     It reads the columns at OLD_COLUMNS, and writes those at NEW_COLUMNS of the words that are
@@ -74,12 +81,9 @@ class Vectors:
     states could not go on. **Errors** NotForVectors.
     """
 
-    def __init__(
-        self, name: str, text: str, constants: Mapping[str, int], tables: Mapping[str, list[int]]
-    ) -> None:
-        (definition,) = ast.parse(text).body
-        assert isinstance(definition, ast.FunctionDef)
-        self.name, self.constants, self.tables = name, constants, tables
+    def __init__(self, name: str, program: Program) -> None:
+        self.constants, self.tables, self.functions = program
+        self.name, text = f"{name}_abreast", self.functions[name]
         self.source = text.split("\n")
         self.last = {x: i for i, line in enumerate(self.source, 1) for x in LOCAL.findall(line)}
         self.scratch = sorted(map(int, SCRATCH.findall(text))) or [0]
@@ -91,13 +95,15 @@ class Vectors:
         self.truths = {_all(0): ZERO, _all(1): ONES}
         self.successor: list[str] = []
         self.label = ""
-        body = definition.body[:-1]
-        self.handler, self.carried = self.handler_in(body)
-        self.function(name, body, self.from_group)
+        self.body = _parsed(text).body[:-1]
+        self.handler, self.carried = self.handler_in(self.body)
+
+    def text(self) -> str:
+        self.function(self.name, self.body, self.from_group)
         if self.handler is not None:
             handled, self.handler = self.handler.body, None
-            self.function(f"{name}.queued", handled, self.from_queue, ", ptr noalias %queue")
-        self.text = "\n".join(self.lines)
+            self.function(f"{self.name}.queued", handled, self.from_queue, ", ptr noalias %queue")
+        return "\n".join(self.lines)
 
     def text_of(self, body: list[ast.stmt]) -> str:
         lines = self.source[body[0].lineno - 1 : body[-1].end_lineno]
@@ -318,7 +324,7 @@ class Vectors:
         def write() -> None:
             self.block(body)
             for x in self.env.keys() - before:
-                if self.last[x] <= (body[-1].end_lineno or 0):
+                if self.last.get(x, len(self.source)) <= (body[-1].end_lineno or 0):
                     del self.env[x]
 
         if body and len(self.text_of(body)) > PASSED_OVER:
@@ -409,7 +415,7 @@ class Vectors:
         match e:
             case ast.Constant(int(number)):
                 return _all(number)
-            case ast.Name(x) if x[0] not in "ou":
+            case ast.Name(x) if x != "o" and x[0] != "u":
                 return self.env.get(x, ZERO)
             case ast.BinOp():
                 op, left, right = ARITHMETIC[type(e.op)], self.value(e.left), self.value(e.right)
@@ -427,10 +433,26 @@ class Vectors:
             case ast.Call(ast.Name(x)) if x in CALLS:
                 given = [f"{WORDS} {self.value(a)}" for a in e.args] + ["i1 false"] * (x == "ctz")
                 return pure(f"call {WORDS} @llvm.{CALLS[x]}.v8i64({', '.join(given)})")
+            case ast.Call(ast.Name("wmul"), [a, b]):
+                return pure(f"mul {WORDS} {self.value(a)}, {self.value(b)}")
+            case ast.Call(ast.Name("lshr"), [a, ast.Constant(int(by))]):
+                return pure(f"lshr {WORDS} {self.value(a)}, {_all(by)}")
+            case ast.Call(ast.Name("mixed"), [a]):
+                return self.called(_parsed(self.functions["mixed"]), self.value(a))
             case ast.Subscript(ast.Name(table)):
                 return self.entry(table, self.value(e.slice))
             case _:
                 raise NotForVectors
+
+    def called(self, function: ast.FunctionDef, argument: str) -> str:
+        """Of a function that only computes."""
+        outer, self.env = self.env, {"on": ONES, function.args.args[0].arg: argument}
+        *body, last = function.body
+        assert isinstance(last, ast.Return)
+        assert last.value is not None
+        self.block(body)
+        made, self.env = self.value(last.value), outer
+        return made
 
     def entry(self, table: str, index: str) -> str:
         """A small table is permuted in registers: to gather from memory takes far longer."""
@@ -455,6 +477,31 @@ class Vectors:
         kind, shown = f"<{each} x i{bits}>", [f"i{bits} {x}" for x in numbers + [0] * 2 * each]
         low, high = (f"{kind} <{', '.join(shown[at : at + each])}>" for at in (0, each))
         return self.pure(f"call {kind} {PERMUTE[bits]}({low}, {kind} {index}, {high})")
+
+
+class InPlace(Action):
+    """The same for a function without loops or failures, which is given the first n successors at
+    NEW_COLUMNS and stores their new words there."""
+
+    def starts(self) -> list[int]:
+        c = self.constants
+        return [c["NEW_COLUMNS"] + k * (c["CROWD"] + LANES) for k in range(c["W"] + 1)]
+
+    def from_group(self, lanes: str) -> None:
+        self.env["on"] = ONES
+        self.env |= {f"w{k}": self.column("%tmp", x) for k, x in enumerate(self.starts()[:-1])}
+
+    def block(self, body: list[ast.stmt]) -> None:
+        super().block(body)
+        if body is self.body:
+            for x, start in zip(self.successor, self.starts(), strict=True):
+                self.lines.append(f"store {WORDS} {x}, {self.place('%tmp', start, self.env['u'])}")
+
+
+def _parsed(text: str) -> ast.FunctionDef:
+    (definition,) = ast.parse(text).body
+    assert isinstance(definition, ast.FunctionDef)
+    return definition
 
 
 def _all(number: int) -> str:

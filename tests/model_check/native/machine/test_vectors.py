@@ -1,4 +1,4 @@
-"""Actions that take states abreast do what they do one state at a time."""
+"""States that are taken abreast get the successors and representatives of those taken alone."""
 
 import re
 from contextlib import suppress
@@ -27,12 +27,22 @@ from ..program.test_kernel import PAXOS
 
 pytestmark = pytest.mark.skipif(not has_vectors(), reason="needs a processor with AVX-512")
 
+CALLED = ("listed", "presort", "represented", "canonical")
 ELECTION = Model(
     name="3 servers",
     protocol=Election,
     sizes={Server: 3, Term: 2},
     network=BagNetwork(capacity=3, loses=True),
 )
+
+
+def check_representative(code, source, tmp, t, y):
+    if isinstance(code, Compiled):
+        for k in range(source.words):
+            tmp[source.saved + k] = tmp[t + k]
+        code.function("represented")(t, y, tmp)
+        code.function("canonical")(tmp, source.saved, tmp)
+        assert all(tmp[t + k] == tmp[source.saved + k] for k in range(source.words))
 
 
 def steps(code, source, groups):
@@ -52,9 +62,11 @@ def steps(code, source, groups):
                 yield moves if len(group) == 1 else "to be tried again at half the size"
                 continue
             found = [[] for _ in group]
+            code.function("presort")(moves, tmp)
             for y in range(moves):
                 j, t = divmod(tmp[at["MOVES"] + y], 1 << 32)
                 found[j].append([tmp[t + k] for k in range(source.words)])
+                check_representative(code, source, tmp, t, y)
             yield found, counts[a], counts[source.actions + a], tmp[at["ENABLED"]]
 
 
@@ -68,10 +80,10 @@ def compare(model):
                 states += [x for x in targets_of(system, state) if x not in states][:30]
     for state in states:
         observe_state(system, bounds, state, set())
-    source = made_program(system, Claims(system, system.step_invariants), bounds, None)
+    source = made_program(system, Claims(system, system.step_invariants), bounds, system.symmetry())
     words = [source.layout.pack(system.cells.whole(x)) for x in states]
     groups = [words[-64:], words[:61], words[-9:], [], *([x] for x in words[::9])]
-    fast = Compiled(source.text, cache=False, exported=("listed",), quick=False)
+    fast = Compiled(source.text, cache=False, exported=CALLED, quick=False)
     plain = Interpreted(source.text)
     assert list(steps(fast, source, groups)) == list(steps(plain, source, groups))
     return "".join(abreast(source.text)[1].values())
@@ -90,7 +102,7 @@ def test_messages_in_a_list_are_queued(unoptimised):
 
 
 def test_messages_as_bits(unoptimised):
-    assert compare(PAXOS).count("define ") == 4
+    assert compare(PAXOS).count("define ") == 5  # four actions, and the sorting
 
 
 @pytest.mark.parametrize(
