@@ -40,7 +40,7 @@ def widening(old: Source, new: Source) -> tuple[str, int]:
         lines = ["def wider(st, s, out, o, tmp):", *render(function.lines), "    return 0"]
         return Written("wider", "\n".join(lines))
 
-    out.functions.append(out.function(write))
+    out.functions.append(out.function("widen", write))
     head = f"W = {new.words}\nSTRIDE = {old.stride}\nKEY = {out.scratch(old.packing.words)}"
     parts = head, f"OLD = {out.scratch(old.words)}", out.text(), old.packing.text(), WIDEN
     return "\n".join(parts), out.scratch_words

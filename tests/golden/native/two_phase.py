@@ -965,10 +965,19 @@ def stopped(meta, status, code, target):
     sto(meta, COMING, IS_FAILED if code < 0 else status)
     return 0
 
+def presort(moves, tmp):
+    """Where there are vectors, they find most representatives here."""
+    return 0
+
+def represented(t, y, tmp):
+    return canonical(tmp, t, tmp)
+
 def recorded(a, moves, m, tab, meta, tmp):
     """Judge the steps that are listed, and make records of them from number m on; their end."""
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
+    if SYMMETRIC:
+        presort(moves, tmp)
     y = 0
     while y < moves:
         t = ld32(tmp, 2 * (MOVES + y))
@@ -983,7 +992,7 @@ def recorded(a, moves, m, tab, meta, tmp):
                 stopped(meta, IS_BROKEN_STEP, r, 1)
                 break
         if SYMMETRIC:
-            canonical(tmp, t, tmp)
+            represented(t, y, tmp)
         if NARROWED:
             r = kept(tmp, t)
             if r != 0:

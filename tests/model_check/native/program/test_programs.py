@@ -163,9 +163,12 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
             assert found.spans == {}
             assert made.spans
             assert made.layout.places == found.layout.places
-            assert vars(made.bounds) | {"kinds": 0, "patterns": 0} == vars(found.bounds) | {
+            assert vars(made.bounds) | {"kinds": 0, "patterns": 0, "_met": 0} == vars(
+                found.bounds
+            ) | {
                 "kinds": 0,
                 "patterns": 0,
+                "_met": 0,
             }
             assert made.bounds.patterns.record() == found.bounds.patterns.record()
 
