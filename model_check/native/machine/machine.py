@@ -266,7 +266,7 @@ class Compiled:
             if not (quick or self._checked):
                 from .abreast import abreast  # noqa: PLC0415
 
-                source, given = abreast(source)
+                source, given = abreast(source, self._translated)
             if not quick:
                 for x in TUNED.findall(self._source):
                     self._translated.pop(x, None)
@@ -277,7 +277,7 @@ class Compiled:
                 inlined=SWITCHES,
                 apart=LOOPS,
                 given=given,
-                known=None if given else self._translated,
+                known=self._translated,
             )
             engine, code = objects.machine_code(text, quick=quick)
             self._cache.put(name, code)

@@ -28,7 +28,7 @@ from .emit import ARITHMETIC, ASSIGNED, COMPARISONS
 __all__ = ["DECLARED", "LANES", "Action", "InPlace", "NotForVectors", "Program"]
 
 LANES = 8
-PASSED_OVER = 600
+PASSED_OVER = 300
 """A block of more characters is jumped over if no lane needs it."""
 QUEUED = 1_000
 """And the body of a handler with more has a queue."""

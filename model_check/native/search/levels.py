@@ -182,7 +182,10 @@ class Native(Search):
 
     def _look_ahead(self) -> None:
         self._note_reached()
-        room.outgrow(self.source.bounds, self.result.levels)
+        if (number := room.outgrown(self.source.bounds, self.result.levels)) is not None:
+            if self.source.counted and self.limits.seconds is None:
+                self.reached = None  # only a search from the start can drop its past levels
+            raise TooNarrow(number)
         self._ahead.level(self.shards, self.team, self.budget.left(self._used()), self.archive)
 
     def _level(self) -> bool:

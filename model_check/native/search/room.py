@@ -19,7 +19,7 @@ __all__ = [
     "TooNarrow",
     "cells_of",
     "observe_state",
-    "outgrow",
+    "outgrown",
     "sample",
     "survey_around",
     "targets_of",
@@ -44,11 +44,11 @@ class TooNarrow(Exception):
         self.number = number
 
 
-def outgrow(bounds: Bounds, levels: list[int]) -> None:
-    """**Errors** TooNarrow, if the search has become too long for a program that is brief."""
+def outgrown(bounds: Bounds, levels: list[int]) -> int | None:
+    """The bound to widen, if the search has become too long for a program that is brief."""
     number = bounds.brevity()
-    if number is not None and sum(levels) >= LONG and levels[-1] >= max(levels):
-        raise TooNarrow(number)
+    lasts = number is not None and sum(levels) >= LONG and levels[-1] >= max(levels)
+    return number if lasts else None
 
 
 def survey_around(system: Interpreter, bounds: Bounds, state: State) -> None:

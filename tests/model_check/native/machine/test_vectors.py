@@ -11,7 +11,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
-from ballotproof.model_check.native.machine import objects, vectors
+from ballotproof.model_check.native.machine import machine, objects, vectors
 from ballotproof.model_check.native.machine.abreast import abreast, has_vectors
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
 from ballotproof.model_check.native.program.programs import made_program
@@ -23,7 +23,7 @@ from ballotproof.spec.raft.election import Election, Server, Term
 from ....agree.random_specs import from_seed
 from ....agree.test_native import MODELS, agree, cases
 from ....agree.two_engines import loaded
-from ..program.test_kernel import PAXOS
+from ..program.test_kernel import PAXOS, TWO_PHASE
 
 pytestmark = pytest.mark.skipif(not has_vectors(), reason="needs a processor with AVX-512")
 
@@ -86,7 +86,7 @@ def compare(model):
     fast = Compiled(source.text, cache=False, exported=CALLED, quick=False)
     plain = Interpreted(source.text)
     assert list(steps(fast, source, groups)) == list(steps(plain, source, groups))
-    return "".join(abreast(source.text)[1].values())
+    return "".join(abreast(source.text, {})[1].values())
 
 
 @pytest.fixture
@@ -105,8 +105,15 @@ def test_messages_as_bits(unoptimised):
     assert compare(PAXOS).count("define ") == 5  # four actions, and the sorting
 
 
+def test_vectors_take_over_within_a_search(unoptimised, monkeypatch):
+    monkeypatch.setattr(machine, "PATIENCE_S", 0)
+    made = []
+    agree(TWO_PHASE, Limits(), lambda x: made.append(Compiled(x, cache=False)) or made[-1])
+    assert not made[-1].quick
+
+
 @pytest.mark.parametrize(
-    "seed", [pytest.param(x, marks=[pytest.mark.slow] * (x >= 4)) for x in range(600)]
+    "seed", [pytest.param(x, marks=[pytest.mark.slow] * (x not in (0, 3))) for x in range(600)]
 )
 def test_random_specifications(seed, unoptimised, monkeypatch):
     monkeypatch.setattr(vectors, "PASSED_OVER", (0, 200, 10**6)[seed % 3])
