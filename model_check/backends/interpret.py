@@ -10,7 +10,7 @@ from __future__ import annotations
 import itertools
 import linecache
 import warnings
-from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, lru_cache, partial
 from operator import itemgetter
@@ -271,6 +271,15 @@ class Interpreter:
         except Exception as error:
             self._mistake(error, partial(_ask, name, self.decode(state), None))
         return broken
+
+    def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
+        """Whether these and the constraints are true of all the states, without a mistake."""
+        self._of_states.count += len(states)
+        asked = (self._asked[name] for name in (*self._constraints, *invariants))
+        try:
+            return all(all(map(x.__getitem__, map(x.before, states))) for x in asked)
+        except Exception:
+            return False
 
     def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
         names = tuple(names)

@@ -12,6 +12,7 @@ from collections.abc import Callable, Hashable, Iterable
 from functools import partial
 from operator import itemgetter
 
+from ...spec.lang.errors import SpecError
 from .claims import Broken, Claims
 from .search import (
     NO_LIMITS,
@@ -32,6 +33,10 @@ __all__ = ["Orbit", "breadth_first"]
 Orbit = Callable[[State], Iterable[State]]
 
 ACTION = itemgetter(0)
+
+BATCH = 32
+ALONE = 200
+"""After so many states, batches are tried."""
 
 VIEWS = 1 << 13
 """For so many views of a state it is remembered to which others a step keeps all claims."""
@@ -69,6 +74,7 @@ class BreadthFirst(Search):
         self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         self._steps = getattr(self.system, "triples", self.system.successors)
         self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
+        self._batches = self.orbit is None and self.limits == NO_LIMITS
         self._met_outside = 0
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
@@ -84,8 +90,9 @@ class BreadthFirst(Search):
             while self._expanded < level_end:
                 self.result.frontier = self.result.states - self._expanded
                 self.beat()
-                self._expand(self._expanded)
-                self._expanded += 1
+                if not self._at_once(min(level_end, self._expanded + BATCH)):
+                    self._expand(self._expanded)
+                    self._expanded += 1
             self.result.depth = len(self.result.levels)
 
     def _count_taken(self) -> None:
@@ -110,6 +117,56 @@ class BreadthFirst(Search):
         if self._looking_at is not None:
             states.append(self._looking_at)
         return path_of(self.system, states) if states else None
+
+    def _at_once(self, end: int) -> bool:
+        """Expand the states up to this number together, if nothing is to be said of any of them.
+        The first time that something is, states go one by one again, and for good."""
+        if not self._batches or self._expanded < ALONE:
+            return False
+        store, result = self._store, self.result
+        try:
+            steps = list(map(self._steps, store.states[self._expanded : end]))
+            new = self._new_by(steps) if all(steps) or not self.claims.deadlock else None
+            self._batches = new is not None and self.claims.unremarkable(new)
+        except SpecError:
+            new, steps, self._batches = None, [], False
+        if new is None or not self._batches:
+            return False
+        for its in steps:
+            self._taken[tuple(map(ACTION, its))] += 1
+        for state, (parent, action) in new.items():
+            store.add(state, parent)
+            result.actions[action].discovered += 1
+        if new and result.depth == len(result.levels):
+            result.levels.append(0)
+        result.levels[-1] += len(new)
+        result.transitions += sum(map(len, steps))
+        result.states, self._expanded = len(store), end
+        self._keep_small()
+        return True
+
+    def _new_by(
+        self, steps: Iterable[Iterable[tuple[str, object, State]]]
+    ) -> dict[State, tuple[int, str]] | None:
+        """New states with their parents and actions; None if one of the steps breaks a claim."""
+        new: dict[State, tuple[int, str]] = {}
+        states, seen = self._store.states, self._store.numbers
+        of_steps, view, broken = self.claims.of_steps, self.claims.view, self.claims.step
+        for number, its in enumerate(steps, self._expanded):
+            state = states[number]
+            read = state if view is None else view(state)
+            judged: set[Hashable] = set() if view is None else self._judged[read]
+            idle = state if not of_steps or read in judged else None
+            for action, _, target in its:
+                if target is idle:
+                    continue
+                if of_steps and (read := target if view is None else view(target)) not in judged:
+                    if broken(state, target):
+                        return None
+                    judged.add(read)
+                if target not in seen:
+                    new.setdefault(target, (number, action))
+        return new
 
     def _expand(self, number: int) -> None:
         """Take every step out of a state."""
@@ -138,6 +195,9 @@ class BreadthFirst(Search):
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
                 self._meet(target, number, self.claims.state, action)
+        self._keep_small()
+
+    def _keep_small(self) -> None:
         if len(self._judged) > VIEWS:
             self._judged.clear()
         if len(self._taken) > VIEWS:

@@ -91,13 +91,30 @@ class Claims:
         if self.invariants:
             if found := system.broken_invariants(state, self.invariants):
                 broken = [Broken(Kind.INVARIANT, n) for n in found]
+        if self._unreached or self._unspoken:
+            self._note(state)
+        return broken
+
+    def _note(self, state: State) -> None:
+        system = self._system
         if self._unreached:
             for name in system.reached(state, tuple(self._unreached)):
                 self._unreached.remove(name)
         if self._unspoken:
             for name in system.premise_true(state, tuple(self._unspoken)):
                 self._unspoken.remove(name)
-        return broken
+
+    def unremarkable(self, states: Collection[State]) -> bool:
+        """Whether all these new states lie within the constraint and break nothing, if the system
+        can tell that at once. They then count as asked about."""
+        all_hold = getattr(self._system, "all_hold", None)
+        if all_hold is None or not all_hold(states, self.invariants):
+            return False
+        for state in states:
+            if not (self._unreached or self._unspoken):
+                break
+            self._note(state)
+        return True
 
     def step(self, source: State, target: State) -> list[Broken]:
         """What a step breaks; a step that changes nothing is a step like any other."""
