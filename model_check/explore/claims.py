@@ -5,7 +5,7 @@ All searches judge states and steps here, so that they cannot differ in what the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from enum import Enum
 
 from ...spec.lang.classes import dataclass

@@ -143,8 +143,6 @@ class _Beginning(BreadthFirst):
         elif self.result.transitions >= self._next_look_steps:
             self._next_look_steps = 2 * self.result.transitions
             self._look(WORTH_STEPS)
-        elif self.elapsed_s() < self._next_look_cpu_s:
-            pass  # the processor's clock takes a call of the system, and cannot be further
         elif (used_s := time.process_time() - self._start_cpu_s) >= self._next_look_cpu_s:
             self._next_look_cpu_s = 2 * used_s
             self._look(min(WORTH_STEPS, self.result.transitions * WORTH_S / used_s))
