@@ -68,6 +68,8 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True):
     seconds: float = 0.0
     known: bool = False
     """Whether the answer was kept from before."""
+    unearned: bool = False
+    """Whether nothing is broken only because nothing is claimed, or no step is allowed."""
 
 
 def junit(entries: Sequence[Entry]) -> str:
@@ -82,6 +84,8 @@ def junit(entries: Sequence[Entry]) -> str:
             if e.code:
                 tag = "error" if e.code in ERRORS else "failure"
                 ElementTree.SubElement(case, tag, message=e.headline, type=e.rule).text = e.text
+            elif e.unearned:
+                ElementTree.SubElement(case, "skipped", message=e.headline)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{_xml(text)}\n'
@@ -197,7 +201,7 @@ def markdown(entries: Sequence[Entry]) -> str:
     lines += ["| | model | result | time |", "| --- | --- | --- | --- |"]
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "known" if e.known else f"{e.seconds:.1f} s"
-        mark = "❌" if e.code else "✅"
+        mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
         lines.append(f"| {mark} | {_cell(e.name)} | {_cell(e.headline)} | {took} |")
     room = MOST_BYTES
     for e in wrong:

@@ -102,6 +102,8 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     click.echo(
         f"\n{said}; {len(wrong) or 'none'} not as {'it' if len(wrong) == 1 else 'they'} should be"
     )
+    for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
+        click.echo(f"but in {many} of them {why}")
     report(list(told_apart(entries)), reports)
     return worst(ExitCode(e.code) for e in entries)
 
@@ -219,7 +221,7 @@ def told_apart(entries: Sequence[Entry]) -> Iterator[Entry]:
 
 
 def line(entry: Entry) -> str:
-    mark = "FAIL" if entry.code else "ok  "
+    mark = "FAIL" if entry.code else "open" if entry.unearned else "ok  "
     took = "known" if entry.known else f"{entry.seconds:.1f} s"
     return f"{mark}  {entry.name}: {entry.headline}, {took}"
 

@@ -17,7 +17,7 @@ from ..answers.paint import PLAIN
 from ..answers.reports import Entry, Place
 from ..answers.summary import told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, code_of, headline
+from ..answers.verdict import ExitCode, code_of, headline, unearned
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import has_configuration
 from .common import describe
@@ -74,6 +74,7 @@ def _checked(found: Found, at: Place, options: Options) -> Entry:
         headline="; ".join([headline(verdict), *result.outcome.differences]),
         text="\n".join(told(result, PLAIN, width=width(), marks=marks_for(sys.stdout))),
         at=at,
+        unearned=unearned(verdict),
     )
     if not result.code or not (broken := violations_of(verdict)):
         return entry
@@ -102,7 +103,7 @@ def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
     verdict, text = answer.verdict, "\n".join(text_of(answer))
     entry = Entry(name=name, code=code_of(verdict), headline=headline(verdict), text=text, at=at)
     if not (broken := violations_of(verdict)):
-        return entry
+        return changed(entry, unearned=unearned(verdict))
     steps = tuple((s.call, _place(s.at, at)) for s in answer.traces[broken[0].name].steps)
     if stated := broken[0].counterexample.claim.place:
         home, line, column = stated.rsplit(":", 2)

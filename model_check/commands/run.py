@@ -174,6 +174,8 @@ def run_resume(folder: str, given: Options) -> int:
     of states that is reached already."""
     from ..native.search.checkpoint import read_header  # noqa: PLC0415  # brings the compiler
 
+    if given.disk is not None:
+        raise UsageError(f"{folder} has all states of the search; leave out --disk")
     header = read_header(Path(folder))
     import msgspec  # noqa: PLC0415  # slow to load
 
@@ -400,24 +402,31 @@ def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
 def run_sample(options: Options, walks: Walks) -> int:
     """``ballotproof simulate --sample``: behaviours to look at, unchecked."""
     found, _ = selected(options)
+    if options.json and len(found) != 1:
+        names = ", ".join(f.identity for f in found)
+        raise UsageError(f"--sample --json is for one model, and these are meant: {names}")
     paint = paint_for(sys.stdout)
     for one in found:
         made = instance(one, options)
         behaviour = sample(made.model, walks, engine=Engine(options.engine))
-        say(paint("action", f"{made.module}: {made.model.name}"))
+        heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
-            say("  there is no initial state")
+            say("null" if options.json else [heading, "  there is no initial state"])
             continue
-        say(behaviour.text(paint))
-        tell_chart(behaviour, options)
-        say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
-        if options.itf is not None:
+        if not options.json:
+            say([heading, *behaviour.text(paint)])
+            tell_chart(behaviour, options)
+            say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
+        if options.json or options.itf is not None:
             from ..answers.itf import document_of, write_document  # noqa: PLC0415  # slow to load
 
             trace = document_of(
                 made.model, behaviour, made.source, engine=options.engine, seed=walks.seed
             )
-            write_document(trace, Path(options.itf))
+            if options.itf is not None:
+                write_document(trace, Path(options.itf))
+            if options.json:
+                say(trace.text().rstrip())
     return int(ExitCode.HOLDS)
 
 

@@ -682,3 +682,15 @@ def test_each_command_has_its_own_resources() -> None:
     text = run("bound", "--help").output
     assert "--resources N" in text
     assert "--disk" not in text
+
+
+def test_a_sample_in_json_is_its_trace(tmp_path: Path) -> None:
+    trace, model = tmp_path / "walk.itf.json", "commit.two_phase/3-resource-managers"
+    result = run("simulate", model, "--sample", "--json", "--steps", "2", "--itf", str(trace))
+    assert json.loads(result.output) == json.loads(trace.read_text(encoding="utf-8"))
+    assert run("simulate", model, "consensus", "--sample", "--json").exit_code == 64
+
+
+def test_a_search_is_not_taken_up_on_another_disk(tmp_path: Path) -> None:
+    result = run("resume", str(tmp_path), "--disk", str(tmp_path / "other"))
+    assert (result.exit_code, "leave out --disk" in result.output) == (64, True)

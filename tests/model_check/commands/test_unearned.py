@@ -32,6 +32,8 @@ CUT = """
         (CUT, "check", 0, "but in 2 of them only initial states were explored"),
         (CUT, "bound", 0, "but in 2 of them only initial states were explored"),
         (CUT, "bound --strict", 15, "dark cuts off every step"),
+        ("", "ci -j 1", 0, "but in 2 of them nothing is claimed"),
+        (CUT, "ci -j 1", 0, "\nopen  "),
         (CUT, "survey", 0, "vacuous  vacuous"),
     ],
     ids=lambda x: "cut" if x == CUT else None,
