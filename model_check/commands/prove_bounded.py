@@ -132,7 +132,7 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
     paint = paint_for(sys.stdout)
     text = "\n".join([paint("action", head), *made.text(paint), ""])
     if options.quiet:
-        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}"
+        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.proviso}"
     return _Looked(found.identity, code, text, instance(found, made, code, seconds))
 
 

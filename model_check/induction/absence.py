@@ -98,10 +98,12 @@ class _Reader:
                     raise AssertionError("helpers are expanded before")
 
     def written(self, s: n.Branch | n.Loop, scope: Locals) -> dict[str, Change]:
-        """The locals that a branch or loop gives a value: unchanging if nothing in it changes."""
+        """The locals that a branch or loop gives a value. If nothing in it changes, they can
+        change as before: they may have kept their value."""
         inside = list(walk.statements_in((s,)))
         changes = any(self.change(e, scope) for x in inside for e in walk.expressions_of(x))
-        return {x.name: BOTH if changes else NONE for x in inside if isinstance(x, n.Let)}
+        names = [x.name for x in inside if isinstance(x, n.Let)]
+        return {x: BOTH if changes else scope.get(x, NONE) for x in names}
 
     def of_claim(self, p: n.Property) -> Iterator[n.Expr]:
         """What may be true with more messages only."""
@@ -195,13 +197,17 @@ class _Reader:
             return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
+            if bindings.falls and _may_fail(g.domain):
+                return BOTH
             bindings |= self.change(g.domain, inner)
             inner[g.name] = NONE  # an element is what it is, whatever comes beside it
             if g.where is not None:
                 where = self.change(g.where, inner)
-                if where.falls and _may_fail(e.body):
+                if bindings.falls and _may_fail(g.where):
                     return BOTH
                 bindings |= where
+        if bindings.falls and _may_fail(e.body):
+            return BOTH
         body = self.change(e.body, inner)
         match e.op:
             case n.Op.ANY:

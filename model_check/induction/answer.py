@@ -126,6 +126,8 @@ class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
     vacuity: VacuityAnswer | None
     seen: SeenAnswer | None
     seconds: float
+    limits: tuple[str, ...] = ()
+    """Of the states asked about, beyond the bounds of the model."""
 
 
 class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
@@ -195,6 +197,7 @@ def instance(one: FoundProof, made: BoundedProof, code: ExitCode, seconds: float
         vacuity=None if made.vacuity is None else _vacuity(made.vacuity),
         seen=None if made.seen is None else said.seen(made.seen),
         seconds=seconds,
+        limits=made.limits,
     )
 
 

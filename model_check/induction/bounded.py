@@ -59,7 +59,7 @@ class Judged:
 class BoundedProof:
     """One instance of a proof: its matrix, counterexamples to some of the failing cells, what is
     vacuous, and what exploring the instance says of them. ``partial``: of some cells only, and not
-    of what is vacuous."""
+    of what is vacuous. ``limits`` are those of the states asked about that the model has not."""
 
     model: Model
     matrix: Matrix
@@ -68,6 +68,7 @@ class BoundedProof:
     seen: Seen | None = None
     gates: int = 0
     partial: bool = False
+    limits: tuple[str, ...] = ()
 
     @property
     def ctis(self) -> list[Cti]:
@@ -100,6 +101,12 @@ class BoundedProof:
             return Outcome.VACUOUS
         return Outcome.INDUCTIVE
 
+    @property
+    def proviso(self) -> str:
+        """What a good verdict is followed by."""
+        limited = self.limits and self.outcome is Outcome.INDUCTIVE
+        return f", from states with {' and '.join(self.limits)}" if limited else ""
+
     def text(self, paint: Paint = PLAIN) -> list[str]:
         """The matrix, then what stands against it, then the verdict."""
         lines = [f"  {bounds_of(self.model, self.model.universe())}", ""]
@@ -117,7 +124,7 @@ class BoundedProof:
         if self.vacuity is not None:
             lines += [f"  {line}" for line in self.vacuity.text()]
         good = self.outcome is Outcome.INDUCTIVE
-        said = f"{self.matrix.summary()}: {self.outcome.value}"
+        said = f"{self.matrix.summary()}: {self.outcome.value}{self.proviso}"
         lines.append(paint("good" if good else "bad", said))
         if good:
             lines.append(
@@ -231,6 +238,7 @@ def bounded_proof(
         judge(made, conditions, effort or Effort(solver=solver))
     if cells is None:
         made.vacuity = vacuity_of(finite)
+    made.limits = tuple(sorted(finite.free.typable.own_limits))
     made.gates = len(finite.circuit)
     return made
 

@@ -187,6 +187,7 @@ def conditions_of(proof: Proof) -> Conditions:
         )
     if proof.protocol is not proof.of:
         check_ghosts(proof, original, extended)
+    _check_names(extended)
     candidates = _candidates(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
@@ -203,6 +204,15 @@ def conditions_of(proof: Proof) -> Conditions:
         goals=goals,
         candidates=candidates,
     )
+
+
+def _check_names(spec: n.Spec) -> None:
+    """Answers are kept by the name of their cell, so that no two cells may have the same."""
+    taken = {"defined", *(a.name for a in spec.actions)}
+    for kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
+        for p in spec.of_kind(kind):
+            if p.name in taken:
+                raise Diagnostic.PROOF_NAME_TAKEN.error(p.span, name=p.name)
 
 
 def _candidates(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[n.Property, ...]:

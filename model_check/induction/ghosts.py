@@ -135,7 +135,12 @@ def _without_repetition(body: Block) -> Block:
                     continue
             case _:
                 written = walk.fields_written((s,))
-                drawn = {x: d for x, d in drawn.items() if not walk.fields_read(d) & written}
+                given = {x.name for x in walk.statements_in((s,)) if isinstance(x, n.Let)}
+                drawn = {
+                    x: d
+                    for x, d in drawn.items()
+                    if not walk.fields_read(d) & written and not walk.variables(d) & given
+                }
         made.append(s)
     return tuple(made)
 

@@ -18,7 +18,7 @@ from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import everything_in
 from .absence import absences
-from .conditions import Conditions
+from .conditions import Cell, Conditions, Part
 from .question import Lowering, Question
 
 __all__ = ["Scope", "scope_of"]
@@ -46,6 +46,8 @@ class Scope:
     """Whether nodes may crash; None if nothing in the protocol speaks of it."""
     absences: tuple[str, ...]
     left_out: dict[str, str]
+    network: str | None = None
+    """The one network that the proof is about, if that is no set."""
 
     def __str__(self) -> str:
         """``every size if quorums meet, without crashes``."""
@@ -57,6 +59,8 @@ class Scope:
             said += ", without crashes"
         if self.absences:
             said += ", on a network that keeps every message"
+        if self.network is not None:
+            said += f", on the network {self.network}"
         return said
 
     def advice(self) -> Iterator[str]:
@@ -76,14 +80,38 @@ def scope_of(conditions: Conditions) -> Scope:
     declared = tuple(p.name for p in conditions.assumptions)
     kept = any(f.persistence is not None for f in spec.fields)
     keeps = proof.network is None or isinstance(proof.network, SetNetwork)
-    found = absences(spec, conditions.goals) if keeps else ()
+    sends = any(f.network is not None for f in spec.fields)
+    found: tuple[n.Node, ...] = ()
+    if sends and keeps:
+        found = absences(spec, conditions.goals) or tuple(_against_standing_still(conditions))
     return Scope(
         assumptions=(*(["quorums meet"] if quorums else []), *declared),
         limits=_limits(conditions, declared) | _refuted_sizes(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
         left_out=dict(_left_out(conditions)),
+        network=str(proof.network) if sends and not keeps else None,
     )
+
+
+def _against_standing_still(conditions: Conditions) -> Iterator[n.Property]:
+    """The step invariants that are not shown of a step that changes nothing. Other networks have
+    steps that lose or copy a message, for which the growing set stands still."""
+    from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
+
+    lowering = Lowering(conditions, Style())
+    still = replace(conditions.spec.init, parameters=(), body=())
+
+    def shown(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
+        problems = map(lowering.problem, lowering.questions(Cell(Part.STEP, still, p), lemmas))
+        replies = (ask_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
+        return all(reply.answer is Answer.UNSATISFIABLE for reply in replies)
+
+    for p in conditions.steps:
+        with suppress(Unsupported):
+            if p.name not in conditions.goals or shown(p, ()) or shown(p, None):
+                continue
+        yield p
 
 
 def _left_out(conditions: Conditions) -> Iterator[tuple[str, str]]:

@@ -283,7 +283,8 @@ class _Executor:
                 yield steps, s
             case n.Branch():
                 for block, holds in ((s.then, True), (s.orelse, False)):
-                    yield from self.block(block, (*steps, _Test(s.test, holds)), env)
+                    if block or holds:
+                        yield from self.block(block, (*steps, _Test(s.test, holds)), env)
             case n.Loop():
                 yield from self.block(s.body, (*steps, s), env)
             case n.Let() | n.Choose() | n.Perform() | n.Return():
@@ -301,6 +302,8 @@ class _Executor:
                 yield from self.statements(s, steps, env)
             if isinstance(s, n.Branch):
                 steps = (*steps, self.either(s, steps, env))
+        if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
+            list(self.rounds(steps, env))  # what leads to no effect may go wrong all the same
 
     def local(self, s: n.Let, steps: Sequence[_Step], env: Env) -> _Local:
         """A local of one round: no other one has seen it."""

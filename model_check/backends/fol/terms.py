@@ -17,6 +17,7 @@ match them. They have no meaning beyond that.
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
 from functools import cache
@@ -27,8 +28,8 @@ from ....spec.lang.classes import dataclass
 
 __all__ = [
     "BOOL", "FALSE", "INT", "TRUE", "Function", "Pattern", "Term", "add", "app", "both", "compare",
-    "either", "equal", "exists", "forall", "functions_in", "implies", "ite", "negate", "number",
-    "parts", "renamed", "subterms", "substitute", "times", "variable",
+    "either", "equal", "exists", "forall", "fresh", "functions_in", "implies", "ite", "negate",
+    "number", "parts", "renamed", "subterms", "substitute", "times", "variable",
 ]  # fmt: skip
 
 BOOL = "Bool"
@@ -97,6 +98,15 @@ FALSE = _make("false", (), BOOL)
 def variable(name: str, sort: str) -> Term:
     """A variable, to be bound by a quantifier."""
     return _make("var", (), sort, name=name)
+
+
+_numbers = itertools.count()
+
+
+def fresh(name: str, sort: str) -> Term:
+    """A variable that is used nowhere else. The leading 0 keeps it apart from those that a
+    signature numbers, or its quantifier would capture one of them."""
+    return variable(f"{name}?0{next(_numbers)}", sort)
 
 
 def number(value: int) -> Term:
@@ -294,6 +304,7 @@ def _quantified(
         for ps in patterns
         if (q := tuple(p for p in ps if not p.free.isdisjoint(left))) and _fits(q, left)
     )
+    left += [x for x in binders if x not in left and any(x in p.free for q in kept for p in q)]
     if universal:
         inner = implies(guard, negate(body))
         return negate(_make("forall", (inner,), BOOL, binders=tuple(left), patterns=kept))

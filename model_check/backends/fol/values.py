@@ -16,9 +16,8 @@ mentions them. The elements of ``{m.vote for m in sent.of(Promise)}`` are one fa
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import field, replace
+from dataclasses import replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
@@ -62,12 +61,12 @@ class Tup:
 @dataclass(frozen=True, slots=True)
 class SeqValue:
     length: Term
-    at: Callable[[Term], Value] = field(compare=False)
+    at: Callable[[Term], Value]
 
 
 @dataclass(frozen=True, slots=True)
 class MapValue:
-    at: Callable[[Value], Value] = field(compare=False)
+    at: Callable[[Value], Value]
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,9 +211,6 @@ def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
 
 
 # ------------------------------------------------------------------------------------- equality
-_numbers = itertools.count()
-
-
 def same(a: Value, b: Value) -> Term:
     """Whether two values are equal."""
     match a, b:
@@ -241,7 +237,7 @@ def same(a: Value, b: Value) -> Term:
         case Tup(), Tup():
             return t.both(same(x, y) for x, y in zip(a.parts, b.parts, strict=True))
         case SeqValue(), SeqValue():
-            i = t.variable(f"i?{next(_numbers)}", t.INT)
+            i = t.fresh("i", t.INT)
             inside = t.both((t.compare("<=", t.number(0), i), t.compare("<", i, a.length)))
             elements = t.forall((i,), inside, same(a.at(i), b.at(i)))
             return t.both((t.equal(a.length, b.length), elements))

@@ -25,6 +25,7 @@ from ...ir.sorts import (
     SetSort,
     Sort,
     SubsetSort,
+    records_of,
 )
 from ...ir.walk import loop_of
 from ..codec import Codec, Value
@@ -163,9 +164,11 @@ class Expressions:
                 tag = self.codec.tags[e.record]
                 found = self.cases(e.of, names, state)
                 return circuit.any(c for v, c in found.items() if v[0] == tag)
-            case n.As() | n.Some():
-                made = self.cases(e.of, names, state)
-                return values.of_cases(e.sort, made)
+            case n.As():  # other classes may have fields of the same name, and of other sorts
+                tags = {self.codec.tags[r] for r in records_of(e.sort)}
+                return {v: c for v, c in self.cases(e.of, names, state).items() if v[0] in tags}
+            case n.Some():
+                return self.cases(e.of, names, state)
             case n.Item():
                 found = self.cases(e.of, names, state)
                 return values.of_cases(e.sort, values.map(found, lambda v: v[e.index]))

@@ -59,6 +59,8 @@ class Typable:
         self._codec = codec
         self._model = model
         self._known: dict[Sort, tuple[Value, ...]] = {}
+        self.own_limits: set[str] = set()
+        """The limits that were needed and are not the model's: a run may go beyond them."""
 
     def values(self, sort: Sort) -> tuple[Value, ...]:
         """All values of a sort, in order: None and shorter sequences first."""
@@ -150,6 +152,7 @@ class Typable:
             return self._model.integers
         if self._model.lengths is None:
             raise self._missing("integers=(0, 3)", "an int")
+        self.own_limits.add(f"ints from 0 to {self._model.lengths}")
         return 0, self._model.lengths
 
     def _missing(self, argument: str, what: str) -> Unsupported:
@@ -185,6 +188,7 @@ class FreeStates:
             case SetSort():
                 return {v: self.circuit.input() for v in self.typable.values(sort.of)}
             case BagSort():
+                self.typable.own_limits.add(f"at most {COPIES} copies of an element in a bag")
                 copies = range(COPIES + 1)
                 return {v: self._one_of(copies) for v in self.typable.values(sort.of)}
             case MapSort():
