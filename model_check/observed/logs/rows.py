@@ -135,7 +135,7 @@ def resuming(helper: Callable[..., Any]) -> Callable[..., Any] | None:
         case [ast.Return(ast.Call(ast.Name(called), [ast.GeneratorExp() as terms], keywords))] if (
             called in FOLDS
             and called not in helper.__globals__
-            and all(isinstance(x.value, ast.Constant) for x in keywords)
+            and all(x.arg == "default" and isinstance(x.value, ast.Constant) for x in keywords)
             and (one := _one_term(terms, name)) is not None
         ):
             fold, term = FOLDS[called], Source((), one)

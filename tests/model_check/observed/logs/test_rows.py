@@ -76,10 +76,13 @@ class Ledger(Protocol):
     def repeated(self, log: Log) -> int:
         return sum(1 for x in log for y in log if x == y)
 
+    def with_a_start(self, log: Log) -> int:
+        return sum((x for x in log), start=5)
+
 
 LEDGER = Model(name="one", protocol=Ledger)
 FOLDS = [Ledger.latest, Ledger.total, Ledger.large, Ledger.fails_if_read_on]
-OTHERS = [Ledger.from_the_end, Ledger.repeated]
+OTHERS = [Ledger.from_the_end, Ledger.repeated, Ledger.with_a_start]
 
 
 def test_helpers_have_their_values_along_a_log_that_is_cut_and_grows():
