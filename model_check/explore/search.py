@@ -285,6 +285,15 @@ class Search(ABC):
     def elapsed_s(self) -> float:
         return time.monotonic() - self._start_s
 
+    @property
+    def clock(self) -> tuple[float, Limits]:
+        """When the search began, and its limits as counted from then."""
+        return self._start_s, self.limits
+
+    @clock.setter
+    def clock(self, clock: tuple[float, Limits]) -> None:
+        self._start_s, self.limits = clock
+
     def count(self, steps: Sequence[Transition]) -> None:
         """Count the steps out of one state."""
         self.result.transitions += len(steps)

@@ -121,6 +121,7 @@ def with_room(
 ) -> Exploration:
     """Search, and go on with wider bounds as often as they are too narrow."""
     reached: Reached | None = None
+    clock: tuple[float, Limits] | None = None
     try:
         while True:
             search = (make or Native)(
@@ -135,7 +136,7 @@ def with_room(
                 resources=resources,
                 checked=checked,
             )
-            search.reached = reached
+            search.reached, search.clock = reached, clock or search.clock
             try:
                 return search.run()
             except BoundBroken as error:
@@ -148,7 +149,7 @@ def with_room(
                     shard.retire()
                 claims = Claims(system, selected_of(claims), deadlock=claims.deadlock)
             finally:
-                reached = search.reached
+                reached, clock = search.reached, search.clock
     finally:
         if reached is not None:
             reached.disk.close()

@@ -4,7 +4,7 @@ import pytest
 
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
@@ -99,6 +99,18 @@ def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
     system = interpreter(counting(2, nodes=1))
     assert native(system, Claims(system), code=Interpreted).seconds > 1_000
     assert rewritten
+
+
+def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
+    def took_long(self):
+        start_s, limits = self.clock
+        self.clock = start_s - 1_000, limits
+
+    monkeypatch.setattr(search, "sample", lambda system, bounds: None)
+    monkeypatch.setattr(levels.Native, "observe_last", took_long)
+    system = interpreter(counting(2, nodes=1))
+    found = native(system, Claims(system), Limits(seconds=500), code=Interpreted)
+    assert (found.stopped, found.seconds > 1_000) == (Why.TIME, True)
 
 
 @pytest.mark.slow
