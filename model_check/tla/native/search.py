@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from ctypes import memmove
 from dataclasses import replace
+from functools import cached_property
 from typing import Any, TypeVar
 
 from ....spec.lang.errors import InternalError
@@ -21,6 +22,7 @@ from ..evaluate.natives import REGISTERS
 from ..evaluate.values import function as function_of
 from ..evaluate.values import same
 from ..search import NO_PARENT, Broken, Enough, Found, Search
+from ..symmetry import doubt
 from .crew import Crew
 from .heap import Heap, Unfit
 from .kernel import layout as at
@@ -186,8 +188,8 @@ class NativeSearch(Search):
             if words[at.STEPS_USED] < WIDE or self.view or not self.runner.call("begun"):
                 self.through("emptied", NO_PARENT, 1)
             else:
-                doubt = self.crew.doubts("survey", 0, words[at.STATES], alone=False)
-                self.audit(0 if doubt else words[at.STATES], 0)
+                amiss = self.crew.doubts("survey", 0, words[at.STATES], alone=False)
+                self.audit(0 if amiss else words[at.STATES], 0)
         finally:
             self.found.initial = words[at.STATES]
         self.found.levels.append(self.found.initial)
@@ -204,7 +206,7 @@ class NativeSearch(Search):
         try:
             if end - first >= WIDE and not self.view:
                 # What an unsound SYMMETRY finds depends on the order, which threads change.
-                alone = bool(self.group and self.arbitrary())
+                alone = bool(self.group and (self.arbitrary() or self.suspect))
                 if self.crew.doubts("rush", first, end, alone=alone):
                     self.audit(end, outside)
                 left = self.crew.left()
@@ -212,6 +214,11 @@ class NativeSearch(Search):
                 self.through("expand", *part)
         finally:
             function("credited")(self.heap.m)
+
+    @cached_property
+    def suspect(self) -> bool:
+        """Whether a constant or an operator in use may tell the values of SYMMETRY apart."""
+        return bool(doubt(self))
 
     def audit(self, inside: int, outside: int) -> None:
         """Judge all states but so many first ones within the constraints, and beyond them."""

@@ -85,6 +85,24 @@ def test_symmetry(tmp_path):
     assert plain == wide is not None
 
 
+LOPSIDED = r"""EXTENDS Naturals, TLC
+CONSTANTS P, L
+VARIABLE x
+Init == x = [p \in P |-> 0]
+Next == \E p \in P : x[p] < (IF p = L THEN 4 ELSE 3) /\ x' = [x EXCEPT ![p] = @ + 1]
+All == Permutations(P)"""
+
+
+@pytest.mark.parametrize(("leader", "threads"), [("a", 1), ("nobody", 2)])
+def test_one_thread_searches_if_a_constant_breaks_the_symmetry(leader, threads, tmp_path):
+    """Which state stands for the others would else be a matter of timing, and so the counts."""
+    given = f"CONSTANTS P = {{a, b, c}} L = {leader} INIT Init NEXT Next SYMMETRY All"
+    with eager(), patch.object(search, "WIDE", 2):
+        _, done = checked(put(tmp_path, LOPSIDED, given), "native", threads=2)
+    assert done.group
+    assert len(done.runner.threads) == threads
+
+
 GROWING = r"\E i \in 1..{} : x' = x \cup {{<<i, -i>>}}"
 
 
