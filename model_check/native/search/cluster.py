@@ -204,6 +204,7 @@ class Clustered(Native):
         self.ray = start(spread)
         self._kept: list[State] = []
         self.recovered = 0
+        self._saved_s = 0.0
 
     # --------------------------------------------------------------------------- workers
     def answers(self, asked: Sequence[Any]) -> list[Any]:
@@ -348,7 +349,7 @@ class Clustered(Native):
             for first in range(copy.states[shard.number], shard.count, each):
                 end = min(first + each, shard.count)
                 copy.append(shard.number, first, *shard.ask("stored", first, end))
-        self._mark_copy(self.shards, self._pending())
+        self._mark_copy(self.shards, self.judge.pending())
 
     def _begin_level(self) -> None:
         self._keep_some()
@@ -368,12 +369,6 @@ class Clustered(Native):
 
     def _look_ahead(self) -> None:
         pass
-
-    def _mark_place(self) -> None:
-        pass
-
-    def _far_from_limit(self) -> bool:
-        return True
 
     def _make_room(self) -> None:
         """Workers make room by themselves. **Errors** Stopped."""

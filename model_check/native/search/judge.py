@@ -1,0 +1,177 @@
+"""The interpreter's part in a native search: it makes the first states, and has the last word.
+
+Wherever the program finds something, the path to it is run again here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
+
+from ....spec.lang.errors import InternalError, SpecError
+from ...backends.interpret import Interpreter
+from ...explore.search import (
+    Path,
+    Search,
+    Stopped,
+    Why,
+    path_of,
+)
+from ...explore.system import State, Transition
+from ..lower.bounds import OutOfBounds
+from ..machine.interface import Meta, Status
+from . import room
+from .room import TooNarrow, observe_state, targets_of
+from .states import States
+from .store import OUTSIDE, Shard
+
+__all__ = ["Judge"]
+
+
+class Judge:
+    """Of the states that a search has stored. ``here`` gives the path to what is looked at."""
+
+    def __init__(self, search: Search, system: Interpreter, stored: States) -> None:
+        self._search, self.system, self.stored = search, system, stored
+        self.claims, self.source = search.claims, stored.source
+        self.here: Callable[[], Path | None] = lambda: None
+        self.seen: list[list[int]] = []  # states in which something pending was seen
+        self.narrow_at: State | None = None
+
+    def store_initial(self) -> set[tuple[int, ...]]:
+        """Make, judge and store the initial states; their words. **Errors** TooNarrow, Stopped."""
+        (shard,) = self.stored.shards
+        layout = self.source.layout
+        outside = 0
+        met: set[tuple[int, ...]] = set()
+        for state in self.system.initial():
+            self.here = partial(Path, state)
+            inside = self.system.within(state)
+            if inside:
+                self._keep_limits(shard.count - outside)
+            broken = self.claims.initial(state)
+            try:
+                words = layout.pack(self.stored.whole(state))
+            except OutOfBounds as error:
+                number = self.source.bounds.number(error.which, error.place)
+                raise TooNarrow(number) from None
+            words = self.stored.representative(words)
+            broken_bound = self.source.packing.without_place(words)
+            if broken_bound is not None:
+                raise TooNarrow(broken_bound)
+            if tuple(words) in met:
+                continue
+            met.add(tuple(words))
+            shard.add(words, 0 if inside else -OUTSIDE)
+            outside += not inside
+            if broken:
+                self._search.found(broken, partial(Path, state))
+        self.here = lambda: None
+        shard.meta[Meta.INSIDE] = shard.count - outside
+        return met
+
+    def _keep_limits(self, stored: int) -> None:
+        if self._search.limits.depth is not None and self._search.limits.depth <= 0:
+            raise Stopped(Why.DEPTH)
+        if self._search.limits.states is not None and stored >= self._search.limits.states:
+            raise Stopped(Why.STATES)
+
+    def recall(self, witnesses: list[State]) -> None:
+        """Show the claims what an earlier search has shown them."""
+        for state in self.system.initial():
+            self.system.within(state)
+            self.claims.initial(state)
+        for state in witnesses:
+            self.claims.state(state)
+            self.seen.append(self.source.layout.pack(self.stored.whole(state)))
+
+    def pending(self) -> int:
+        """What has not been seen yet, one bit each."""
+        waiting = {*self.claims.unreached, *self.claims.vacuous}
+        return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
+
+    def witnesses(self) -> None:
+        """Show the interpreter the states in which something pending was seen."""
+        left = -1
+        for shard in self.stored.shards:
+            meta = shard.meta
+            for i in range(meta[Meta.SEEN]):
+                number = shard.base + meta[Meta.WITNESS + i]
+                self.seen.append(shard.words(number))
+                self.claims.state(self.stored.state(shard, number))
+            meta[Meta.SEEN] = 0
+            left &= meta[Meta.PENDING]
+        for shard in self.stored.shards:
+            shard.meta[Meta.PENDING] = left
+
+    def keep_bounds(self) -> None:
+        """Ask the states just found whether they lie within the bounds of the model, of which the
+        program knows nothing. **Errors** SpecError."""
+        if not self.system.bounded:
+            return
+        level = len(self.stored.starts) - 1
+        for at, (shard, start) in enumerate(
+            zip(self.stored.shards, self.stored.starts[-1], strict=True)
+        ):
+            for i in range(shard.count - start):
+                if not self.system.within_bounds(self.stored.state(shard, start + i)):
+                    before = self.stored.behaviour_to(level, i * len(self.stored.shards) + at)[:-1]
+                    self.here = partial(path_of, self.system, before)
+                    self.system.successors(before[-1])
+
+    def confirm(self, shard: Shard, status: Status) -> None:
+        """Find the fault that a shard has stopped for, which ends the search. **Errors** SpecError;
+        InternalError if there is none."""
+        meta = shard.meta
+        source_at, code = meta[Meta.SOURCE], meta[Meta.CODE]
+        before = self.stored.behaviour_to(len(self.stored.starts) - 2, source_at)
+        source = before[-1]
+        self.here = partial(path_of, self.system, before)
+        steps = self.system.successors(source)
+        self._search.found(
+            self.claims.stuck(source, len(steps)), lambda: path_of(self.system, before)
+        )
+        if meta[Meta.TARGET]:
+            target = self.stored.unpacked(shard.saved())
+            like = [t for t in steps if self.stored.alike(t.target, target)]
+            if not like:
+                raise InternalError(
+                    "engines disagree: the interpreter has no step to a state that the native "
+                    f"engine has found after {len(before) - 1} steps"
+                )
+            for step in {t.target: t for t in reversed(like)}.values():
+                self.here = partial(self._path_then, before, step)
+                self._judge(before, step)
+        raise InternalError(
+            f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
+            f"after {len(before) - 1} steps, and the interpreter finds no fault"
+        )
+
+    def _judge(self, before: list[State], step: Transition) -> None:
+        target = step.target
+        self.system.within(target)
+        broken = self.claims.state(target)
+        if self.claims.of_steps:
+            broken += self.claims.step(before[-1], target)
+        self._search.found(broken, lambda: path_of(self.system, before).then(step))
+
+    def _path_then(self, before: Sequence[State], step: Transition) -> Path:
+        """The behaviour through these states, and one step more."""
+        return path_of(self.system, before).then(step)
+
+    def observe_last(self) -> None:
+        """Make room for what follows from the states found last: they tell what is coming."""
+        met: set[tuple[str, Any]] = set()
+        try:
+            if self.narrow_at is not None:
+                for target in targets_of(self.system, self.narrow_at):
+                    observe_state(self.system, self.source.bounds, target, met)
+                room.survey_around(self.system, self.source.bounds, self.narrow_at)
+            for shard in self.stored.shards:
+                for number in range(max(shard.whole, shard.count - room.SAMPLE), shard.count):
+                    for target in targets_of(self.system, self.stored.state(shard, number)):
+                        observe_state(self.system, self.source.bounds, target, met)
+        except SpecError:
+            pass  # the search itself will meet the mistake
+        self.source.bounds.level()

@@ -1,0 +1,120 @@
+"""A round of all shards: room for it, the work itself, and its figures."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ...explore.search import (
+    Exploration,
+)
+from ..machine.interface import NEVER, Meta, Status
+from .memory import Budget
+from .store import Shard
+from .team import Team
+
+__all__ = ["account", "expand", "fits", "settle", "used"]
+
+
+def expand(shards: Sequence[Shard], team: Team, limit: int | None) -> tuple[Shard, Status] | None:
+    """One round, storing no more states than the limit; the first shard that has met something."""
+    return _together(shards, team) if _far_from_limit(shards, limit) else _one_by_one(shards, limit)
+
+
+def _together(shards: Sequence[Shard], team: Team) -> tuple[Shard, Status] | None:
+    """Let all shards expand some states and take over what the others have found for them."""
+    for shard in shards:
+        shard.meta[Meta.LIMIT] = NEVER
+    for shard, status in zip(shards, team.each(Shard.expand, shards), strict=True):
+        if status not in (Status.EDGE, Status.GROW):
+            return shard, status
+    if len(shards) > 1:
+        took = team.each(Shard.collect, shards)
+        for shard, status in zip(shards, took, strict=True):
+            if status is not Status.EDGE:
+                return shard, status
+    return None
+
+
+def _one_by_one(shards: Sequence[Shard], limit: int | None) -> tuple[Shard, Status] | None:
+    """The same, one shard after the other: no state is stored beyond the limit."""
+    for shard in shards:
+        _allow(shard, shards, limit)
+        for other in shards:
+            other.empty_boxes()
+        status = shard.expand()
+        if status not in (Status.EDGE, Status.GROW):
+            return shard, status
+        for other in shards:
+            if other is not shard:
+                _allow(other, shards, limit)
+                status = other.collect()
+                if status is not Status.EDGE:
+                    return other, status
+    return None
+
+
+def _allow(shard: Shard, shards: Sequence[Shard], limit: int | None) -> None:
+    """Let a shard store as many states as the limit allows all of them."""
+    left = NEVER if limit is None else limit - sum(s.inside for s in shards)
+    shard.meta[Meta.LIMIT] = shard.inside + left
+
+
+def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
+    if limit is None:
+        return True
+    number = len(shards)
+    if number == 1:
+        return False
+    # Each may find as many on its own as it could be sent.
+    reach = sum(int(s.meta[Meta.ROOM]) - s.count + number * s.box for s in shards)
+    return limit - sum(s.inside for s in shards) > reach
+
+
+def fits(shards: Sequence[Shard], team: Team, budget: Budget) -> bool:
+    """Whether one more batch has room, or is given some."""
+    if len(shards) > 1 and any(s.tight for s in shards):
+        # They fill alike, and all grow at once, each within its share: else the others wait.
+        share = budget.left(used(shards)) // len(shards)
+        team.each(lambda s: s.grown(s.used() + share, early=True), shards)
+    return budget.left(used(shards)) >= 0 and all(
+        shard.grown(shard.used() + budget.left(used(shards))) for shard in shards if shard.tight
+    )
+
+
+def account(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
+    """Figures from what the program has counted."""
+    stored, inside = sum(s.count for s in shards), sum(s.inside for s in shards)
+    result.states = inside
+    result.outside = stored - inside
+    result.frontier = stored - sum(s.expanded for s in shards)
+    new = inside - inside_before
+    if new and result.depth == len(result.levels):
+        result.levels.append(0)
+    if new:
+        result.levels[-1] = new
+    number = len(result.actions)
+    result.transitions = 0
+    for i, count in enumerate(result.actions.values()):
+        count.transitions = sum(s.counts[i] for s in shards)
+        count.enabled_in = sum(s.counts[number + i] for s in shards)
+        count.discovered = sum(s.counts[2 * number + i] for s in shards)
+        result.transitions += count.transitions
+
+
+def settle(shards: Sequence[Shard], team: Team, limit: int | None) -> list[Status]:
+    """Judge the candidates of each shard; under a limit in turn, until one stops."""
+    if limit is None:
+        statuses = team.each(Shard.settle, shards)
+    else:
+        statuses = []
+        for shard in shards:
+            _allow(shard, shards, limit)
+            statuses.append(shard.settle())
+            if statuses[-1] is not Status.EDGE:
+                break
+    return statuses
+
+
+def used(shards: Sequence[Shard]) -> int:
+    """Bytes in use."""
+    return sum(s.used() for s in shards)
