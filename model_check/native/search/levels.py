@@ -158,10 +158,7 @@ class Native(Search):
         self._look_ahead()
 
     def _note_reached(self) -> None:
-        clock = self._start_s, self.limits
-        self.reached = Reached.of(
-            self.stored, self.disk, self.result.levels, self.judge.seen, clock
-        )
+        self.reached = Reached.of(self.stored, self.disk, self.result.levels, self.judge.seen)
 
     def _look_ahead(self) -> None:
         self._note_reached()
@@ -220,7 +217,6 @@ class Native(Search):
         reached, stored = self.reached, self.stored
         if reached is None:
             return False
-        self._start_s, self.limits = reached.clock
         rewriter = Rewriter.of(reached.stored, stored, self._compile, self.symmetry)
         if rewriter is not None:
             threads = len(reached.ends)

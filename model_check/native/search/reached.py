@@ -11,7 +11,6 @@ from dataclasses import dataclass
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ...backends.symmetry import Symmetry
-from ...explore.search import Limits
 from ..machine.interface import Meta
 from ..machine.machine import Code
 from .deal import Dealer
@@ -43,8 +42,6 @@ class Reached:
     acts: list[bytes]
     counts: list[int]
     witnesses: list[list[int]]
-    clock: tuple[float, Limits]
-    """When the search began, and its limits as counted from then."""
 
     @classmethod
     def of(
@@ -53,7 +50,6 @@ class Reached:
         disk: Disk,
         levels: list[int],
         seen: list[list[int]],
-        clock: tuple[float, Limits],
     ) -> Reached | None:
         """None where it is not worth keeping."""
         shards, view = stored.shards, stored.code.view
@@ -68,7 +64,6 @@ class Reached:
             [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
             [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
             list(seen),
-            clock,
         )
 
     def used(self) -> int:
