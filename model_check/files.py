@@ -175,6 +175,3 @@ def no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1)
         "file is in a code page of Windows, write it anew: "
         f"iconv -f WINDOWS-1252 -t UTF-8 {path.name} > utf8-{path.name}"
     )
-
-
-# ------------------------------------------------------------------------------------- objects

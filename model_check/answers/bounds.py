@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
-from ...spec.lang.protocol import fields_of, methods_of
+from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import Form
 from .rendering import render
@@ -28,7 +28,7 @@ class Bounds:
     are assumptions that are false of the instance, which was checked all the same; ``fairness`` is
     what was assumed of behaviours in the long run; ``steps`` is the greatest number of steps that
     were looked at, if not all were; ``only`` lists the properties that were checked
-    when not all of them were.
+    when not all of them were; ``never_restarted`` says that volatile fields were never lost.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -43,6 +43,7 @@ class Bounds:
     fairness: tuple[str, ...] = ()
     steps: int | None = None
     only: tuple[str, ...] | None = None
+    never_restarted: bool = False
 
     def phrases(self) -> list[str]:
         """Each bound as a phrase."""
@@ -53,6 +54,8 @@ class Bounds:
             said.append(f"network: {self.network}")
         if self.restarts:
             said.append(f"at most {self.restarts} restart{'s' * (self.restarts > 1)}")
+        elif self.never_restarted:
+            said.append("without crashes")
         if self.lengths is not None:
             said.append(f"sequences of at most {self.lengths}")
         if self.integers is not None:
@@ -95,6 +98,8 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
         ignored=tuple(ignored),
         fairness=tuple(map(str, model.fairness)) if claims_of_long_run(model) else (),
         only=None if model.properties is None else tuple(model.properties),
+        never_restarted=not model.restarts
+        and any(persistence(x)[1] == "volatile" for x in declared),
     )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from os import PathLike
 from pathlib import Path
+from warnings import warn
 
 from ...spec.lang.errors import UsageError, shown_path
 from ...spec.lang.model import Model
@@ -18,7 +19,7 @@ from .expectation import outcome_of
 from .itf import write_document
 from .paint import PLAIN
 from .player import Story, story_of
-from .summary import Examined, told
+from .summary import Examined, told, warnings
 from .terminal import marks_for, width
 from .verdict import Verdict, headline
 
@@ -63,6 +64,15 @@ class Result:
         outcome = outcome_of(self.verdict, self.model.expect)
         examined = Examined(self._found(), outcome)
         return "\n".join(told(examined, PLAIN, width=width(), marks=marks_for(sys.stdout)))
+
+    def warn(self) -> None:
+        """Raise a ``UserWarning`` if something was written and had no effect: nobody prints the
+        result of a test that passes."""
+        if lines := warnings(self.verdict):
+            warn(
+                "\n".join([f"{self.model.protocol.__name__}: {self.headline}", *lines]),
+                stacklevel=3,
+            )
 
     def __repr__(self) -> str:
         return f"<{self.model.protocol.__name__}: {self.headline}>"

@@ -116,6 +116,9 @@ def with_value(
     for said in given:
         if "=" not in said:
             value = "majority" if option.name == "quorums" else "2"
+            if said.isdigit():
+                wanted = f"write `{option.opts[0]} NAME={said}`"
+                raise click.UsageError(f"{said!r} does not say of what; {wanted}")
             wanted = f"write `{option.opts[0]} {said}={value}`"
             raise click.UsageError(f"{said!r} names no value; {wanted}")
     return given

@@ -383,6 +383,7 @@ def open_cells(p: Proved, paint: Paint) -> Iterator[str]:
     for r in p.open:
         yield f"  {paint('open', r.name)}: {r.reason}"
     yield "  An open condition is neither proved nor refuted."
+    yield "  `prove --bounded` looks for a step that breaks it, and `suggest` for a lemma."
 
 
 def details(results: Iterable[CellResult]) -> Iterator[str]:

@@ -106,7 +106,10 @@ def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
     """**Errors** UsageError if the proof has none."""
     every = found.proof.instances
     if not every:
-        raise UsageError(f"the proof {found.identity} names no instances to look at")
+        raise UsageError(
+            f"the proof {found.identity} names no instances to look at; "
+            "add `instances=[Model(...)]` to it"
+        )
     return [m for m in every if options.every_model or not m.slow] or every
 
 

@@ -9,6 +9,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
+from ...spec.lang.model import sorts_of
 from ...spec.lang.proof import Proof
 from ..answers.paint import Paint, paint_for
 from ..answers.progress import Progress
@@ -88,7 +89,7 @@ def proofs_of(target: str) -> list[FoundProof]:
             same = [m.model for m in models if m.model.protocol is protocol]
             proof = Proof(name="as claimed", protocol=protocol, of=protocol, instances=same[:1])
             made.setdefault(protocol.__qualname__, FoundProof(f.module, proof))
-        if not made:
+        if not made or any(not f.model.sizes and sorts_of(f.model.protocol) for f in models):
             raise
         return list(made.values())
 

@@ -49,6 +49,8 @@ def for_loading(error: BaseException, span: Span | None) -> str | None:
         return import_of(error.name or "")
     if not isinstance(error, TypeError) or span is None:
         return None
+    if text_of(span).startswith("Map["):
+        return "write `Map[Node, int]`, the keys and the values"
     called = re.match(r"(\w+)(?:\.__init__)?\(\) (takes|missing) ", str(error))
     name = "" if called is None else called.group(1)
     if name in BY_NAME:
@@ -265,6 +267,7 @@ def _no_effect(node: ast.AST, values: Values, ask: Ask) -> str | None:
             written, value = ast.unparse(left), ast.unparse(right)
             return (
                 f"write `{written} = {value}` to assign, `require({ast.unparse(test)})` for a guard"
+                ", or `return` before it in a claim"
             )
         case _:
             return None

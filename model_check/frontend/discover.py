@@ -35,10 +35,11 @@ from typing import Any, ClassVar
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import BallotproofError, Mistakes, Span, SpecError, UsageError, shown_path
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
+from ...spec.lang.values import SubsetOf
 from .specifications import neighbours, specifications
 
 __all__ = [
@@ -237,12 +238,16 @@ def _how_to_prove(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
         name = protocol.__name__
         if any(base.__module__.startswith(SPEC) for base in {*protocol.__bases__} - {Protocol}):
             yield f"`ballotproof compare {place}` tries the proof of its base, if that has one."
-        yield "To begin a proof of your own, add:\n\nfrom ballotproof import Proof\n"
-        instances = ""
+        yield "To begin a proof of your own, add:\n\nfrom ballotproof import Model, Proof\n"
         if hasattr(module, "MODELS"):
             yield f"SMALL = [m for m in MODELS if m.protocol is {name}][:1]"
-            instances = ", instances=SMALL"
-        yield f'PROOFS = [Proof(name="any size", protocol={name}, of={name}{instances})]'
+        else:
+            sorts = [s.__name__ for s in sorts_of(protocol) if not issubclass(s, SubsetOf)]
+            given = f"sizes={{{', '.join(f'{sort}: 2' for sort in sorts)}}}"
+            if constants := constants_of(protocol):
+                given += f", constants={dict.fromkeys(constants, 2)}"
+            yield f'SMALL = [Model(name="small", protocol={name}, {given})]'
+        yield f'PROOFS = [Proof(name="any size", protocol={name}, of={name}, instances=SMALL)]'
 
 
 def _refuse_tla(target: str) -> None:
@@ -626,13 +631,13 @@ def _author_span(error: BaseException) -> Span | None:
     language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())
     import sysconfig  # noqa: PLC0415  # only for a mistake
 
-    python = sysconfig.get_path("stdlib")  # site-packages lies below it
+    python = [str(Path(sysconfig.get_path(x)).resolve()) for x in ("stdlib", "purelib")]
     found = None
     import traceback  # noqa: PLC0415  # only for a mistake
 
     for frame in traceback.extract_tb(error.__traceback__):
         file = str(Path(frame.filename).resolve())
-        if file.startswith((ours, language, python)) or frame.filename.startswith("<"):
+        if file.startswith((ours, language, *python)) or frame.filename.startswith("<"):
             continue
         line, column = frame.lineno or 1, frame.colno or 0
         end = frame.end_colno or column + 1

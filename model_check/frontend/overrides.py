@@ -101,6 +101,8 @@ def _named(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
     close = get_close_matches(name.lower(), by_lower, n=1)
     hint = f"; did you mean {by_lower[close[0]]}?" if close else ""
     there = f"; it has {', '.join(known)}" if known else "; it has none"
+    if what == "sort" and not known and name.isidentifier():
+        there += f": declare it as `class {name}(Sort)`, and use it in a field"
     raise UsageError(f"{model.protocol.__name__} has no {what} {name}{hint or there}")
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import os
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -21,6 +22,8 @@ from ...spec.lang.source import (
     class_ast,
     member_span,
     method_ast,
+    name_span,
+    span_in,
     span_of,
     tree_of,
     written_methods,
@@ -55,8 +58,41 @@ def _of_text(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
     if protocol not in _found:
         files = {class_ast(c)[0] for c in protocol.__mro__ if c not in (Protocol, object)}
         parts = [p for file in files for p in _parts(tree_of(file))]
-        _found[protocol] = (*_uncalled(protocol, parts), *_unread(protocol, parts))
+        _found[protocol] = (
+            *(x for file in sorted(files) for x in _outside(protocol, file)),
+            *_uncalled(protocol, parts),
+            *_unread(protocol, parts),
+            *_not_fields(protocol),
+        )
     return _found[protocol]
+
+
+def _outside(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
+    """Methods that have slipped out of their class."""
+    tree = tree_of(file)
+    for node in tree.body:
+        if isinstance(node, ast.FunctionDef) and [a.arg for a in node.args.args[:1]] == ["self"]:
+            if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
+                said = f"{node.name}() stands outside the class, so it is no part of the protocol"
+                advice = f"indent it like the methods of {protocol.__name__}"
+                yield NoEffect(said, name_span(file, node), advice)
+
+
+def _not_fields(protocol: type[Protocol]) -> Iterator[NoEffect]:
+    """Assignments that lack their ``self.``: to a local that is named like a field and not read."""
+    fields = set(field_names(protocol))
+    for cls in [c for c in protocol.__mro__ if c not in (Protocol, object)]:
+        for method in filter(inspect.isfunction, written_methods(cls).values()):
+            if alike := fields.intersection(method.__code__.co_varnames):
+                nodes = list(ast.walk(method_ast(method)))
+                alike -= {
+                    x.id for x in nodes if isinstance(x, ast.Name) and type(x.ctx) is ast.Load
+                }
+                for x in [t for s in nodes if isinstance(s, ast.Assign) for t in s.targets]:
+                    if isinstance(x, ast.Name) and x.id in alike:
+                        at = span_in(method.__code__.co_filename, x)
+                        said = f"{x.id} is a local here, and is never read"
+                        yield NoEffect(said, at, f"write `self.{x.id}` for the field")
 
 
 def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
@@ -126,12 +162,14 @@ def _unmarked(method: Function) -> str:
 
 
 def _named_beside(name: str, file: Path) -> bool:
-    """Whether another file of the folder names an attribute so: a variant may, or a test."""
+    """Whether another file of the folder names an attribute so: a variant may, or a test. One that
+    does not name this file means something else, as a copy does."""
+    module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
     call = re.compile(rb"\.%s\b" % name.encode())
     others = [other for other in file.parent.glob("*.py") if other != file]
     for other in others[:MOST_FILES]:
         with suppress(OSError):  # a folder, an editor's lock, somebody else's
-            if call.search(other.read_bytes()):
+            if call.search(text := other.read_bytes()) and module.search(text):
                 return True
     return False
 

@@ -102,7 +102,23 @@ class Objects(Generic[T]):
             return no_text(text[: error.start], text[error.start], "utf-8", self.path, number)
         begins = text[:30].decode(errors="ignore").splitlines()[0]
         where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
-        return UsageError(f"{self.path}:{number}: this is no {self.what}: {why}{where}")
+        return UsageError(
+            f"{self.path}:{number}: this is no {self.what}: {why}{_cause(text, why) or where}"
+        )
+
+
+def _cause(text: bytes, why: object) -> str:
+    """How a text probably came to be wrong, and what to do; empty if that cannot be told."""
+    lacks = re.search(r"missing required field `(\w+)`", str(why))
+    if lacks and (spelt := re.search(rb'"(%s)"\s*:' % lacks[1].encode(), text, re.IGNORECASE)):
+        return f"; write `{spelt[1].decode()}` in lower case" if not spelt[1].islower() else ""
+    if re.search(rb"(?:[ -~]\0){4}", text):
+        return "; from here on the file is in UTF-16, as after `>>` of PowerShell: save it in UTF-8"
+    if text.endswith(b"\x1a"):
+        return "; remove the Ctrl-Z (0x1A) with which DOS ends a file"
+    if re.fullmatch(rb'(?:"?[A-Za-z_]+"?[,;\t])+"?[A-Za-z_]+"?', text):
+        return "; this looks like the head of a CSV table: write a JSON object for each row"
+    return ""
 
 
 SPACE = b", \t\r\n"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from numbers import Real
 from os import PathLike
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -58,6 +59,7 @@ def check(
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
     from .model_check.explore.search import Limits  # noqa: PLC0415  # likewise
 
+    _check_limits(timeout=timeout, max_states=max_states)
     if isinstance(properties, str):
         properties = [properties]
     given = {
@@ -96,7 +98,8 @@ def verify(
     timeout: float | None = None,
     max_states: int | None = None,
 ) -> Result:
-    """:func:`check`, for tests: the result if everything that is claimed holds.
+    """:func:`check`, for tests: the result if everything that is claimed holds. What was written
+    and had no effect is told by a ``UserWarning``, which pytest shows.
 
     **Errors** AssertionError with the counterexample if a claim is broken, or with how far the
     search came if it ended early; and those of :func:`check`.
@@ -115,6 +118,7 @@ def verify(
     )
     if not result:
         raise AssertionError(f"{result.headline}\n\n{result}")
+    result.warn()
     return result
 
 
@@ -158,6 +162,14 @@ def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
         raise UsageError(_advice(what, sizes, constants))
     name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items()) or "as given"
     return Model(name=name, protocol=what, span=called_from(), **given)
+
+
+def _check_limits(**limits: object) -> None:
+    """**Errors** UsageError unless each is a number or None."""
+    for name, limit in limits.items():
+        if not isinstance(limit, Real | None):
+            example = "60, in seconds" if name == "timeout" else "100_000"
+            raise UsageError(f"{name}={limit!r} is no number; write {name}={example}")
 
 
 def _check_sizes(protocol: type[Protocol], given: object) -> None:
@@ -237,6 +249,7 @@ def check_history(
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
     from .model_check.observed.history.weaker import judge  # noqa: PLC0415  # likewise
 
+    _check_limits(timeout=timeout)
     if model in get_args(Consistency):
         raise UsageError(f'the model is the object here; write consistency="{model}"')
     if model not in OBJECTS:

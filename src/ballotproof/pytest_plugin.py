@@ -131,6 +131,8 @@ class ModelItem(_Item):
         outcome = outcome_of(result.verdict, self.model.expect)
         if outcome.code:
             raise Refuted("\n".join([result.headline, *outcome.differences, "", str(result)]))
+        if result:
+            result.warn()
 
 
 class ProofItem(_Item):

@@ -49,7 +49,7 @@ PROOFS = [Proof(name="any size", protocol=Lock, of=Lock, instances=MODELS[:1])]
 def run(folder: Path, *options: str) -> str:
     """What pytest says of a folder, in a process of its own."""
     plugin = ["-p", "no:ballotproof", "-p", "ballotproof.pytest_plugin", "-p", "no:cacheprovider"]
-    plugin += ["-p", "no:hypothesispytest", "-p", "no:anyio"]  # they take long to load
+    plugin += ["-p", "no:hypothesispytest"]  # it takes long to load
     command = [sys.executable, "-m", "pytest", *plugin, "-rs", *options, str(folder)]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
     return done.stdout

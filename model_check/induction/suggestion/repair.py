@@ -98,7 +98,10 @@ class Suggester:
         self, proof: Proof, effort: Effort, settings: Settings, say: Say = lambda _: None
     ) -> None:
         if not proof.instances:
-            raise UsageError(f"the proof {proof.name!r} names no instance to look for states in")
+            raise UsageError(
+                f"the proof {proof.name!r} names no instance to look for states in; "
+                "add `instances=[Model(...)]` to it"
+            )
         self.proof = proof
         self.effort = effort
         self.settings = settings

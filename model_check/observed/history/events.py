@@ -38,6 +38,28 @@ class Event(msgspec.Struct, frozen=True):
     result: object = msgspec.UNSET
 
 
+CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(), name.upper())}
+"""To pass these over like other unknown names would change the history."""
+
+
+class _Spelt(Event, frozen=True):
+    """An event as it is written."""
+
+    Key: object = None
+    KEY: object = None
+    Value: object = None
+    VALUE: object = None
+    Result: object = None
+    RESULT: object = None
+
+    def __post_init__(self) -> None:
+        if self.Key is self.KEY is self.Value is self.VALUE is self.Result is self.RESULT is None:
+            return
+        for spelt, name in CAPITALS.items():
+            if getattr(self, spelt) is not None and getattr(self, name) is msgspec.UNSET:
+                raise ValueError(f"it has `{spelt}`; write `{name}`")
+
+
 @dataclass(slots=True)
 class Events:
     """The events of a file, each with its line. ``cut`` is the line of one that is cut off, and not
@@ -50,7 +72,7 @@ class Events:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        found = _Edn(self.path) if self._is_edn() else Objects(self.path, Event, WHAT)
+        found = _Edn(self.path) if self._is_edn() else Objects(self.path, _Spelt, WHAT)
         yield from found
         self.cut = found.cut
 
@@ -98,13 +120,16 @@ class _Edn:
         if given["type"] not in KINDS:
             said = f"its type is {given['type']}, and not one of {', '.join(KINDS)}"
             raise UsageError(f"{self.path}:{number}: this is no {WHAT}: {said}")
-        return Event(**given)
+        try:
+            return _Spelt(**given)
+        except ValueError as error:
+            raise UsageError(f"{self.path}:{number}: this is no {WHAT}: {error}") from None
 
 
 KINDS = ("invoke", "ok", "fail", "info")
 FIELDS: dict[Value, str] = {
     name: field.name
-    for field in msgspec.structs.fields(Event)
+    for field in msgspec.structs.fields(_Spelt)
     for name in (Symbol(f":{field.name}"), field.name)
 }
 """Keywords, and the texts that some writers have in their place."""
