@@ -55,7 +55,7 @@ class Bounds:
         if self.restarts:
             said.append(f"at most {self.restarts} restart{'s' * (self.restarts > 1)}")
         elif self.never_restarted:
-            said.append("without crashes")
+            said.append("restarts=0")
         if self.lengths is not None:
             said.append(f"sequences of at most {self.lengths}")
         if self.integers is not None:

@@ -48,11 +48,11 @@ def test_tla_is_sent_to_the_command_that_takes_it() -> None:
     assert "the TLA+ modules there are left out" in afresh("check", "specs")[1]
 
 
-@pytest.mark.parametrize(("end", "expected"), [("MODELS", 15), ("PROOFS", 0)])
-def test_what_prove_says_to_add_is_a_proof(end: str, expected: int) -> None:
-    """Without models it is proved too, and asks for an instance."""
+@pytest.mark.parametrize("end", ["MODELS", "PROOFS"])
+def test_what_prove_says_to_add_is_a_proof(end: str) -> None:
+    """Without models it is offered an instance as well."""
     text = counter("MOST = 2").partition(end)[0]
     write({"c.py": text})
     write({"c.py": text + afresh("prove", "c.py")[1].partition("add:")[2]})
     code, said = afresh("prove", "c.py", "--jobs", "1")
-    assert code == expected, said
+    assert code == 0, said
