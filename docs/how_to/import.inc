@@ -18,9 +18,8 @@
 
 | the result on the native engine | models |
 | --- | --- |
-| the stated count | 88 |
-| not done in time | 15 |
-| the stated failure | 13 |
-| runs; the stated count is under SYMMETRY or VIEW | 5 |
+| the stated count | 92 |
+| the stated failure | 14 |
+| not done in time | 8 |
+| runs; the stated count is under SYMMETRY or VIEW | 8 |
 | no failure, as a claim is left out | 1 |
-| the program would have more than 40,000 lines | 1 |
