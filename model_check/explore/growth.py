@@ -42,7 +42,8 @@ def growing(system: System) -> tuple[str, ...]:
             return ()
         if len(path.steps) == STEPS:  # else it got stuck
             states = path.states()[:: STEPS // (PARTS * LOOKS)]
-            return _told(*_grown([system.show(state) for state in states]))
+            shown = [system.show(state) for state in states]
+            return _told(*_grown(shown), shown[-1])
     return ()
 
 
@@ -59,17 +60,20 @@ def _grown(shown: Sequence[Mapping[str, Any]]) -> tuple[dict[str, int], dict[str
     return ints, lengths
 
 
-def _told(ints: Mapping[str, int], lengths: Mapping[str, int]) -> tuple[str, ...]:
+def _told(
+    ints: Mapping[str, int], lengths: Mapping[str, int], last: Mapping[str, Any]
+) -> tuple[str, ...]:
     found = {**ints, **lengths}
     if not found:
         return ()
     name, *others = found
     and_so = f", and so do {' and '.join(f'`{x}`' for x in others)}" if others else ""
     reached = f"{found[name]:,}{'' if ints else ' entries'} after {STEPS:,} random steps"
+    read = f"self.{name}[...]" if isinstance(last[name], Map) else f"self.{name}"
     if ints:
-        ways = f"require(self.{name} < 10), a @constraint, or integers=(0, 10) in the Model"
+        ways = f"require({read} < 10), a @constraint, or integers=(0, 10) in the Model"
     else:
-        ways = f"require(len(self.{name}) < 4), a @constraint, or lengths=4 in the Model"
+        ways = f"require(len({read}) < 4), a @constraint, or lengths=4 in the Model"
     return (
         f"`{name}` keeps growing ({reached}){and_so}: the search may never end",
         f"bound it with {ways}",

@@ -94,3 +94,10 @@ def test_a_slip_in_a_history(data, said, tmp_path):
     (tmp_path / "history").write_bytes(data)
     code, output = run_here(["linearize", "history"], tmp_path)
     assert (code, said in output) == (64, True), output
+
+
+def test_the_guard_that_is_advised_fits_a_map(tmp_path):
+    text = COUNTER.partition("        require")[0].replace("bool]", "int]").replace("False", "0")
+    (tmp_path / "counter.py").write_text(text + "        self.busy[w] += 1\n")
+    _, output = run_here(["check", "counter.py", "--size=Worker=1", "--max-states=300"], tmp_path)
+    assert "require(self.busy[...] < 10)" in output
