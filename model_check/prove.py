@@ -65,7 +65,7 @@ class Proved:
         for name, r in self.results.items():
             _, _, column = name.partition("/")
             lemmas = [x.removesuffix("'") for x in r.lemmas]
-            if column == "defined":
+            if column == self.conditions.defined:
                 always.update(lemmas)
             else:
                 by_claim.setdefault(column, set()).update(lemmas)

@@ -261,20 +261,21 @@ def matrix(p: Proved, paint: Paint) -> Iterator[str]:
     column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
     rows: dict[str, dict[str, Status]] = {}
     actions: dict[str, None] = {}
+    defined = p.conditions.defined
     for name, r in p.results.items():
         row, _, claim = name.partition("/")
         is_action = row in {a.name for a in (p.conditions.spec.init, *p.conditions.spec.actions)}
         if not is_action:
-            row, claim = "any state", (row if claim == "defined" else claim)
+            row, claim = "any state", (row.removeprefix("claim ") if claim == defined else claim)
         actions[row] = None
         rows.setdefault(claim, {})[row] = r.status
     order = [a for a in actions if a != "any state"]
     order += ["any state"] if "any state" in actions else []
     letters = [chr(ord("a") + i) if i < 26 else chr(ord("A") + i - 26) for i in range(len(order))]
     size = max(map(len, rows))
-    lemmas = [x for x in rows if x not in p.conditions.goals and x != "defined"]
+    lemmas = [x for x in rows if x not in p.conditions.goals and x != defined]
     sorted_rows = [x for x in p.conditions.goals if x in rows] + lemmas
-    sorted_rows += ["defined"] if "defined" in rows else []
+    sorted_rows += [defined] if defined in rows else []
     yield f"  {'':{size}}  {' '.join(letters)}"
     for claim in sorted_rows:
         marks = []

@@ -57,7 +57,7 @@ def absences(spec: n.Spec, claims: Collection[str]) -> tuple[n.Expr, ...]:
     if not networks:
         return ()
     reader = _Reader(networks)
-    found = [e for a in spec.actions for e in reader.of_block(a.body, {})]
+    found = [e for a in (spec.init, *spec.actions) for e in reader.of_block(a.body, {})]
     for p in spec.properties:
         if p.name in claims:
             found += reader.of_claim(p)

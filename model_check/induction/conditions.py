@@ -60,11 +60,17 @@ class Part(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """One condition. ``action`` is None where a claim is evaluated, ``goal`` where an action is."""
+    """One condition. ``action`` is None where a claim is evaluated, ``goal`` where an action is.
+
+    Answers are kept by name, so no two cells may share one: ``defined`` is a word that no claim is
+    called, and ``namesake`` says that an action is called like the claim, as ``restart`` can be.
+    """
 
     part: Part
     action: n.Action | None
     goal: n.Property | None
+    defined: str = "defined"
+    namesake: bool = False
 
     @property
     def row(self) -> str:
@@ -74,7 +80,7 @@ class Cell:
     @property
     def column(self) -> str:
         """The claim, or what stands for it in the matrix."""
-        return "defined" if self.part is Part.DEFINED else self.claim
+        return self.defined if self.part is Part.DEFINED else self.claim
 
     @property
     def claim(self) -> str:
@@ -84,7 +90,7 @@ class Cell:
     def name(self) -> str:
         """``accept/agreement``, ``accept/defined``, ``agreement/defined``."""
         if self.part is Part.DEFINED:
-            return f"{self.claim or self.row}/defined"
+            return f"{'claim ' * self.namesake}{self.claim or self.row}/{self.defined}"
         return f"{self.row}/{self.claim}"
 
 
@@ -109,13 +115,21 @@ class Conditions:
     def cells(self) -> tuple[Cell, ...]:
         """All conditions, by action, then by claim."""
         made = [Cell(Part.INITIATION, self.spec.init, p) for p in self.invariants]
-        made.append(Cell(Part.DEFINED, self.spec.init, None))
+        made.append(Cell(Part.DEFINED, self.spec.init, None, self.defined))
         for action in self.spec.actions:
             made += [Cell(Part.CONSECUTION, action, p) for p in self.invariants]
             made += [Cell(Part.STEP, action, p) for p in self.steps]
-            made.append(Cell(Part.DEFINED, action, None))
-        made += [Cell(Part.DEFINED, None, p) for p in self.invariants]
+            made.append(Cell(Part.DEFINED, action, None, self.defined))
+        taken = {a.name for a in self.spec.actions}
+        made += [
+            Cell(Part.DEFINED, None, p, self.defined, p.name in taken) for p in self.invariants
+        ]
         return tuple(made)
+
+    @cached_property
+    def defined(self) -> str:
+        """What stands for definedness in the names of conditions."""
+        return _defined(self.spec)
 
     def selected(self, names: Sequence[str]) -> Sequence[Cell]:
         """The conditions that are named: one, or all of an action or of a claim; all if none is.
@@ -187,7 +201,6 @@ def conditions_of(proof: Proof) -> Conditions:
         )
     if proof.protocol is not proof.of:
         check_ghosts(proof, original, extended)
-    _check_names(extended)
     candidates = _candidates(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
@@ -206,13 +219,11 @@ def conditions_of(proof: Proof) -> Conditions:
     )
 
 
-def _check_names(spec: n.Spec) -> None:
-    """Answers are kept by the name of their cell, so that no two cells may have the same."""
-    taken = {"defined", *(a.name for a in spec.actions)}
-    for kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
-        for p in spec.of_kind(kind):
-            if p.name in taken:
-                raise Diagnostic.PROOF_NAME_TAKEN.error(p.span, name=p.name)
+def _defined(spec: n.Spec) -> str:
+    word = "defined"
+    while any(p.name == word for p in spec.properties):
+        word += "_"
+    return word
 
 
 def _candidates(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[n.Property, ...]:
@@ -261,9 +272,9 @@ def _check_lemmas(
     """Whatever ``lemmas`` names is there, or held back."""
     known = {p.name for p in invariants}
     actions = {extended.init.name, *(a.name for a in extended.actions)}
-    claims = known | {p.name for p in steps} | {"defined"}
+    claims = known | {p.name for p in steps} | {"defined", _defined(extended)}
     for cell, names in proof.lemmas.items():
-        action, _, claim = cell.rpartition("/")
+        action, _, claim = cell.removeprefix("claim ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
         wrong = [cell] if not fits else [x for x in names if x.removesuffix("'") not in known]
         if wrong:

@@ -53,8 +53,8 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         every = [*conditions.order, *steps]
         claims = [x for x in every if x not in conditions.goals]
         claims += [x for x in conditions.goals if x in every]
-        if any(_claim(name) == DEFINED for name in made):
-            claims.append(DEFINED)
+        if any(_claim(name) == conditions.defined for name in made):
+            claims.append(conditions.defined)
         return cls(proof=proof, goals=conditions.goals, claims=tuple(claims), conditions=made)
 
     @cached_property

@@ -120,8 +120,8 @@ def _untouched(before: Conditions, after: Conditions) -> list[str]:
     old = [before.spec.init, *before.spec.actions, *before.invariants, *before.steps]
     new: list[n.Action | n.Property]
     new = [after.spec.init, *after.spec.actions, *after.invariants, *after.steps]
-    same = {x.name for x in new if x in old}
-    return [c.name for c in after.cells if all(x.name in same for x in (c.action, c.goal) if x)]
+    same = {id(x) for x in new if x in old}
+    return [c.name for c in after.cells if all(id(x) in same for x in (c.action, c.goal) if x)]
 
 
 def _holds(action: str, name: str, results: dict[str, CellResult]) -> bool:

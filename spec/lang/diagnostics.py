@@ -924,11 +924,6 @@ class Diagnostic(Enum):
         "two proofs of {protocol} are called {name}",
         "give each a name of its own",
     )
-    PROOF_NAME_TAKEN = (
-        "BP815",
-        "a claim is called {name}, and the proof has conditions of its own under that name",
-        "give the claim another name",
-    )
 
     def __init__(self, code: str, message: str, advice: str) -> None:
         self.code = code

@@ -2,7 +2,8 @@
 
 What may go wrong when Python evaluates an expression, an index outside a sequence or None used as a
 value, is collected as *obligations*, if asked for. In formulas such a read has some value, always
-the same; where the obligations are proved, that value is never looked at.
+the same; where the obligations are proved, that value is never looked at. It must not depend
+on how the state was computed: a claim would then be true after a step and false before the next.
 """
 
 from __future__ import annotations
@@ -154,9 +155,7 @@ class Evaluator:
             case n.Some():
                 return Option(t.TRUE, self.value(e.of, env))
             case n.Unwrap():
-                given = self._option(e.of, env)
-                self.oblige(given.some, e)
-                return self._junk(e.sort) if given.value is None else given.value
+                return self._unwrapped(e, env)
             case n.IsNone():
                 return t.negate(self._option(e.of, env).some)
             case n.Not():
@@ -243,18 +242,27 @@ class Evaluator:
         assert isinstance(made, Option)
         return made
 
+    def _unwrapped(self, e: n.Unwrap, env: Env) -> Value:
+        given = self._option(e.of, env)
+        self.oblige(given.some, e)
+        if given.value is None:
+            return self._junk(e.sort)
+        known = {t.TRUE, *(part for _, f, _ in self.context for part in (f, *t.parts(f)))}
+        if known.issuperset(t.parts(given.some)):
+            return given.value
+        return choice(given.some, given.value, self._junk(e.sort))
+
     def _junk(self, sort: Sort) -> Value:
         """The value of a read that Python refuses: some value, always the same."""
         return self.signature.base(f"undefined.{sort}".replace(" ", ""), sort)
 
     def _lazily(self, e: n.And | n.Or, env: Env) -> Term:
         made: list[Term] = []
-        depth = len(self.context)
-        for p in e.parts:
-            part = self.formula(p, env)
-            made.append(part)
-            self.context.append(((), part if isinstance(e, n.And) else t.negate(part), ()))
-        del self.context[depth:]
+        with self.under(t.TRUE):
+            for p in e.parts:
+                part = self.formula(p, env)
+                made.append(part)
+                self.context.append(((), part if isinstance(e, n.And) else t.negate(part), ()))
         return t.both(made) if isinstance(e, n.And) else t.either(made)
 
     def _conditional(self, e: n.If, env: Env) -> Value:
@@ -487,7 +495,7 @@ class Evaluator:
                 return self._slice(e, env)
             case n.Concat():
                 left, right = self.sequence(e.left, env), self.sequence(e.right, env)
-                if left.length is t.number(0):
+                if isinstance(e.left, n.Seq) and not e.left.items:
                     return right
                 return SeqValue(t.add(left.length, right.length), followed(left, right))
             case n.Seq():

@@ -140,16 +140,14 @@ class _Executor:
         self.ev = evaluator
 
     def run(self, body: Sequence[n.Stmt], run: _Run) -> Iterator[_Run]:
-        depth = len(self.ev.context)
-        for i, s in enumerate(body):
-            if isinstance(s, n.Choose):
-                for drawn in self.drawn(s, run):
-                    with self.ev.under(drawn.guard[-1]):
-                        yield from self.run(body[i + 1 :], drawn)
-                del self.ev.context[depth:]
-                return
-            run = self.statement(s, run, t.TRUE)
-        del self.ev.context[depth:]
+        with self.ev.under(t.TRUE):  # the guards end with the block, also if it has no formula
+            for i, s in enumerate(body):
+                if isinstance(s, n.Choose):
+                    for drawn in self.drawn(s, run):
+                        with self.ev.under(drawn.guard[-1]):
+                            yield from self.run(body[i + 1 :], drawn)
+                    return
+                run = self.statement(s, run, t.TRUE)
         yield run
 
     # ------------------------------------------------------------------------------ drawing

@@ -267,7 +267,7 @@ def joined(outer: Family, inner: Family) -> Family:
 
 def followed(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
     def at(i: Term) -> Value:
-        second = right.at(t.number(0) if right.length is t.number(1) else t.add(i, left.length, -1))
+        second = right.at(t.add(i, left.length, -1))
         return choice(t.compare("<", i, left.length), left.at(i), second)
 
     return at

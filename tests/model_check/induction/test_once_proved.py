@@ -5,24 +5,29 @@ from dataclasses import replace
 
 import pytest
 
+from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.backends.fol import terms
-from ballotproof.model_check.check import check
+from ballotproof.model_check.check import Mistake, check
+from ballotproof.model_check.commands.prove import matrix
 from ballotproof.model_check.induction.absence import absences
 from ballotproof.model_check.induction.bounded import bounded_proof
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.prover import Settings, Status
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import (
     Bag,
     BagNetwork,
     FifoNetwork,
+    Map,
     Model,
     Network,
     Proof,
     Protocol,
     Set,
     Sort,
+    Volatile,
     action,
+    fill,
     invariant,
     record,
     require,
@@ -93,15 +98,125 @@ def test_branches_add_different_sequences_of_one_length():
     assert [r.name for r in proved(Rows).open] == ["add/no_one"]
 
 
-class Named(Rows):
+class Named(Protocol):
+    log: tuple[int, ...]
+    on: Volatile[Map[Node, bool]]
+
+    def init(self) -> None:
+        self.log = (0,)
+        self.on = fill(Node, False)
+
+    @action
+    def grow(self) -> None:
+        self.log = (*self.log, 0)
+
     @invariant
     def defined(self) -> bool:
-        return not self.rows
+        return len(self.log) < 2
+
+    @invariant
+    def restart(self) -> bool:
+        return self.log[5] == self.log[5]
 
 
-def test_no_claim_shares_its_name_with_definedness():
-    with pytest.raises(SpecError, match="BP815"):
-        proved(Named)
+def test_claims_may_be_named_like_other_conditions():
+    made = proved(Named, restarts=True)
+    assert [r.name for r in made.open] == ["grow/defined", "claim restart/defined_"]
+    rows = [line.split()[0] for line in matrix(made, PLAIN)]
+    assert rows[1:4] == ["defined", "restart", "defined_"]
+
+
+class Beyond(Protocol):
+    log: tuple[int, ...]
+
+    def init(self) -> None:
+        both: tuple[int, ...] = (5, 6)
+        self.log = both[:1]
+
+    @action
+    def keep(self) -> None:
+        self.log = self.log
+
+    @invariant
+    def claim(self) -> bool:
+        return (0, *self.log)[2] != self.log[1]
+
+
+class Before(Protocol):
+    log: tuple[int, ...]
+    k: int
+
+    def init(self) -> None:
+        one: tuple[int, ...] = (5,)
+        self.log = one[:0]
+        self.k = -1
+
+    @action
+    def keep(self) -> None:
+        self.log = self.log
+
+    @invariant
+    def claim(self) -> bool:
+        return self.k < 0 and (*self.log, 0)[self.k] != self.log[self.k]
+
+
+@record
+class Lease:
+    start: int | None
+    end: int | None
+
+
+class Leases(Protocol):
+    leases: Set[Lease]
+
+    def init(self) -> None:
+        self.leases = Set()
+
+    @action
+    def grant(self, timed: bool) -> None:
+        self.leases.add(Lease(1 if timed else None, 2 if timed else None))
+
+    @invariant
+    def claim(self) -> bool:
+        return all((x.start is None) == (x.end is None) and x.start < x.end for x in self.leases)
+
+
+@pytest.mark.parametrize("protocol", [Beyond, Before, Leases])
+def test_a_mistake_in_a_claim_has_one_value_before_and_after_a_step(protocol):
+    """Else the claim is true as a goal and false as a hypothesis, from which anything follows."""
+    with pytest.raises(Mistake):
+        check(Model(name="m", protocol=protocol))
+    assert {r.status for r in proved(protocol).open} == {Status.UNKNOWN}
+
+
+class Summing(Protocol):
+    log: tuple[int, ...]
+    total: int
+
+    def init(self) -> None:
+        self.log = ()
+        self.total = 0
+
+    @action
+    def add(self) -> None:
+        require(len(self.log) > 0)
+        self.total = sum(x for x in self.log)
+
+    @action
+    def head(self) -> None:
+        self.total = self.log[0]
+
+
+class SummingLazily(Summing):
+    @action
+    def add(self) -> None:
+        self.total = 1 if len(self.log) > 0 and sum(x for x in self.log) > 7 else 0
+
+
+@pytest.mark.parametrize("protocol", [Summing, SummingLazily])
+def test_an_action_without_a_formula_leaves_no_guard_to_the_next(protocol):
+    """The cache kept such an answer for the day when the first action was mended."""
+    assert {r.name for r in proved(protocol).open} == {"add/defined", "head/defined"}
 
 
 class Sender(Protocol):
@@ -168,6 +283,37 @@ def test_a_step_invariant_that_allows_standing_still_is_proved_of_every_network(
 def test_the_headline_names_the_network_that_was_chosen():
     scope = proved(Blinking, network=FifoNetwork(capacity=1)).scope
     assert str(scope).endswith("on the network FIFO per channel (at most 1 per channel)")
+
+
+@record
+class Note:
+    source: Node
+    dest: Node
+    number: int
+
+
+class Queued(Protocol):
+    network: Network[Note]
+    ready: bool
+
+    def init(self, n: Node) -> None:
+        self.network = Network()
+        self.network.send(Note(n, n, 1))
+        self.network.send(Note(n, n, 2))
+        self.ready = Note(n, n, 2) in self.network
+
+    @action
+    def keep(self) -> None:
+        self.ready = self.ready
+
+    @invariant
+    def claim(self) -> bool:
+        return self.ready
+
+
+def test_init_may_miss_a_message_too():
+    assert not check(Model(name="m", protocol=Queued, sizes={Node: 1}, network=FifoNetwork()))
+    assert "keeps every message" in str(proved(Queued).scope)
 
 
 class Dividing(Sender):
