@@ -254,7 +254,8 @@ class Evaluator:
 
     def _junk(self, sort: Sort) -> Value:
         """The value of a read that Python refuses: some value, always the same."""
-        return self.signature.base(f"undefined.{sort}".replace(" ", ""), sort)
+        name = f"undefined.{sort}".replace(" ", "").replace("|", "/or/")  # SMT-LIB quotes with bars
+        return self.signature.base(name, sort)
 
     def _lazily(self, e: n.And | n.Or, env: Env) -> Term:
         made: list[Term] = []
