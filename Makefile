@@ -125,7 +125,7 @@ player: $(READY_DEV)  ## the player's types, by TypeScript; also installs axe fo
 support: $(READY_DEV)  ## which lemma supports which, for the documentation: all proofs anew (five minutes)
 	$(BIN)/ballotproof prove --all --no-cache --quiet --graph docs/reference/support.json
 
-test: lint  ## all that a change must pass: lint, types, docs, tests and doctests (about twelve minutes on two cores)
+test: lint  ## all that a change must pass: lint, types, docs, tests and doctests (about eight minutes on two cores)
 	$(MAKE) --no-print-directory --jobs 2 mypy docs
 	$(MAKE) --no-print-directory --jobs 2 pytest pyright
 
