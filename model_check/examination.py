@@ -16,6 +16,7 @@ from ..spec.lang.model import Model, laws_of
 from ..spec.lang.network import BagNetwork
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.source import class_span, span_of
+from ..spec.lang.stack import with_deep_stack
 from ..spec.lang.values import Universe
 from .answers.bounds import Bounds, bounds_of
 from .answers.counterexample import Behaviour, Claim, Counterexample, behaviour_of
@@ -98,7 +99,7 @@ class Examination:
         system = system_of(self.model, self.engine)
         claims = Claims(system, self.model.properties, deadlock=self.model.deadlock)
         try:
-            found = explore(system, claims)
+            found = with_deep_stack(explore, system, claims)
         except MistakeFound as mistake:
             behaviour = None if mistake.path is None else behaviour_of(system, mistake.path)
             raise Mistake(mistake.error, behaviour) from mistake

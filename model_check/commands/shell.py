@@ -11,6 +11,7 @@ from typing import Any
 import click
 
 from ... import __version__
+from ...spec.lang.stack import with_deep_stack
 
 __all__ = ["EXIT_CODES", "Ballotproof", "main"]
 
@@ -37,7 +38,7 @@ class Ballotproof(click.Group):
         thresholds = gc.get_threshold()
         gc.set_threshold(YOUNG)
         try:
-            code = super().main(*args, **settings)
+            code = with_deep_stack(super().main, *args, **settings)
         except click.ClickException as error:
             error.show()
             code = USAGE

@@ -88,6 +88,8 @@ def listing(f: Function, domain: Val | n.Range) -> list[tuple[Val, Term]] | None
 
 
 def listed_known(f: Function, domain: Known, element: Sort) -> list[tuple[Val, Term]]:
+    if not domain.scans and isinstance(domain.sort, SetSort):
+        return [(Known(element, (x,)), TRUE) for x in in_order(frozenset(domain.value))]
     rows = [
         tuple(x for x, _ in row) if isinstance(domain.sort, BagSort) else tuple(row)
         for row in domain.table

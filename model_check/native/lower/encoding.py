@@ -113,12 +113,7 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
                 elements.append(value_of(shape, [lanes[k] >> place * w for k, w in columns], codec))
             return tuple(elements)
         case SetShape():
-            return frozenset(
-                x
-                for part in shape.parts
-                for i, x in enumerate(part.domain)
-                if lanes[part.seat(i)[0]] >> part.seat(i)[1] & 1
-            )
+            return frozenset([x for part in shape.parts for x in part.elements(lanes)])
         case ListShape():
             words = len(shape.groups)
             codes = (lanes[i : i + words] for i in range(0, len(lanes), words))

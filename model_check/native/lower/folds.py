@@ -63,11 +63,12 @@ def exists_in(f: Function, g: n.Generator, parts: list[n.Expr]) -> Term:
 
 def exists_among(f: Function, g: n.Generator, parts: list[n.Expr], domain: Val | n.Range) -> Term:
     outer = f.env
+    tests = [partial(f.test, p) for p in parts]
 
     def holds(x: Val, condition: Term) -> Term:
         def rest() -> Term:
             f.env = {**outer, g.name: x}
-            return f.lazily([partial(f.test, p) for p in parts], False)
+            return tests[0]() if len(tests) == 1 else f.lazily(tests, False)
 
         return rest() if condition is TRUE else f.lazily([lambda: condition, rest], False)
 

@@ -6,6 +6,7 @@ import re
 from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Mapping
+from math import prod
 
 from ...ir import nodes as n
 from . import terms as t
@@ -13,14 +14,15 @@ from .fit import fit
 from .largest import most_in
 from .layout import Layout
 from .parts import term_of, unlaned
-from .static import Mistake, Static
+from .static import MISTAKES, Static
 from .terms import Const, Name, Term
-from .values import Computed, Known, Val, known, scans_of
+from .values import Computed, Known, Scan, Val, scans_of, tabled
 from .write import Lines, Program, Writer, render
 
 __all__ = ["Env", "Fields", "Function"]
 
 WORD = re.compile(r"\b[wv]\d+\b")
+LARGEST_TABLE = 1 << 14
 
 Env = Mapping[str, Val]
 Fields = dict[str, Val]
@@ -101,35 +103,32 @@ class Function(Writer, ABC):
         free = self.static.free(e)
         if free is None:
             return None
-        values: dict[str, Known] = {}
+        values: list[Known] = []
+        scanned = False
         for x in free:
             v = self.env[x]
-            if not isinstance(v, Known):
+            if type(v) is not Known:
                 return None
-            values[x] = v
-        if not any(v.scans for v in values.values()):
-            try:
-                one = self.static.remembered(e, {x: v.table[0] for x, v in values.items()})
-            except Mistake:
-                return None
-            return Known(e.sort, (one,))
-        scans = scans_of(values.values())
-        size = 1
-        for s in scans:
-            size *= len(s.domain)
-        if size > 1 << 14:
-            return None
-        self.program.spend(entries=size)
+            values.append(v)
+            if v.scans:
+                scanned = True
+        function = self.static.function(e)
         try:
-            return known(
-                e.sort,
-                scans,
-                lambda places: self.static.remembered(
-                    e, {x: v.at(places) for x, v in values.items()}
-                ),
-            )
-        except Mistake:
+            if not scanned:
+                return Known(e.sort, (function(*[v.table[0] for v in values]),))
+            scans = scans_of(values)
+            if not self.affords(scans):
+                return None
+            return tabled(e.sort, scans, map(function, *[v.over(scans) for v in values]))
+        except MISTAKES:
             return None
+
+    def affords(self, scans: tuple[Scan, ...]) -> bool:
+        """Whether a table for these loops is small enough to be made; it is counted then."""
+        size = prod([len(s.domain) for s in scans])
+        if size <= LARGEST_TABLE:
+            self.program.spend(entries=size)
+        return size <= LARGEST_TABLE
 
     def once(self, e: n.Expr, ask: Callable[[], Term]) -> Term:
         """A condition that is met in many cases of the loops around it is worked out once for

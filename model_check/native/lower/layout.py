@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import field
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import TypeVar
 
 from ....spec.lang.classes import dataclass
@@ -55,6 +55,8 @@ FEWEST_BITS = 8
 """That elements of sets never occur must save so many bits, or it is not made use of."""
 MOST_LANES = 4_096
 """A list or sequence of more lanes is refused: this engine is for states that are small."""
+REMEMBERED = 1_024
+"""So many values of fields are kept once they are unpacked: states share most of them."""
 
 Holder = TypeVar("Holder", SeqShape, ListShape)
 
@@ -81,6 +83,7 @@ class Layout:
     words: int = field(init=False)
 
     def __post_init__(self) -> None:
+        self._decoded: dict[tuple[str, int], Value] = {}
         self._records: dict[RecordSort, ProductShape] = {}
         self._sets: dict[tuple[SetSort, Shape], SetShape] = {}
         self._codes: dict[Shape, tuple[ListShape, list[tuple[int, ...]]]] = {}
@@ -201,14 +204,28 @@ class Layout:
     def unpack(self, words: Iterable[int]) -> State:
         """Words as a state of the interpreter."""
         given = list(words)
+        bits = sum([word << 64 * i for i, word in enumerate(given)])
+        if len(self._decoded) > REMEMBERED:
+            self._decoded.clear()
         made = []
-        for name, shape in self.fields.items():
-            lanes = [
-                (given[p.word] >> p.offset & (1 << p.lane.width) - 1) + p.lane.low
-                for p in self.places[name]
-            ]
-            made.append(decode(shape, lanes, self.codec))
+        for name, mask in self._masks:
+            key = name, bits & mask
+            if (value := self._decoded.get(key)) is None:
+                lanes = [
+                    (given[p.word] >> p.offset & (1 << p.lane.width) - 1) + p.lane.low
+                    for p in self.places[name]
+                ]
+                value = self._decoded[key] = decode(self.fields[name], lanes, self.codec)
+            made.append(value)
         return tuple(made)
+
+    @cached_property
+    def _masks(self) -> list[tuple[str, int]]:
+        """The bits of each field, with all words side by side."""
+        return [
+            (x, sum((1 << p.lane.width) - 1 << 64 * p.word + p.offset for p in self.places[x]))
+            for x in self.fields
+        ]
 
     def kept(self) -> tuple[tuple[int, ...], dict[str, tuple[int, ...]]]:
         """The bits of each word that occur, as far as is known; and for each class of elements of

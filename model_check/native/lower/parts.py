@@ -71,7 +71,7 @@ def tabulated(f: Writer, sort: Sort, make: Callable[..., Any], *values: Known) -
 
 def looked_up(f: Writer, table: Sequence[int], scans: tuple[Scan, ...]) -> Term:
     """A term that looks a number up."""
-    if all(x == table[0] for x in table):
+    if table.count(table[0]) == len(table):
         return Const(table[0])
     at: Term = Const(0)
     for scan in scans:
@@ -83,7 +83,7 @@ def term_of(f: Writer, v: Val) -> Term:
     """The one number of a bool, int, element, subset or member of an enumeration."""
     match v:
         case Known():
-            return looked_up(f, [int(x) for x in v.table], v.scans)
+            return looked_up(f, list(map(int, v.table)), v.scans)
         case Computed():
             (lane,) = v.lanes
             return lane
@@ -92,11 +92,14 @@ def term_of(f: Writer, v: Val) -> Term:
     raise InternalError(f"{type(v).__name__} of sort {v.sort} is no number")
 
 
+TRUTH = ScalarShape(BOOL, 2)
+
+
 def truth_of(term: Term) -> Val:
     """A condition as a value."""
     if isinstance(term, Const):
         return Known(BOOL, (bool(term.value),))
-    return Computed(ScalarShape(BOOL, 2), (term,))
+    return Computed(TRUTH, (term,))
 
 
 def interval_of(v: Val) -> tuple[int, int]:

@@ -256,6 +256,17 @@ class SetPart:
     def numbers(self) -> dict[Value, int]:
         return {x: i for i, x in enumerate(self.domain)}
 
+    def elements(self, lanes: list[int]) -> list[Value]:
+        """Those whose bits are set in the lanes of a set."""
+        found, start = [], 0
+        for lane, size in enumerate(self.sizes, self.first):
+            bits = lanes[lane] & (1 << size) - 1
+            while bits:
+                found.append(self.domain[start + (bits & -bits).bit_length() - 1])
+                bits &= bits - 1
+            start += size
+        return found
+
     def seat(self, number: int) -> tuple[int, int]:
         """The lane and the bit of an element."""
         lane = self.first

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from itertools import compress
 
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
@@ -16,9 +17,9 @@ from . import terms as t
 from .function import Env, Function
 from .parts import pieces_of
 from .shapes import SetPart, SetShape, SplitShape
-from .static import Mistake, can_fail
+from .static import MISTAKES, can_fail
 from .terms import Term
-from .values import Computed, Known, Scan, Val, known, places_of, scans_of
+from .values import Computed, Known, Scan, Val, known, scans_of, tabled
 
 __all__ = ["at_place", "masks_of", "separated", "sifted", "true_in", "union_of", "where_visited"]
 
@@ -54,22 +55,13 @@ def still_alive(f: Function, alive: Known, e: n.Expr, env: Env) -> Known | None:
             return None
         values[x] = v
     scans = scans_of((alive, *values.values()))
-    size = 1
-    for s in scans:
-        size *= len(s.domain)
-    if size > 1 << 14:
+    if not f.affords(scans):
         return None
-    f.program.spend(entries=size)
-
-    def value(places: dict[Scan, int]) -> bool:
-        if not alive.at(places):
-            return False
-        here = {x: v.at(places) for x, v in values.items()}
-        return bool(f.static.remembered(e, here))
-
+    holds = f.static.function(e)
+    rows = zip(*[v.over(scans) for v in (alive, *values.values())], strict=True)
     try:
-        return Known(BOOL, tuple(value(p) for p in places_of(scans)), scans)
-    except Mistake:
+        return Known(BOOL, tuple([row[0] and bool(holds(*row[1:])) for row in rows]), scans)
+    except MISTAKES:
         return None
 
 
@@ -107,16 +99,9 @@ def conjuncts(f: Function, parts: Iterable[n.Expr]) -> Iterator[tuple[n.Expr, En
 def masks_of(alive: Known, scan: Scan) -> Known:
     """For each place of the other loops, the mask of the elements that are alive."""
     others = tuple(s for s in alive.scans if s is not scan)
-
-    def mask(places: dict[Scan, int]) -> int:
-        here = dict(places)
-        made = 0
-        for i in range(len(scan.domain)):
-            here[scan] = i
-            made |= bool(alive.at(here)) << i
-        return made
-
-    return known(INT, others, mask)
+    table, bits = alive.over((*others, scan)), [1 << i for i in range(len(scan.domain))]
+    rows = (table[i : i + len(bits)] for i in range(0, len(table), len(bits))) if bits else [()]
+    return tabled(INT, others, [sum(compress(bits, row)) for row in rows])
 
 
 def sifted(
@@ -190,6 +175,9 @@ def where_visited(v: Val, scan: Scan, possible: int) -> Val:
     if not isinstance(v, Known) or scan not in v.scans:
         return v
     some = (possible & -possible).bit_length() - 1
+    if len(v.scans) == 1:
+        visited = [x if possible >> i & 1 else v.table[some] for i, x in enumerate(v.table)]
+        return tabled(v.sort, v.scans, visited)
 
     def value(places: dict[Scan, int]) -> object:
         return v.at(places if possible >> places[scan] & 1 else {**places, scan: some})

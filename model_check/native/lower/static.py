@@ -6,7 +6,7 @@ The interpreter computes them, and the values are its own (:mod:`...backends.cod
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any
+from functools import cache
 
 from ...backends.codec import Codec, Value
 from ...backends.prelude import order
@@ -14,7 +14,9 @@ from ...backends.python.stateless import Stateless
 from ...ir import nodes as n
 from ...ir import walk
 
-__all__ = ["Mistake", "Static", "can_fail"]
+__all__ = ["MISTAKES", "Mistake", "Static", "can_fail"]
+
+MISTAKES = (LookupError, ValueError, ZeroDivisionError)
 
 Env = Mapping[str, Value]
 
@@ -38,10 +40,9 @@ class Static:
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
         self._python = Stateless(spec, codec)
         self._free: dict[int, tuple[n.Expr, frozenset[str] | None]] = {}
-        self._functions: dict[int, tuple[list[str], Callable[..., Value]]] = {}
+        self._functions: dict[int, Callable[..., Value]] = {}
         self._variables: dict[int, tuple[n.Expr, set[str]]] = {}
         self._derived: dict[tuple[int, ...], tuple[object, n.Expr]] = {}
-        self._values: dict[tuple[Any, ...], Value] = {}
 
     def free(self, e: n.Expr) -> frozenset[str] | None:
         """The variables that the value depends on; None if it depends on the state."""
@@ -72,6 +73,8 @@ class Static:
                 return None
             case n.Var():
                 return frozenset({e.name})
+            case n.Not():
+                return self.free(e.of)  # the same object, so in the same order
             case n.Fold():
                 return self._free_of_fold(e)
             case n.MapOf():
@@ -112,25 +115,32 @@ class Static:
     # -------------------------------------------------------------------------- evaluation
     def remembered(self, e: n.Expr, env: Env) -> Value:
         """The value of an expression that may be asked for again. **Errors** Mistake."""
-        if isinstance(e, n.Literal):
-            return e.value
-        if isinstance(e, n.Var):
-            return env[e.name]
-        if isinstance(e, n.Not):
-            return not self.remembered(e.of, env)
-        number = id(e)  # not given to another one: _free keeps the expression
-        if number not in self._functions:
+        function = self.function(e)
+        given = [env[x] for x in self.free(e) or ()]
+        try:
+            return function(*given)
+        except MISTAKES:
+            raise Mistake from None
+
+    def function(self, e: n.Expr) -> Callable[..., Value]:
+        """An expression as a function of its :meth:`free` variables, in the order in which that set
+        gives them. It remembers its values, and raises one of ``MISTAKES`` where there is none."""
+        found = self._functions.get(id(e))  # not given to another one: _free keeps the expression
+        if found is None:
             free = self.free(e)
             assert free is not None
-            self._functions[number] = sorted(free), self._python.function(e, sorted(free))
-        names, function = self._functions[number]
-        key = (number, *[env[x] for x in names])
-        if key not in self._values:
-            try:
-                self._values[key] = function(*key[1:])
-            except (LookupError, ValueError, ZeroDivisionError):
-                raise Mistake from None
-        return self._values[key]
+            found = self._functions[id(e)] = self._function(e, list(free))
+        return found
+
+    def _function(self, e: n.Expr, names: list[str]) -> Callable[..., Value]:
+        if isinstance(e, n.Literal):
+            return lambda: e.value
+        if isinstance(e, n.Var):
+            return lambda x: x
+        if isinstance(e, n.Not):
+            inner = self.function(e.of)
+            return cache(lambda *given: not inner(*given))
+        return cache(self._python.function(e, names))
 
 
 def in_order(found: frozenset[Value]) -> list[Value]:

@@ -237,6 +237,7 @@ def popcount(a: Term) -> Term:
     return Op("popcount", (a,))
 
 
+@lru_cache(1 << 10)
 def bit(a: Term, number: int) -> Term:
     """Whether bit ``number`` is set."""
     return nonzero(band(a, Const(1 << number)))
@@ -288,6 +289,7 @@ def equal(a: Term, b: Term) -> Term:
     return TRUE if a == b else Op("==", (a, b))
 
 
+@lru_cache(1 << 10)
 def less(a: Term, b: Term) -> Term:
     match a, b:
         case Const(x), Const(y):
@@ -314,16 +316,14 @@ def less_equal(a: Term, b: Term) -> Term:
 
 
 # ------------------------------------------------------------------------------------- logic
+@lru_cache(1 << 13)  # each quantifier turns all that is inside it round several times
 def negation(a: Term) -> Term:
     if isinstance(a, Const):
         return FALSE if a.value else TRUE
     if isinstance(a, Test) and a.mask & (a.mask - 1) == 0:
         return Test(a.word, a.mask, a.mask ^ a.value)
-    return _opposite(a) if isinstance(a, Op) else Op("not", (a,))
-
-
-@lru_cache(1 << 12)  # each quantifier turns all that is inside it round several times
-def _opposite(a: Op) -> Term:
+    if not isinstance(a, Op):
+        return Op("not", (a,))
     match a.op:
         case "not":
             return a.args[0]
@@ -339,28 +339,31 @@ def _opposite(a: Op) -> Term:
 
 def both(parts: Iterable[Term]) -> Term:
     """All of these hold. They can be asked in any order: none of them can fail."""
-    work = [part for part in parts if part is not TRUE][::-1]
-    if len(work) < 2 and not (work and isinstance(work[0], Const)):
-        return work[0] if work else TRUE
+    given = tuple([part for part in parts if part is not TRUE])
+    if len(given) < 2 and not (given and type(given[0]) is Const):
+        return given[0] if given else TRUE
+    return _both(given)
+
+
+@lru_cache(1 << 12)  # claims and actions ask much the same
+def _both(parts: tuple[Term, ...]) -> Term:
+    work = list(parts[::-1])
     kept: dict[Term, None] = {}
     tests: dict[Term, tuple[int, int]] = {}
     while work:
         part = work.pop()
-        match part:
-            case Const(0):
+        if type(part) is Test:
+            mask, value = tests.get(part.word, (0, 0))
+            if (value ^ part.value) & mask & part.mask:
                 return FALSE
-            case Const():
-                pass
-            case Op("and", args):
-                work.extend(reversed(args))
-            case Test(word, mask, value):
-                seen_mask, seen_value = tests.get(word, (0, 0))
-                if (seen_value ^ value) & seen_mask & mask:
-                    return FALSE
-                tests[word] = seen_mask | mask, seen_value | value
-            case _:
-                kept[part] = None
-    if any(negation(t) in kept for t in kept):
+            tests[part.word] = mask | part.mask, value | part.value
+        elif type(part) is Op and part.op == "and":
+            work += part.args[::-1]
+        elif type(part) is not Const:
+            kept[part] = None
+        elif not part.value:
+            return FALSE
+    if len(kept) > 1 and not kept.keys().isdisjoint(map(negation, kept)):
         return FALSE
     for part in kept:
         if isinstance(part, Op) and part.op == "or":
@@ -416,6 +419,7 @@ def index(table: Name, at: Term) -> Term:
 
 
 # ------------------------------------------------------------------------------------- text
+@lru_cache(1 << 12)
 def size_of(t: Term) -> int:
     """A measure of the work to compute a term."""
     if type(t) is Op:

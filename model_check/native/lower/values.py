@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
+from math import prod
 from typing import Any
 
 from msgspec import Struct
@@ -53,6 +54,22 @@ class Known(Struct, frozen=True):
         for scan in self.scans:
             number = number * len(scan.domain) + places[scan]
         return self.table[number]
+
+    def over(self, scans: tuple[Scan, ...]) -> Sequence[Value]:
+        """The table for these loops, among which are its own."""
+        if scans == self.scans:
+            return self.table
+        if not self.scans:
+            return self.table * prod([len(s.domain) for s in scans])
+        strides, stride = {}, 1
+        for scan in reversed(self.scans):
+            strides[scan] = stride
+            stride *= len(scan.domain)
+        numbers = [0]
+        for scan in scans:
+            steps = [i * strides.get(scan, 0) for i in range(len(scan.domain))]
+            numbers = [number + step for number in numbers for step in steps]
+        return [self.table[number] for number in numbers]
 
 
 class Computed(Struct, frozen=True):
@@ -113,7 +130,12 @@ def places_of(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
 
 def known(sort: Sort, scans: tuple[Scan, ...], value: Callable[[dict[Scan, int]], Any]) -> Known:
     """The value at every combination of places; without the scans if it is always the same."""
-    table = tuple(value(places) for places in places_of(scans))
-    if all(x == table[0] and type(x) is type(table[0]) for x in table):
+    return tabled(sort, scans, map(value, places_of(scans)))
+
+
+def tabled(sort: Sort, scans: tuple[Scan, ...], values: Iterable[Value]) -> Known:
+    """The same, of the values in the order of a table."""
+    table = tuple(values)
+    if not table or (table.count(table[0]) == len(table) and len(set(map(type, table))) == 1):
         return Known(sort, table[:1])
     return Known(sort, table, scans)

@@ -214,7 +214,7 @@ class Writer:
         """What ``write`` writes, kept apart, where these terms are known to be true."""
         before, before_facts = self.lines, self.facts
         self.lines = []
-        self.assume(*facts)
+        self.facts += facts
         try:
             result = write()
             return self.lines, result
