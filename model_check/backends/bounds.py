@@ -44,7 +44,7 @@ class Bounds:
         for cell in cells.all:
             f = spec.field(cell.field)
             test = self.test(f.sort)
-            if test is not None and f.name != "restarts":
+            if test is not None and f in spec.declared:
                 self._tests.append((cell.number, _remembering(test)))
 
     @cached_property

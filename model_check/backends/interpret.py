@@ -207,17 +207,6 @@ class Interpreter:
 
         return Symmetry(self.spec, self.codec, self.cells)
 
-    # ------------------------------------------------------------------------------ bounds
-    @property
-    def bounded(self) -> bool:
-        """Whether the model bounds the values of states."""
-        return self._bounds.any
-
-    def within_bounds(self, state: State) -> bool:
-        """Whether a state keeps the bounds of the model; a step to one that does not is a mistake,
-        for which :meth:`successors` raises SpecError."""
-        return self._bounds.hold(_cells(state))
-
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[State]:
         return list(self._initial_states)

@@ -247,7 +247,8 @@ class _Replay:
 
     def _show(self, state: Snapshot) -> dict[str, object]:
         shown = dict(self.system.show(state))
-        shown.pop("restarts", None)
+        if self.system.execution.counts_restarts:
+            del shown["restarts"]
         return shown
 
     def _initial(self, found: Found) -> Cti:

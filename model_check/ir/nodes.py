@@ -714,6 +714,12 @@ class Spec(Node):
     refinements: tuple[Refinement, ...]
     doc: str = ""
 
+    @property
+    def declared(self) -> tuple[FieldDecl, ...]:
+        """The fields of the text: all but the counter of restarts, which a model may add."""
+        counted = any(a.added == "restarts" for a in self.actions)
+        return tuple(f for f in self.fields if not counted or f.name != "restarts")
+
     def field(self, name: str) -> FieldDecl:
         return next(f for f in self.fields if f.name == name)
 

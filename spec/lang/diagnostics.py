@@ -346,7 +346,7 @@ class Diagnostic(Enum):
     AUGMENTED = (
         "BP222",
         "the operator `{operator}=` is outside the specification language",
-        "use += and -= on int, += on sequences, |=, &= and -= on frozensets",
+        "use +=, -=, *=, //= and %= on int, += on sequences, |=, &= and -= on frozensets",
     )
     MISSING_RETURN = (
         "BP223",

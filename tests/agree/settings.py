@@ -7,7 +7,15 @@ from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
 from ballotproof.model_check.backends import steps
-from ballotproof.model_check.native.lower import calls, layout, scratch, shapes, write
+from ballotproof.model_check.native.lower import (
+    calls,
+    choice,
+    layout,
+    scratch,
+    sequences,
+    shapes,
+    write,
+)
 from ballotproof.model_check.native.search import room
 from ballotproof.model_check.passes import inline
 
@@ -34,6 +42,9 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.multiple(calls, TABLE_WORDS=8, FEW=1))
         if seed % 11 < 5:
             stack.enter_context(patch.object(scratch, "LONG", seed % 11 // 2))
+        if seed % 4 < 2:
+            stack.enter_context(patch.object(choice, "FEW_ENTRIES", 0))
+            stack.enter_context(patch.object(sequences, "FEW_ROWS", 0))
         if seed % 17 == 3:
             stack.enter_context(patch.object(room, "LONG", 10))
         yield

@@ -51,7 +51,7 @@ x, y = z
 x: int
 x: int = y
 x += 1
-x //= 2
+x >>= 2
 self.a = x
 self.a[x] = y
 self.a[x][y] = z

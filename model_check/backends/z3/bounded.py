@@ -30,9 +30,6 @@ from .unroll import Selected, Unrolling
 
 __all__ = ["BoundedResult", "bounded"]
 
-RESTARTS = "restarts"
-"""The field by which the front end counts restarts; no bound of the model is meant for it."""
-
 
 @dataclass(slots=True)
 class BoundedResult:
@@ -98,9 +95,7 @@ def bounded(
             bad.append((p, unrolling.broken(p)))
         unrolling.constraints()  # for their mistakes
         too_far = [
-            beyond(solver.circuit, bounds, f.sort, unrolling.state[f.name])
-            for f in plain.fields
-            if f.name != RESTARTS
+            beyond(solver.circuit, bounds, f.sort, unrolling.state[f.name]) for f in plain.declared
         ]
         mistake = solver.circuit.any([mistake, unrolling.evaluator.mistaken(), *too_far])
         anything = solver.circuit.any([mistake, *(b for _, b in bad)])

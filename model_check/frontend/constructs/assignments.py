@@ -46,7 +46,9 @@ def annotated(m: Method, node: ast.AnnAssign, scope: Scope) -> list[n.Stmt]:
 def augmented(m: Method, node: ast.AugAssign, scope: Scope) -> list[n.Stmt]:
     """``x += 1`` means ``x = x + 1``."""
     sign = SIGNS[type(node.op)]
-    if not isinstance(node.op, ast.Add | ast.Sub | ast.BitOr | ast.BitAnd):
+    if not isinstance(
+        node.op, ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod | ast.BitOr | ast.BitAnd
+    ):
         raise m.fail(Diagnostic.AUGMENTED, node, operator=sign)
     value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
     if m.is_changing(node.target, scope) and isinstance(node.target, ast.Attribute):
@@ -192,7 +194,8 @@ def _let(
         expect = declared
     if m.pure is None and m.result is None:
         _not_alias(m, value, scope, name)
-    e = expr(m, value, scope)
+    told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is no pair
+    e = expr(m, value, scope, expect if told else None)
     if not m.is_changing(value, scope):
         m.value(e, value)
     if is_set(value, scope):

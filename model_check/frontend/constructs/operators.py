@@ -10,6 +10,7 @@ import ast
 from collections.abc import Callable
 
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, ordered, subsort
@@ -94,11 +95,20 @@ def conditional(m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
         if facts is not None:
             parts.append(stored(m, value, scope.with_narrowed(facts), expect))
     then, orelse = parts[0], parts[-1]  # the same, if the other is never evaluated
-    sort = join(then.sort, orelse.sort)
+    sort = join(then.sort, orelse.sort) or _sequence_of_both(then, orelse)
     if sort is None:
         raise m.fail(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
     return n.If(test, then, orelse, sort, span=m.span(node))
+
+
+def _sequence_of_both(*branches: n.Expr) -> ir.Sort | None:
+    """Displays of different lengths, such as ``()`` and ``(0, 1)``, are sequences."""
+    sort: ir.Sort | None = ir.SeqSort(NEVER)
+    for e in branches:
+        for part in [ir.SeqSort(x.sort) for x in e.items] if isinstance(e, n.Tuple) else [e.sort]:
+            sort = None if sort is None else join(sort, part)
+    return sort
 
 
 # -------------------------------------------------------------------------------- comparisons
@@ -138,16 +148,21 @@ def _order(
     if isinstance(a.sort, ir.SetSort) and isinstance(b.sort, ir.SetSort):
         a, b = m.fixed(a, left_node, SIGNS[type(op)]), m.fixed(b, right_node, SIGNS[type(op)])
         sort = join(a.sort, b.sort)
-        if sort is None or not isinstance(op, ast.LtE | ast.GtE):
+        if sort is None:
             raise m.no_order(node, show_sort(a.sort), show_sort(b.sort))
         a, b = m.coerce(a, sort, left_node), m.coerce(b, sort, right_node)
-        make: Callable[..., n.Expr] = n.Within
+        make: Callable[..., n.Expr] = n.Within if isinstance(op, ast.LtE | ast.GtE) else _proper
     else:
         a, b = present(a), present(b)
         if a.sort != b.sort or not ordered(a.sort):
             raise m.no_order(node, m.shown(a), m.shown(b))
         make = n.Lt if isinstance(op, ast.Lt | ast.Gt) else n.Le
     return make(*((b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)), span=m.span(node))
+
+
+def _proper(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
+    differ = n.Not(n.Eq(a, b, span=span), span=span)
+    return n.And((n.Within(a, b, span=span), differ), span=span)
 
 
 def is_none(e: n.Expr) -> n.Expr:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec
 from ...ir.sorts import (
     BagSort,
@@ -25,10 +26,15 @@ from ...ir.sorts import (
 from .flow import Kinds
 from .patterns import Patterns
 
-__all__ = ["BRIEF", "Bounds", "ELSEWHERE", "OutOfBounds", "observe"]
+__all__ = ["BRIEF", "Bounds", "ELSEWHERE", "LARGEST_INT", "OutOfBounds", "TOO_LARGE", "observe"]
 
 BRIEF = "lines of a function"
 """While there is a bound on these, programs are made to compile quickly rather than to run so."""
+
+LARGEST_INT = (1 << 62) - 1
+"""With either sign. Such an int fits a lane, and the sum of two fits a word."""
+ELSEWHERE = "the interpreter can run it (--engine interpret)"
+TOO_LARGE = f"an int reaches 2**62 or -2**62, which is too large for machine code; {ELSEWHERE}"
 
 
 class Bounds:
@@ -98,15 +104,17 @@ class Bounds:
         return self.room.setdefault(place, 1)
 
     def widen(self, number: int) -> None:
-        """Make more room where a program found too little."""
+        """Make more room where a program found too little. **Errors** Unsupported."""
         which, place = self.keys[number]
         match which:
+            case "size":
+                raise Unsupported(f"{place}: {TOO_LARGE}")
             case "low":
-                self.low[place] = 2 * self.low[place] - 1
+                self.low[place] = -_wider(-self.low[place])
             case "high" if place.startswith("temporary"):  # it mostly holds what some field does
-                self.high[place] = max(2 * self.high[place] + 1, min(63, max(self.high.values())))
+                self.high[place] = max(_wider(self.high[place]), min(63, max(self.high.values())))
             case "high":
-                self.high[place] = 2 * self.high[place] + 1
+                self.high[place] = _wider(self.high[place])
             case "brief":
                 del self.room[place]
             case "pattern":
@@ -148,7 +156,10 @@ class Bounds:
         self.room[place] = max(self.length(place), value)
 
 
-ELSEWHERE = "the interpreter can run it (--engine interpret)"
+def _wider(most: int) -> int:
+    """A bit more; for what has counted far, half as many bits again: it is likely to go on."""
+    more = most.bit_length() // 2 if most >= 255 else 1
+    return max(2 * most + 1, min((most + 1 << more) - 1, LARGEST_INT))
 
 
 class OutOfBounds(Exception):

@@ -43,6 +43,9 @@ from .write import Writer
 
 __all__ = ["are_equal", "chosen", "entry_at", "key_number", "replaced"]
 
+FEW_ENTRIES = 16
+"""Among so many entries of a map, one is found by comparing its key with each."""
+
 
 def are_equal(f: Writer, a: Val, b: Val) -> Term:
     """Whether two values are equal."""
@@ -165,6 +168,8 @@ def entry_at(f: Writer, m: Val, number: Term) -> Val:
     number = f.named(number, 1)
     if (shifted := _shifted_to(f, entries, number)) is not None:
         return shifted
+    if len(entries) > FEW_ENTRIES and (seated := _seated_at(f, entries, number)) is not None:
+        return seated
     made = entries[-1]
     for i in range(len(entries) - 2, -1, -1):
         made = chosen(f, t.equal(number, Const(i)), entries[i], made)
@@ -205,6 +210,38 @@ def _shifted_to(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None
         for x, apart in seats
     )
     return Computed(rows[0].shape, tuple(lanes))
+
+
+def _seated_at(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None:
+    """An entry by tables of where each lies, if all are bits of words."""
+    rows = [x for x in entries if isinstance(x, Computed)]
+    if len(rows) < len(entries) or any(x.shape != rows[0].shape for x in rows):
+        return None
+    shape = rows[0].shape
+    columns = []
+    for k, lane in enumerate(shape.lanes):
+        stored = (t.subtract(x.lanes[k], Const(lane.low)) for x in rows)
+        columns.append([x for x in stored if isinstance(x, t.Bits) and x.width == lane.width])
+        if lane.width and len(columns[-1]) < len(rows):
+            return None
+    lanes: list[Term] = []
+    for lane, column in zip(shape.lanes, columns, strict=True):
+        if not lane.width:
+            lanes.append(Const(lane.low))
+            continue
+        used: dict[Term, int] = {}
+        for x in column:
+            used[x.word] = used.get(x.word, 0) | x.mask
+        starts = {word: 64 * i for i, word in enumerate(used)}
+        table = f.program.table(tuple(starts[x.word] + x.offset for x in column))
+        seat = f.assigned(t.index(table, number))
+        found: Term = Const(0)
+        for word, mask in used.items():
+            here = t.equal(t.band(seat, Const(-64)), Const(starts[word]))
+            found = t.bor(found, t.select(here, t.band(word, Const(mask)), Const(0)))
+        moved = f.assigned(t.shift_right(found, t.band(seat, Const(63))))
+        lanes.append(t.add(t.Bits(moved, 0, lane.width), Const(lane.low)))
+    return Computed(shape, tuple(lanes))
 
 
 def replaced(f: Writer, m: Val, number: Term, v: Val) -> Val:

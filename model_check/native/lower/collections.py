@@ -8,6 +8,7 @@ from ...ir.sorts import BOOL, INT, BagSort, ElementSort, SeqSort, SetSort, Sort,
 from . import terms as t
 from .choice import are_equal
 from .codes import codes_in, is_same
+from .encoding import encode
 from .fit import (
     empty,
     fit,
@@ -32,6 +33,7 @@ from .parts import (
 )
 from .rooms import joined, natural, nothing, shape_of
 from .rounds import most_elements
+from .scratch import is_long, is_part
 from .sequences import cut_out, followed_by, item_at
 from .shapes import (
     IntShape,
@@ -104,6 +106,8 @@ def is_in_known(f: Function, collection: Known, x: Val) -> Term:
     if isinstance(element, ElementSort) and f.codec.size(element) < 63:
         masks = looked_up(f, [sum(1 << i for i in row) for row in rows], collection.scans)
         return t.band(t.shift_right(masks, term_of(f, x)), Const(1))
+    if element == INT and collection.constant:
+        return _in_runs(f.named(term_of(f, x)), *interval_of(x), rows[0])
     found = []
     for y in dict.fromkeys(y for row in rows for y in row):
         here = looked_up(f, [int(y in row) for row in rows], collection.scans)
@@ -111,13 +115,24 @@ def is_in_known(f: Function, collection: Known, x: Val) -> Term:
     return t.either(found)
 
 
+def _in_runs(x: Term, low: int, high: int, numbers: frozenset[int]) -> Term:
+    """Whether an int is among these; two comparisons serve all that are consecutive."""
+    some = {y for y in numbers if low <= y <= high}
+    firsts, lasts = (map(Const, sorted(y for y in some if y + k not in some)) for k in (-1, 1))
+    return t.either(
+        t.equal(x, a) if a == b else t.both((t.less_equal(a, x), t.less_equal(x, b)))
+        for a, b in zip(firsts, lasts, strict=True)
+    )
+
+
 def members_of(f: Function, subset: Val) -> Computed:
     """The members of a subset that only the state tells."""
     assert isinstance(subset.sort, SubsetSort)
     shape = natural(f, SetSort(subset.sort.of))
     assert isinstance(shape, SetShape)
-    masks = tuple(sum(1 << i for i in m) for m in f.codec.members(subset.sort))
-    return Computed(shape, (t.index(f.program.table(masks), term_of(f, subset)),))
+    rows = (encode(shape, frozenset(m), f.codec) for m in f.codec.members(subset.sort))
+    tables = map(f.program.table, zip(*rows, strict=True))
+    return Computed(shape, tuple(t.index(x, term_of(f, subset)) for x in tables))
 
 
 def only(f: Function, e: n.Of) -> Val:
@@ -201,7 +216,9 @@ def is_within(f: Function, e: n.Within) -> Term:
     a, b = fit(f, left, shape), fit(f, right, shape)
     conditions = []
     for (_, x), (_, y) in zip(pieces_of(a), pieces_of(b), strict=True):
-        if isinstance(x.shape, ListShape):
+        if isinstance(x.shape, ListShape) and is_long(x.lanes):
+            conditions.append(is_part(f, x.lanes, y.lanes, len(x.shape.groups)))
+        elif isinstance(x.shape, ListShape):
             for code in codes_in(x.shape, x.lanes):
                 same = t.either(is_same(code, here) for here in codes_in(x.shape, y.lanes))
                 conditions.append(t.either((t.negation(t.nonzero(code[0])), same)))

@@ -20,7 +20,7 @@ from .static import in_order
 from .terms import FALSE, TRUE, Const, Term
 from .values import Computed, Display, Entries, Known, Optional, Product, Scan, Val, known
 
-__all__ = ["UNROLLED", "domain_of", "each_bit", "listing", "loop_over", "scanned"]
+__all__ = ["LONGEST_RANGE", "UNROLLED", "domain_of", "each_bit", "listing", "loop_over", "scanned"]
 
 UNROLLED = 4
 """A scan of at most so many messages is written out."""

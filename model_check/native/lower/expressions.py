@@ -22,6 +22,7 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
+from .bounds import LARGEST_INT
 from .calls import called
 from .choice import are_equal, chosen, entry_at, key_number, replaced
 from .collections import (
@@ -44,6 +45,7 @@ from .parts import (
     integer,
     interval_of,
     is_record,
+    need_size,
     option_of,
     parts_of,
     term_of,
@@ -126,9 +128,9 @@ class Body(Function):
             case n.Eq():
                 return truth_of(are_equal(self, self.value(e.left), self.value(e.right)))
             case n.Lt():
-                return truth_of(t.less(self.scalar(e.left), self.scalar(e.right)))
+                return truth_of(t.less(*compared(self, e)))
             case n.Le():
-                return truth_of(t.less_equal(self.scalar(e.left), self.scalar(e.right)))
+                return truth_of(t.less_equal(*compared(self, e)))
             case n.Add() | n.Sub() | n.Mul() | n.Min() | n.Max():
                 return arithmetic(self, e)
             case n.Div() | n.Mod():
@@ -302,10 +304,24 @@ def conditional(f: Function, e: n.If) -> Val:
     return chosen(f, test, then, orelse)
 
 
+def compared(f: Function, e: n.Lt | n.Le) -> list[Term]:
+    """Both sides. One may be a constant of any size, such as stands for no limit."""
+    sides: list[Term] = []
+    beyond = False
+    for v in map(f.value, (e.left, e.right)):
+        if not beyond and isinstance(v, Known) and v.constant and abs(v.value) > LARGEST_INT:
+            beyond = True
+            sides.append(Const(LARGEST_INT + 1 if v.value > 0 else -LARGEST_INT - 1))
+        else:
+            sides.append(f.named(term_of(f, v)))
+    return sides
+
+
 def arithmetic(f: Function, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
     left, right = f.value(e.left), f.value(e.right)
     (a, b), (c, d) = interval_of(left), interval_of(right)
     x, y = f.named(term_of(f, left)), f.named(term_of(f, right))
+    f.span = e.span
     match e:
         case n.Add():
             return integer(f, t.add(x, y), a + c, b + d)
@@ -313,6 +329,10 @@ def arithmetic(f: Function, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
             return integer(f, t.subtract(x, y), a - d, b - c)
         case n.Mul():
             corners = (a * c, a * d, b * c, b * d)
+            if max(map(abs, corners)) >> 63:
+                p, q = (t.maximum(k, t.subtract(Const(0), k)) for k in (x, y))
+                most = t.quotient(Const(LARGEST_INT), t.maximum(q, Const(1)))
+                need_size(f, t.less_equal(p, most))
             return integer(f, t.multiply(x, y), min(corners), max(corners))
         case _:
             pass

@@ -11,7 +11,7 @@ from ...ir.sorts import BOOL, INT, OptionSort, SeqSort
 from ...ir.walk import loop_of
 from . import terms as t
 from .choice import chosen
-from .domains import UNROLLED, domain_of, each_bit, listing, loop_over, scanned
+from .domains import LONGEST_RANGE, UNROLLED, domain_of, each_bit, listing, loop_over, scanned
 from .fit import empty, fit
 from .function import Env, Function
 from .parts import integer, interval_of, looked_up, option_of, pieces_of, term_of, unlaned
@@ -280,6 +280,7 @@ def total(f: Function, e: n.Fold) -> Val:
         a, b = interval_of(v)
         low, high = low + min(0, a) * f.repeats, high + max(0, b) * f.repeats
         f.line(f"{sum_.text} = {t.show(t.add(sum_, term_of(f, v)))}")
+        integer(f, sum_, low, high)  # stops before the next one can overflow
 
     before, f.repeats = f.repeats, 1
     each_binding(f, e.generators, e.body, visit)
@@ -364,6 +365,9 @@ def range_value(f: Function, e: n.Range) -> Val:
     assert isinstance(e.sort, SeqSort)
     (a, _), (_, d) = interval_of(low), interval_of(high)
     shape = SeqShape(e.sort, IntShape(min(0, a), max(0, d)), max(0, d - a))
+    if shape.room > LONGEST_RANGE:  # large ends are mostly close to each other
+        place = "temporary range"
+        shape = replace(shape, room=16 * f.layout.bounds.length(place), place=place)
     return collect_sequence(f, range_of(e), shape)
 
 

@@ -104,11 +104,6 @@ class Layout:
         for name, shape in self.fields.items():
             placed = []
             for lane in shape.lanes:
-                if lane.width > WORD_BITS:
-                    raise Unsupported(
-                        f"{self.spec.field(name).span}: a value of `{name}` has parts of "
-                        f"{lane.width} bits; {ELSEWHERE}"
-                    )
                 word = next((i for i, room in enumerate(free) if room >= lane.width), len(free))
                 if word == len(free):
                     free.append(WORD_BITS)

@@ -19,6 +19,7 @@ from ...ir.sorts import (
     TupleSort,
 )
 from . import terms as t
+from .bounds import LARGEST_INT
 from .shapes import (
     IntShape,
     ListShape,
@@ -43,6 +44,7 @@ __all__ = [
     "interval_of",
     "is_record",
     "looked_up",
+    "need_size",
     "option_of",
     "parts_of",
     "pieces_of",
@@ -52,8 +54,6 @@ __all__ = [
     "truth_of",
     "unlaned",
 ]
-
-LARGEST_INT = 1 << 60
 
 LARGEST_TABLE = 1 << 14
 
@@ -83,7 +83,11 @@ def term_of(f: Writer, v: Val) -> Term:
     """The one number of a bool, int, element, subset or member of an enumeration."""
     match v:
         case Known():
-            return looked_up(f, list(map(int, v.table)), v.scans)
+            numbers = list(map(int, v.table))
+            if max(map(abs, numbers)) > LARGEST_INT:
+                need_size(f, looked_up(f, [int(x == _cut(x)) for x in numbers], v.scans))
+                numbers = list(map(_cut, numbers))
+            return looked_up(f, numbers, v.scans)
         case Computed():
             (lane,) = v.lanes
             return lane
@@ -106,7 +110,7 @@ def interval_of(v: Val) -> tuple[int, int]:
     """Between which numbers a scalar lies."""
     match v:
         case Known():
-            return min(map(int, v.table)), max(map(int, v.table))
+            return _cut(int(min(v.table))), _cut(int(max(v.table)))
         case Computed(IntShape(low, high)):
             return low, high
         case Computed(ScalarShape(_, size)):
@@ -117,11 +121,25 @@ def interval_of(v: Val) -> tuple[int, int]:
 
 
 def integer(f: Writer, term: Term, low: int, high: int) -> Val:
+    """An int that has not overflowed its word, and is known to lie between two numbers."""
     if isinstance(term, Const):
         return Known(IntSort(), (term.value,))
     if low < -LARGEST_INT or high > LARGEST_INT:
-        raise f.unsupported(f"an int of up to {max(-low, high)} can arise")
-    return Computed(IntShape(min(low, 0), max(high, 0)), (term,))
+        term = f.assigned(term)
+        above, below = Const(LARGEST_INT), Const(-LARGEST_INT)
+        need_size(f, t.both((t.less_equal(below, term), t.less_equal(term, above))))
+    return Computed(IntShape(_cut(min(low, 0)), _cut(max(high, 0))), (term,))
+
+
+def need_size(f: Writer, fits: Term) -> None:
+    """The search stops for good, naming the place, unless an int is small enough."""
+    facts = f.facts
+    f.need(fits, -2 - f.program.bounds.number("size", str(f.span)))
+    f.facts = facts  # a sum is asked again when it has changed
+
+
+def _cut(x: int) -> int:
+    return max(-LARGEST_INT, min(x, LARGEST_INT))
 
 
 def option_of(f: Writer, v: Val) -> tuple[Term, Val | None]:

@@ -15,7 +15,7 @@ from .codes import Code, is_below, is_same
 from .terms import Const, Name, Term
 from .write import Lines, Writer, written
 
-__all__ = ["Area", "is_long"]
+__all__ = ["Area", "is_long", "is_part"]
 
 LONG = 12
 """A value of more lanes is kept in an area while a loop changes it."""
@@ -73,6 +73,13 @@ class Area:
         return fitted
 
 
+def is_part(f: Writer, some: Sequence[Term], whole: Sequence[Term], words: int) -> Term:
+    """Whether all codes of one list are in another, by one pass through both."""
+    given, answer = (Area.holding(f, some), Area.holding(f, whole)), f.fresh("b")
+    f.line(f"{answer.text} = {_call(f, f'area_part_{words}', _passing(words), *given)}")
+    return answer
+
+
 def _trimmed(lanes: Sequence[Term]) -> tuple[Term, ...]:
     end = len(lanes)
     while end and lanes[end - 1] == ZERO:
@@ -119,4 +126,13 @@ def _inserting(words: int) -> tuple[str, Lines]:
         f"if ld(tmp, end - {words}):", ["return 0"],
         "while c0:", [*exchange, f"p = p + {words}"],
         "return 1",
+    ]  # fmt: skip
+
+
+def _passing(words: int) -> tuple[str, Lines]:
+    mine, other = (tuple(Name(f"ld(tmp, {p} + {k})") for k in range(words)) for p in "pq")
+    return "p, q, tmp", [
+        "while ld(tmp, p) and ld(tmp, q):",
+        [f"if {t.show(is_same(mine, other))}:", [f"p = p + {words}"], f"q = q + {words}"],
+        "return ld(tmp, p) == 0",
     ]  # fmt: skip

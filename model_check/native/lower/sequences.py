@@ -20,6 +20,7 @@ from .write import Writer
 __all__ = ["code_at", "cut_out", "followed_by", "item_at", "of_codes"]
 
 ZERO = Const(0)
+FEW_ROWS = 4
 
 
 def code_at(f: Writer, v: Computed, i: Term) -> Code:
@@ -62,7 +63,7 @@ def cut_out(f: Writer, v: Computed, low: Term, high: Term) -> Computed:
     for bits, column in _columns(v):
         by = t.multiply(place, Const(bits))
         back = t.subtract(Const(shape.in_a_row * bits), by)
-        moved = [f.named(_word(column, t.add(row, Const(k)))) for k in range(shape.rows)]
+        moved = list(map(f.named, _slid(f, column, row, shape.rows, 1)))
         made = []
         for k, (word, above) in enumerate(zip(moved, (*moved[1:], ZERO), strict=True)):
             whole = t.bor(t.shift_right(word, by), t.shift_left(_lowest(above, by), back))
@@ -89,8 +90,8 @@ def followed_by(f: Writer, a: Computed, b: Computed, shape: SeqShape) -> Compute
                 f.named(t.bor(t.shift_left(_lowest(word, back), by), t.shift_right(below, back)))
                 for word, below in zip((*words, ZERO), (ZERO, *words), strict=True)
             ]
-        rows = map(Const, range(shape.rows))
-        columns.append([t.bor(_word(first, k), _word(moved, t.subtract(k, row))) for k in rows])
+        behind = _slid(f, moved, row, shape.rows, -1)
+        columns.append([t.bor(_word(first, Const(k)), x) for k, x in enumerate(behind)])
     return _of_columns(shape, t.add(a.lanes[0], b.lanes[0]), columns)
 
 
@@ -115,6 +116,21 @@ def _seat(f: Writer, shape: SeqShape, i: Term) -> tuple[Term, Term]:
         return ZERO, i
     each = Const(shape.in_a_row)
     return f.named(t.quotient(i, each), 0), f.named(t.remainder(i, each), 0)
+
+
+def _slid(f: Writer, column: Sequence[Term], by: Term, rows: int, way: int) -> list[Term]:
+    """So many rows, of which number k is row ``k + way * by`` of a column. A long one moves once
+    for each bit of ``by``, which is from 0 to ``rows``."""
+    if len(column) <= FEW_ROWS or isinstance(by, Const):
+        step = t.add if way > 0 else t.subtract
+        return [_word(column, step(Const(k), by)) for k in range(rows)]
+    for bit in range(rows.bit_length()):
+        moves, far = t.bit(by, bit), way << bit
+        column = [
+            f.named(t.select(moves, _word(column, Const(k + far)), _word(column, Const(k))), 0)
+            for k in range(rows)
+        ]
+    return list(column)
 
 
 def _word(column: Sequence[Term], row: Term) -> Term:

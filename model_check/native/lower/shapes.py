@@ -26,7 +26,7 @@ from functools import cached_property
 from typing import ClassVar
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError
+from ....spec.lang.errors import InternalError, Unsupported
 from ...backends.codec import Value
 from ...ir.sorts import (
     INT,
@@ -40,6 +40,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
+from .bounds import LARGEST_INT, TOO_LARGE
 
 __all__ = [
     "IntShape",
@@ -93,6 +94,10 @@ class IntShape:
     high: int
     place: str | None = None
     sort: Sort = INT
+
+    def __post_init__(self) -> None:
+        if self.high > LARGEST_INT or self.low < -LARGEST_INT:
+            raise Unsupported(TOO_LARGE)
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:

@@ -28,6 +28,7 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
 from ...explore.claims import Claims
 from ...passes.close import close
+from ...passes.confine import confine
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
@@ -134,7 +135,8 @@ class Programs:
         if found is not None:
             return self._source(msgspec.json.decode(found, type=Entry), bounds)
         source = made_program(self._system, claims, bounds, symmetry, mark=mark)
-        self._kept.put(name, msgspec.json.encode(_entry(source)))
+        if all(which != "size" for which, _ in bounds.keys):  # these name lines, which may move
+            self._kept.put(name, msgspec.json.encode(_entry(source)))
         return source
 
     def _source(self, entry: Entry, bounds: Bounds) -> Source:
@@ -250,7 +252,7 @@ def made_program(
     from .kernel import program  # noqa: PLC0415  # only when one is made
 
     return program(
-        close(system.inlined),
+        close(confine(system.inlined, system.model)),
         system.codec,
         bounds,
         selected_of(claims),

@@ -23,7 +23,6 @@ from typing import Any, BinaryIO
 
 import msgspec
 
-from ....spec.lang.errors import Unsupported
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
 from ...explore.claims import Claims
@@ -181,11 +180,6 @@ class Clustered(Native):
         checked: bool = False,
         spread: Spread,
     ) -> None:
-        if system.bounded:
-            raise Unsupported(
-                "the model bounds lengths or integers, which is asked of every new state and would "
-                "bring each of them here; leave out --cluster"
-            )
         super().__init__(
             system,
             claims,

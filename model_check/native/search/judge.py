@@ -105,21 +105,6 @@ class Judge:
         for shard in self.stored.shards:
             shard.meta[Meta.PENDING] = left
 
-    def keep_bounds(self) -> None:
-        """Ask the states just found whether they lie within the bounds of the model, of which the
-        program knows nothing. **Errors** SpecError."""
-        if not self.system.bounded:
-            return
-        level = len(self.stored.starts) - 1
-        for at, (shard, start) in enumerate(
-            zip(self.stored.shards, self.stored.starts[-1], strict=True)
-        ):
-            for i in range(shard.count - start):
-                if not self.system.within_bounds(self.stored.state(shard, start + i)):
-                    before = self.stored.behaviour_to(level, i * len(self.stored.shards) + at)[:-1]
-                    self.here = partial(path_of, self.system, before)
-                    self.system.successors(before[-1])
-
     def confirm(self, shard: Shard, status: Status) -> None:
         """Find the fault that a shard has stopped for, which ends the search. **Errors** SpecError;
         InternalError if there is none."""

@@ -192,7 +192,6 @@ class Native(Search):
                 self._ended(*ended)
         self._settle()
         rounds.account(self.result, self.shards, self._inside)
-        self.judge.keep_bounds()
         result.depth = len(result.levels)
         return sum(s.inside for s in self.shards) > inside
 

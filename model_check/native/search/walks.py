@@ -15,7 +15,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ....spec.lang.errors import InternalError, SpecError, Unsupported
+from ....spec.lang.errors import InternalError, SpecError
 from ...backends.interpret import Interpreter
 from ...explore.claims import Claims, Kind
 from ...explore.search import (
@@ -82,11 +82,6 @@ def native_walks(
     **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
     this engine cannot do.
     """
-    if system.bounded:
-        raise Unsupported(
-            "the model bounds lengths or integers, which this engine does not ask of every step of "
-            "a walk; the interpreter can (--engine interpret)"
-        )
     bounds = Bounds(kinds_of(system.inlined))
     sample(system, bounds)
     bounds.level()
