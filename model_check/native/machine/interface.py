@@ -9,6 +9,7 @@ __all__ = [
     "BUCKET",
     "EXPORTED",
     "LOOPS",
+    "MOST_PARITIES",
     "NEVER",
     "SORTED_BITS",
     "FIRST",
@@ -44,6 +45,8 @@ BUCKET = 12
 """States in eight words of the table."""
 SORTED_BITS = 16
 """By so many bits of its keys a level is sorted."""
+MOST_PARITIES = 6
+"""Of bits of a key, each of which halves the shards that it may belong to."""
 APART = 16
 """Words between what two threads write, so that their processors share no line of a cache."""
 
@@ -92,8 +95,9 @@ class Meta(IntEnum):
     BEFORE = 22  # states of the next level that are on disk
     STRUCKS = 23  # candidates that were struck out
     ROW = 24  # whose boxes to fill, of those that shards share
-    HOMED = 25  # whether only some bits of a key decide its shard
+    HOMED = 25  # whether only some bits of a key are hashed for its shard
     RANK = 26  # that of all successors, see .rank; 0 if it may be any; -1 once one had another
     COMING = 27  # what has stopped a group of states: a status
     FULLEST = 28  # records in the fullest box
-    WITNESS = 29  # numbers of states in which something pending was seen
+    PARITIES = 29  # how many decide the shard of a key
+    WITNESS = 30  # numbers of states in which something pending was seen

@@ -2,7 +2,7 @@
 
 One action is taken in all states of the group before the next one is. So the processor foresees
 which code comes next, and has it at hand. New successors are then put in the order of their states,
-which makes the size of a group a matter of speed alone. A group in which something goes wrong, or
+so within a shard the size of a group changes speed alone. A group in which something goes wrong, or
 which has too many successors, is tried again at half its size, down to one state.
 
 Scratch memory has, for each state of the group, its words (OLDS), its place in the level (PLACES),
@@ -50,6 +50,9 @@ def constants(
         "MOVES": scratch(crowd),
         "ORDER": scratch(crowd),
         "MADE": scratch(crowd * record),
+        "AWAY": scratch(crowd * record),
+        "OWNERS": scratch(crowd),
+        "LEAVING": scratch(1),
         "OUT": scratch((crowd + successors) * words),
     }
 
@@ -60,12 +63,21 @@ def in_columns(words: int) -> str:
 
 
 EXPANSION = '''
+def group_end(src_par, start, i, end, group):
+    """The position after so many more states that lie within the constraint."""
+    while CONSTRAINED and group and i < end:
+        group = group - (ld32(src_par, start + i) >= 0)
+        i = i + 1
+    return min(i + group, end)
+
 def grouped(src, src_par, meta, i, stop, tmp):
     """Unpack the states at these positions that lie within the constraint; how many."""
     start = ld(meta, FROM)
     n = 0
     while i < stop:
-        prefetch(src, (start + i + GROUP) * WIDTH >> 3)
+        prefetch(src, (start + i + 2 * GROUP) * WIDTH >> 3)
+        if CONSTRAINED:
+            prefetch(src_par, start + i + 4 * GROUP >> 1)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
         if ABREAST:
@@ -139,9 +151,12 @@ def represented(t, y, tmp):
     return canonical(tmp, t, tmp)
 
 def recorded(a, moves, m, tab, meta, tmp):
-    """Judge the steps that are listed, and make records of them from number m on; their end."""
+    """Judge the steps that are listed, and make records of them from number m on; their end.
+    Those of other shards go to AWAY, and never touch the table of this one."""
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
+    shards = ld(meta, SHARDS)
+    halved = TUNED and shards == 2 and ld(meta, PARITIES)
     if SYMMETRIC:
         presort(moves, tmp)
     y = 0
@@ -169,23 +184,35 @@ def recorded(a, moves, m, tab, meta, tmp):
         k = MADE + m * R
         pack(tmp, t, tmp, k)
         h = hash_record(tmp, k, tmp)
-        prefetch(tab, 8 * place(h, size))
         sto(tmp, k + HASH, h)
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
+        y = y + 1
+        if shards > 1:
+            if halved:
+                owner = parity(tmp, k, HOME + HASH, tmp)
+            else:
+                owner = owner_of(tmp, k, h, shards, meta, tmp)
+            if owner != ld(meta, SHARD):
+                x = ld(tmp, LEAVING)
+                send(tmp, k, tmp, AWAY + x * R)
+                sto(tmp, OWNERS + x, owner)
+                sto(tmp, LEAVING, x + 1)
+                continue
+        prefetch(tab, 8 * place(h, size))
         sto(tmp, ORDER + m, j)
         m = m + 1
-        y = y + 1
     return m
 
 def expanded(n, tab, meta, cnt, tmp):
     """Make the records of a group; how many. COMING says what has stopped it."""
     sto(meta, COMING, IS_EDGE)
     sto(tmp, ENABLED, 0)
+    sto(tmp, LEAVING, 0)
     m = 0
     a = 0
     while a < NA:
         moves = listed(a, n, cnt, tmp)
-        if moves < 0 or m + moves > CROWD:
+        if moves < 0 or m + ld(tmp, LEAVING) + moves > CROWD:
             return stopped(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
             m = recorded(a, moves, m, tab, meta, tmp)
@@ -225,33 +252,22 @@ def ordered(n, left, tmp):
         x = x + 1
     return 0
 
-def routed(left, box, sent, meta, tmp):
-    """Move those of the records in TURNS that belong to other shards into their boxes; how many
-    stay. What this shard has known needs no owner."""
+def routed(box, sent, meta, tmp):
+    """Move the records that belong to other shards into their boxes."""
     shards = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
-    mine = 0
-    x = 0
-    while x < left:
-        k = ld(tmp, TURNS + x)
-        owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
-        sto(tmp, TURNS + mine, k)
-        sto(tmp, AGAIN + x - mine, k | owner << 32)
-        mine = mine + (owner == me)
-        x = x + 1
     row = ld(meta, ROW)
+    fullest = ld(meta, FULLEST)
     x = 0
-    while x < left - mine:
-        owner = ld(tmp, AGAIN + x) >> 32
+    while x < ld(tmp, LEAVING):
+        owner = ld(tmp, OWNERS + x)
         n = ld(sent, row * (shards + APART) + owner)
         k = ((row * shards + owner) * ld(meta, BOX) + n) * R
-        prefetch(box, k + 32)
-        send(tmp, ld(tmp, AGAIN + x) & NUMBER, box, k)
-        sto(tmp, (ld(tmp, AGAIN + x) & NUMBER) + HASH, 0)
+        prefetch(box, k + 128)
+        send(tmp, AWAY + x * R, box, k)
         sto(sent, row * (shards + APART) + owner, n + 1)
-        sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
+        fullest = max(fullest, n + 1)
         x = x + 1
-    return mine
+    return sto(meta, FULLEST, fullest)
 
 def copy_counts(cnt, first, to):
     a = 0
@@ -272,23 +288,23 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
         if ld(meta, COUNT) + CROWD > ld(meta, ROOM) or ld(meta, FULLEST) + CROWD > ld(meta, BOX):
             return IS_GROW
         copy_counts(cnt, 0, 3 * NA)
-        stop = min(i + group, end)
+        stop = group_end(src_par, ld(meta, FROM), i, end, group)
         n = grouped(src, src_par, meta, i, stop, tmp)
         m = expanded(n, tab, meta, cnt, tmp)
         if ld(meta, RANK) < 0:
             copy_counts(cnt, 3 * NA, 0)
             return IS_GROW
         status = ld(meta, COMING)
-        if status != IS_EDGE and stop - i > 1:
+        if status != IS_EDGE and n > 1:
             copy_counts(cnt, 3 * NA, 0)
-            group = stop - i >> 1
+            group = n >> 1
             status = IS_EDGE
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
+        if status == IS_EDGE:
+            routed(box, sent, meta, tmp)
         left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
         ordered(n, left, tmp)
-        if ld(meta, SHARDS) > 1:
-            left = routed(left, box, sent, meta, tmp)
         r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r

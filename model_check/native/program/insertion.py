@@ -268,8 +268,7 @@ def one_by_one(par, meta, cnt, rec, news, tmp):
 
 def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
     """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
-    the table may name states that are not counted. DOUBTFUL lists the same records in any order,
-    and perhaps others, with 0 for a hash."""
+    the table may name states that are not counted. DOUBTFUL lists the same records in any order."""
     news = entered(st, par, act, tab, meta, rec, left, more, tmp)
     settled = ld(meta, SETTLED)
     status = IS_EDGE
@@ -300,6 +299,7 @@ def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
         x = first
         while x < first + records:
             prefetch(tab, 8 * place(ld(rec, x * R + HASH), size))
+            prefetch(rec, (x + 32) * R)
             send(rec, x * R, tmp, TAKEN + (x - first) * R)
             x = x + 1
         left = doubtful(st, par, act, tab, meta, tmp, TAKEN, records, more, tmp)

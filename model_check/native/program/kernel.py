@@ -28,13 +28,13 @@ from ..lower.layout import Layout
 from ..lower.lower import Lowering
 from ..lower.packing import Packing
 from ..lower.write import Program, Written
-from ..machine.interface import APART, BUCKET, NEVER, Meta, Status
+from ..machine.interface import APART, BUCKET, MOST_PARITIES, NEVER, Meta, Status
 from . import expansion, frozen, memo
 from .expansion import EXPANSION
 from .external import EXTERNAL
 from .insertion import INSERTION, JUDGING, WHOLE
 from .rank import counted_bits, ranking
-from .sorting import most_tested, sorting
+from .sorting import SHORT_KEY, most_tested, sorting
 from .source import Source
 from .table import TABLE
 from .walking import WALKING, Walk
@@ -146,7 +146,7 @@ class _Builder:
             record += 2
         sizes = words, record, successors, batch * successors
         counted = counted_bits(self.spec, self.layout)
-        if counted and factors is None and not self.walks:
+        if (counted or packing.size <= SHORT_KEY) and factors is None and not self.walks:
             tested = most_tested((a.text for a in acts), self.remembered, packing)
             self.whole.append(sorting(tested))
         if not self.walks:
@@ -170,7 +170,7 @@ class _Builder:
             "OLD": self.out.scratch(words),
             "NEW": self.out.scratch(words),
             "KEY": self.out.scratch(packing.words),
-            "HOME": self.out.scratch(packing.words),
+            "HOME": self.out.scratch(packing.words * (1 + MOST_PARITIES)),
             "HASHES": self.out.scratch(AHEAD),
             "NUMBERS": self.out.scratch(AHEAD),
             **({} if self.walks else expansion.constants(self.out.scratch, *sizes)),
@@ -206,6 +206,7 @@ class _Builder:
             factors,
             self.mark,
             counted,
+            memo.in_key(self.remembered, packing),
         )
 
     # -------------------------------------------------------------------------- the model
@@ -376,6 +377,7 @@ class _Builder:
             f"        h = mixed(h ^ ld(q, j + {k}) & ld(tmp, HOME + {k}))"
             for k in range(packing.words)
         )
+        odd = " ^ ".join(f"ld(q, j + {k}) & ld(tmp, at + {k})" for k in range(packing.words))
         search = BASICS + TABLE + JUDGING
         if self.walks:
             search += WHOLE + WALKING
@@ -385,6 +387,7 @@ class _Builder:
             search += WHOLE + frozen.text(packing.size) + INSERTION + EXPANSION + EXTERNAL
         return (
             search.replace("@HOME@", home)
+            .replace("@ODD@", odd)
             .replace("@MIX@", mix)
             .replace("@STEPPING@", str(int(stepping)))
             .replace("@STILL@", str(int(stepping and still)))
@@ -406,13 +409,21 @@ def copy(p, i, q, j):
 def send(p, i, q, j):
     return transfer(p, i, q, j, R)
 
+def parity(q, j, at, tmp):
+    return popcount(@ODD@) & 1
+
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
+    low = 0
+    i = 0
+    while i < ld(meta, PARITIES):
+        i = i + 1
+        low = 2 * low + parity(q, j, HOME + i * HASH, tmp)
     if ld(meta, HOMED):
         h = 0
 @HOME@
         h = lshr(mixed(h), 32)
-    return (lshr(h, 8) & 16777215) * shards >> 24
+    return (lshr(h, 8) & 16777215) * (shards >> i) >> 24 << i | low
 
 def home(tmp, k, bits):
     """Say which bits of a word of a key decide."""

@@ -10,9 +10,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from ..lower.packing import Packing
 from ..lower.write import Program, Written
 
-__all__ = ["bits_read", "narrow", "remembering"]
+__all__ = ["bits_read", "in_key", "narrow", "remembering"]
 
 PLACES_BITS = 12
 MOST_WORDS = 4
@@ -79,6 +80,12 @@ def remembering(program: Program, read: Read, asks: list[str]) -> list[str]:
         *("    " + line for line in asks),
         *(f"        sto(tmp, p + {i}, k{i})" for i in range(len(key))),
     ]
+
+
+def in_key(read: Read, packing: Packing) -> int:
+    """The bits of a state that are read, as those of its key."""
+    loads = (f"ld(st, s + {w})" if w else "ld(st, s)" for w in range(len(packing.masks)))
+    return int.from_bytes(packing.pack([read.get(x, 0) for x in loads]), "little")
 
 
 def _bits(masks: Iterable[int]) -> int:

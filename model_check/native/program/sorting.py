@@ -2,8 +2,8 @@
 
 States that agree in these bits take the same ways through the code, ask claims the same questions,
 and have successors in common. Expanded together, they find what they need in the processor's
-caches. Any bits are correct. Sorting gives states other numbers, so it is for levels that have left
-the table (:mod:`.rank`).
+caches. Any bits are correct. Sorting gives states other numbers, so the table has to be told,
+unless the level has left it (:mod:`.rank`).
 """
 
 from __future__ import annotations
@@ -16,7 +16,10 @@ from ..lower.packing import Packing
 from ..machine.interface import SORTED_BITS
 from .memo import Read
 
-__all__ = ["most_tested", "sorting"]
+__all__ = ["SHORT_KEY", "most_tested", "sorting"]
+
+SHORT_KEY = 16
+"""Keys of more bytes are not sorted while they are in the table."""
 
 GUARD = re.compile(r"^ +if .*", re.MULTILINE)
 TESTED = re.compile(r"\bw(\d+)(?: >> (\d+)\))? & (\d\w*)")
@@ -58,8 +61,34 @@ def brought_back(p, first, end):
         b = b + 8
     return 0
 
-def sort(st, par, first, end, bins, tmp):
-    """Sort the last states, by way of the room behind them. bins has a 0 for each digit."""
+def renumbered(st, numbers, first, end, tab, size, tmp):
+    x = first
+    while x < end + AHEAD:
+        at = HASHES + (x & AHEAD - 1)
+        if x - AHEAD >= first:
+            renumber(tab, size, ld(tmp, at), x - AHEAD, ld32(numbers, x - AHEAD))
+        if x < end:
+            sto(tmp, at, hash_stored(st, x, tmp))
+            prefetch(tab, 8 * place(ld(tmp, at), size))
+        x = x + 1
+    return 0
+
+def renumber(tab, size, h, old, new):
+    """It may come upon a state with the same eight bits that has just got the old number. The two
+    then change places, and both are still found: all buckets between them are full."""
+    b = place(h, size)
+    while 1:
+        m = alike(tab, b, h)
+        while m:
+            if ld32(tab, 16 * b + 4 + ctz(m)) == old:
+                return sto32(tab, 16 * b + 4 + ctz(m), new)
+            m = m & m - 1
+        b = b + 1 if b + 1 < size else 0
+    return 0
+
+def sort(st, par, first, end, bins, tab, size, tmp):
+    """Sort the last states, by way of the room behind them. bins has a 0 for each digit. The size
+    of the table is given as 0 if they are not in it."""
     n = first
     while n < end:
         d = digit(st, n)
@@ -87,7 +116,10 @@ def sort(st, par, first, end, bins, tmp):
                 b = b + 8
             stu(st, (end + at + 1) * STRIDE - 8, ldu(st, (n + 1) * STRIDE - 8))
         sto32(par, end + at, ld32(par, n))
+        sto32(par, n, first + at)
         n = n + 1
+    if size:
+        renumbered(st, par, first, end, tab, size, tmp)
     brought_back(st, first * STRIDE, end * STRIDE)
     return brought_back(par, 4 * first, 4 * end)
 '''

@@ -37,6 +37,8 @@ class Source:
     """Bytes of each, then."""
     counted: tuple[int, ...] = ()
     """The bits of each word that make the rank of a state (:mod:`.rank`), if it has one."""
+    remembered: int = 0
+    """The bits of a key by which claims are remembered (:mod:`.memo`)."""
 
     @property
     def stride(self) -> int:

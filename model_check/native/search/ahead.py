@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from ..machine.interface import Meta
 from ..program.rank import rank_of
+from ..program.sorting import SHORT_KEY
 from .checkpoint import Archive
 from .store import Shard, to_come
 from .team import Team
@@ -16,6 +17,8 @@ WIDE = 10_000
 """A level of fewer states in each shard is not worth preparing for."""
 SORTED = 150_000
 """Nor one of fewer in all worth sorting."""
+RENUMBERED = 5
+"""So many steps from each state pay for changing its number in the table."""
 HORIZON = 10
 """So many levels can be foretold from the last three."""
 
@@ -42,6 +45,15 @@ def is_large(levels: Sequence[int], most: int | None, states: int) -> bool:
     if 4 * found >= states and found * forecast(levels, most) >= 8 * states:
         return True
     return found >= states * (2 if max(levels, default=0) > sum(levels[-1:]) else 1)
+
+
+def _worth_renumbering(shards: Sequence[Shard]) -> bool:
+    """Sorting costs by the byte of a state, and gains by the step."""
+    source = shards[0].source
+    if source.stride > SHORT_KEY or any(s.base or s.past for s in shards):
+        return False
+    steps = sum(s.counts[i] for s in shards for i in range(source.actions))
+    return steps >= (RENUMBERED + source.stride / 2) * sum(s.first for s in shards)
 
 
 def _highest(shard: Shard) -> int:
@@ -72,14 +84,15 @@ class Ahead:
             for shard in shards:
                 shard.meta[Meta.RANK] = self._rank
         share, large = spare // len(shards), sum(s.size for s in shards) >= SORTED
+        worth = large and (proven or _worth_renumbering(shards))
 
         def ready(shard: Shard) -> None:
             if proven:
                 shard.sweep()
-                written = archive is not None and archive.written(shard.number) > shard.first
-                fits = 2 * shard.size * (shard.source.stride + 4) <= share
-                if large and fits and not written and shard.marks is None:
-                    shard.sort()
+            written = archive is not None and archive.written(shard.number) > shard.first
+            fits = 2 * shard.size * (shard.source.stride + 4) <= share
+            if worth and fits and not written and shard.marks is None:
+                shard.sort()
             shard.grown(shard.used() + share // 2, early=True)
 
         if max(s.size for s in shards) >= WIDE:

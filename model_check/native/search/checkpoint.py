@@ -89,7 +89,7 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     """The words of states in which something was seen for the first time."""
     deadlock: bool
     home: str = "0"
-    """The bits of a key that decide its shard, in hexadecimal; 0 for all."""
+    """The bits of a key that decide its shard, in hexadecimal (:mod:`.home`)."""
 
 
 class Signed(msgspec.Struct, frozen=True):

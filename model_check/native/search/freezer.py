@@ -31,19 +31,23 @@ class Freezer:
         """How much less they take than they did."""
         return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
 
-    def freeze(self, keys: Any, parents: Any, end: int, shards: int) -> None:
-        """Freeze the states before this one, if it is worth it."""
-        code, size = self._code, self._size
-        end -= end % BLOCK
-        if end < FROM_STATES or shards * end * (size + 4) < FROM_BYTES:
-            return
+    def prepared(self, end: int, shards: int) -> bool:
+        """Whether the states before this one are worth freezing; there is then room for them."""
+        if end < FROM_STATES or shards * end * (self._size + 4) < FROM_BYTES:
+            return False
         if not self.count:
             self.memory[1] = frozen.FIRST_BLOCK
+        needed = self.memory[1] + (end - self.count) // BLOCK * frozen.block_words(self._size) + 1
+        if needed > len(self.memory):
+            self.memory = self._code.grown(self.memory, needed + self.memory[1])
+        return True
+
+    def freeze(self, keys: Any, parents: Any, end: int) -> None:
+        """Freeze the states before this one, for which it is :meth:`prepared`."""
+        code, size = self._code, self._size
+        end -= end % BLOCK
         while self.count < end:
             first, stop = self.count, min(end, self.count + AT_ONCE)
-            needed = self.memory[1] + AT_ONCE // BLOCK * frozen.block_words(size) + 1
-            if needed > len(self.memory):
-                self.memory = code.grown(self.memory, 2 * needed)
             code.function("freeze")(keys, parents, self.memory, stop)
             self.count = stop
             code.release(keys, 0, first * size, stop * size)

@@ -2,7 +2,14 @@
 
 If all bits decide, neighbours are torn apart anew on each level, and a processor no longer finds in
 its caches what it has just used. With these, most successors stay where their parents are. Any bits
-are correct; they are chosen from a sample of steps, each a pair of keys.
+are correct; they are chosen from a sample of states and of their steps.
+
+While the number of shards is even, the *parity* of some bits halves it. That takes far fewer bits
+than a hash to come out even, since the biases of independent bits multiply. Those by which claims
+are remembered (:mod:`..program.memo`) are tried first: then no two shards ask the same question.
+A hash of some bits chooses among the shards that are left.
+
+A *home* is these masks in one number, each as wide as the words of a key, that of the hash lowest.
 """
 
 from __future__ import annotations
@@ -10,76 +17,152 @@ from __future__ import annotations
 import random
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import NamedTuple
 
+from ..machine.interface import MOST_PARITIES, NEVER, Meta
 from .states import States
 from .store import Shard
 
-__all__ = ["home_bits", "deciding"]
+__all__ = ["deciding", "home_bits", "sampled"]
 
 SAMPLE = 1_000
 UNEVEN = 0.001
-"""How likely two states of a level may be to agree in these bits, times the number of other
-shards: about the square of the share by which a shard differs from the mean."""
+"""How likely two states of a level may be to agree in the bits of the hash, times the number of
+other shards: about the square of the share by which a shard differs from the mean."""
+BIASED = 0.06
+"""By how much a half may differ from the mean: twice what the sample does by chance."""
 FEW_MOVED = 0.05
-"""Bits that only so many steps change decide in any case: later levels may need them to be even."""
+"""Bits that only so many steps change are hashed in any case: later levels may need them."""
+MIXING = 0.12
+"""For the same reason, so many steps have to change a parity; and at most so many:"""
+MOST_MIXING = 0.4
 MOST_MOVED = 0.75
-"""If more steps change the bits, all might as well decide."""
-
-Steps = Sequence[tuple[int, int]]
+"""If more steps change the bits of the hash, all might as well decide."""
 
 
-def home_bits(
-    states: States, shards: int, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
-) -> int:
-    """By the steps that lead to a level, counted from the end; 0 for all bits."""
-    if len(states.starts) <= -level:
-        return 0
-    chance, steps = random.Random(0), []
-    *_, before, starts, ends = [*states.starts, [s.count for s in states.shards]][
-        : level + 1 or None
+class Bit(NamedTuple):
+    """Or the parity of several: the states that have it and the steps that change it, as sets."""
+
+    mask: int
+    states: int
+    steps: int
+
+
+def sampled(
+    states: States, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
+) -> list[bytes]:
+    """Keys of states to be expanded, from a level that is counted from the end."""
+    edges = [*states.starts, [s.count for s in states.shards]]
+    chance, most = random.Random(0), SAMPLE // len(states.shards) + 1
+    keys = [
+        key(shard, number)
+        for shard, start, end in zip(states.shards, edges[level - 1], edges[level], strict=True)
+        for number in chance.sample(range(start, end), min(end - start, most))
+        if not shard.is_outside(number)
     ]
-    for shard, start, end in zip(states.shards, starts, ends, strict=True):
-        for number in chance.sample(range(start, end), min(end - start, SAMPLE // len(starts))):
-            position, at = divmod(shard.parent(number), len(starts))
-            source, target = key(states.shards[at], before[at] + position), key(shard, number)
-            steps.append((int.from_bytes(source, "little"), int.from_bytes(target, "little")))
-    return deciding(steps, shards)
+    chance.shuffle(keys)
+    return keys
 
 
-def deciding(steps: Steps, shards: int) -> int:
-    """The slowest bits, enough to deal the sample evenly; 0 for all bits.
+def home_bits(states: States, shards: int, keys: Sequence[bytes]) -> int:
+    """For the program of these states, by a sample of keys; 0 if a hash of all bits decides."""
+    numbers = [int.from_bytes(key, "little") for key in keys]
+    changes = [numbers[source] ^ target for source, target in _steps(states, keys)]
+    masks = deciding(numbers, changes, shards, states.source.remembered)
+    return sum(mask << 64 * states.source.packing.words * i for i, mask in enumerate(masks))
 
-    >>> bin(deciding([(i << 1, i << 1 | 1) for i in range(8)], 2))
-    '0b1110'
+
+def _steps(states: States, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
+    """Steps from the first of these states, each with the number of its own. A shard takes them
+    that is none of those there are, so that it keeps nothing and puts all into boxes."""
+    code, source = states.code, states.source
+    stranger = Shard(code, source, 2, 2, SAMPLE)
+    stranger.make_room(len(keys))
+    with code.view(stranger.keys, 0, len(keys) * source.stride) as view:
+        view[:] = b"".join(keys)
+    stranger.level(0)
+    stranger.meta[Meta.BUDGET], stranger.meta[Meta.ROOM] = SAMPLE // 4, NEVER
+    stranger.expand()  # the search itself will meet whatever stops it
+    size, sent = 8 * source.record, [stranger.sent[0], stranger.sent[1]]
+    for box, records in enumerate(sent):
+        with code.view(stranger.boxes, box * stranger.box * size, records * size) as view:
+            data = bytes(view)
+        for at in range(0, len(data), size * max(1, sum(sent) // SAMPLE)):
+            place = int.from_bytes(data[at + size - 8 : at + size - 4], "little")
+            yield place // 2 - 1, int.from_bytes(data[at : at + source.stride], "little")
+
+
+def deciding(keys: Sequence[int], changes: Sequence[int], shards: int, first: int = 0) -> list[int]:
+    """The mask of the hash, 0 for all bits, and those of parities. ``changes`` has the bits that
+    each step changes; those in ``first`` are preferred.
+
+    >>> changes = [0b001] * 7 + [0b010] * 2 + [0b100]
+    >>> [bin(mask) for mask in deciding(range(8), changes, 2)]
+    ['0b0', '0b110']
     """
-    masks, moved = [0], 0
-    slowest = _slowest(steps)
-    for bit, changing in slowest:
-        if (moved | changing).bit_count() <= FEW_MOVED * len(steps):
-            masks[0], moved = masks[0] | bit, moved | changing
-    for bit, changing in slowest:
-        moved |= changing
-        if moved.bit_count() > MOST_MOVED * len(steps):
+    bits = _slowest(keys, changes)
+    unused, halves, masks = bits, [0], list[int]()
+    while shards % 2 == 0 and len(masks) < MOST_PARITIES:
+        pools = [b for b in unused if b.mask & first], unused
+        found = next((p for x in pools for p in _even(x, halves, len(keys), len(changes))), None)
+        if found is None:
             break
-        masks.append(masks[-1] | bit)
+        masks.append(found.mask)
+        halves += [found.states ^ x for x in halves]
+        unused = [b for b in unused if not b.mask & found.mask]
+        shards //= 2
+    all_shards = shards << len(masks)
+    return [_hashed(bits, keys, len(changes), all_shards) if shards > 1 else 0, *masks]
+
+
+def _even(bits: Iterable[Bit], halves: list[int], states: int, steps: int) -> Iterator[Bit]:
+    """Parities of the first bits that cut the sample in two, and each of its halves so far."""
+    parity, before, basis = Bit(0, 0, 0), 1.0, list[int]()
+    for bit in bits:
+        news = bit.states
+        for known in basis:
+            news = min(news, news ^ known)
+        if not news or (parity.steps ^ bit.steps).bit_count() < parity.steps.bit_count():
+            continue  # it would undo what others have told apart
+        basis.append(news)
+        parity = Bit(*(x ^ y for x, y in zip(parity, bit, strict=True)))
+        if parity.steps.bit_count() > MOST_MIXING * steps:
+            return
+        biases = [abs(2 * (parity.states ^ x).bit_count() / states - 1) for x in halves]
+        bias = sum(biases) / len(biases)
+        # One that is even all of a sudden is so by chance, and not on other levels.
+        if parity.steps.bit_count() >= MIXING * steps and max(bias, before / 2) < BIASED:
+            yield parity
+        before = bias
+
+
+def _hashed(bits: Sequence[Bit], keys: Sequence[int], steps: int, shards: int) -> int:
+    """The first bits, enough for their hash to deal the sample evenly; 0 for all bits."""
+    masks, moved = [0], 0
+    for bit in bits:
+        if (moved | bit.steps).bit_count() <= FEW_MOVED * steps:
+            masks[0], moved = masks[0] | bit.mask, moved | bit.steps
+    for bit in bits:
+        moved |= bit.steps
+        if moved.bit_count() > MOST_MOVED * steps:
+            break
+        masks.append(masks[-1] | bit.mask)
 
     def even(mask: int) -> bool:
-        alike = Counter(after & mask for _, after in steps).values()
-        return sum(n * (n - 1) for n in alike) * (shards - 1) <= UNEVEN * len(steps) ** 2
+        alike = Counter(key & mask for key in keys).values()
+        return sum(n * (n - 1) for n in alike) * (shards - 1) <= UNEVEN * len(keys) ** 2
 
     return [*masks, 0][bisect_left(masks, True, key=even)]
 
 
-def _slowest(steps: Steps) -> list[tuple[int, int]]:
-    """The bits that vary, each with the steps that change it, as a set of bits. First come those
-    that change least often for how many states they tell apart."""
-    width = max((max(step).bit_length() for step in steps), default=0)
-    values = "".join(f"{after:0{width}b}" for _, after in steps)
-    changes = "".join(f"{before ^ after:0{width}b}" for before, after in steps)
+def _slowest(keys: Sequence[int], changes: Sequence[int]) -> list[Bit]:
+    """The bits that vary; first those that change least for how many states they tell apart."""
+    width = max([0, *keys, *changes]).bit_length()
+    values, changed = ("".join([bin(x | 1 << width) for x in xs]) for xs in (keys, changes))
     found = []
     for i in range(width):
-        ones, changing = values[i::width].count("1"), int(changes[i::width], 2)
-        if apart := ones * (len(steps) - ones):
-            found.append(((changing.bit_count() + 2) / apart, 1 << width - 1 - i, changing))
-    return [(bit, changing) for _, bit, changing in sorted(found)]
+        bit = Bit(1 << i, *(int("0" + x[width + 2 - i :: width + 3], 2) for x in (values, changed)))
+        if apart := bit.states.bit_count() * (len(keys) - bit.states.bit_count()):
+            found.append(((bit.steps.bit_count() + 2) / apart, bit))
+    return [bit for _, bit in sorted(found)]

@@ -34,7 +34,7 @@ from . import room, rounds
 from .ahead import Ahead, forecast, is_large
 from .deal import dealt
 from .disk import Disk
-from .home import home_bits
+from .home import home_bits, sampled
 from .interruption import interruptions
 from .judge import Judge
 from .memory import Budget, process_bytes
@@ -223,7 +223,8 @@ class Native(Search):
             self._divided = threads > 1 and self.result.states >= STATES_TO_DIVIDE
             if self._divided:  # new keys belong to other shards
                 with reached.disk.refusals():
-                    self._home = home_bits(reached.stored, threads, rewriter.key, -2)
+                    keys = sampled(reached.stored, rewriter.key, -2)
+                self._home = home_bits(stored, threads, keys)
             stored.shards = shards_of(self.code, self.source, threads, self._box, home=self._home)
             self.team = Team(self.resources.threads or threads)
             self.sitting.begin()
@@ -318,7 +319,7 @@ class Native(Search):
         if enough and threads > 1 and self.marks is None:
             # For a moment all states are there twice.
             if self.budget.left(2 * rounds.used(self.shards)) >= 0:
-                self._home = home_bits(self.stored, threads)
+                self._home = home_bits(self.stored, threads, sampled(self.stored))
         if threads == 1 or (len(self.shards) > 1 and not self._home):
             return
         self.team.close()

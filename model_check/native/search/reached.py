@@ -82,8 +82,8 @@ class Reached:
 
         def tidy(dealer: Dealer) -> None:
             for shard, end in zip(new, dealer.expanded, strict=True):
-                if not shard.base:
-                    shard.freezer.freeze(shard.keys, shard.parents, end, len(new))
+                if not shard.base and shard.freezer.prepared(end, len(new)):
+                    shard.freezer.freeze(shard.keys, shard.parents, end)
             used = sum(s.used() for s in new) + dealer.used()
             budget.note(used)
             if budget.left(used) < 0 or any(s.overfull for s in new):

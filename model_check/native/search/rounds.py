@@ -24,7 +24,7 @@ def _together(shards: Sequence[Shard], team: Team) -> tuple[Shard, Status] | Non
     """Let all shards expand some states and take over what the others have found for them."""
     for shard in shards:
         shard.meta[Meta.LIMIT] = NEVER
-    for shard, status in zip(shards, team.each(Shard.expand, shards), strict=True):
+    for shard, status in zip(shards, _expanded(shards, team), strict=True):
         if status not in (Status.EDGE, Status.GROW):
             return shard, status
     if len(shards) > 1:
@@ -33,6 +33,21 @@ def _together(shards: Sequence[Shard], team: Team) -> tuple[Shard, Status] | Non
             if status is not Status.EDGE:
                 return shard, status
     return None
+
+
+def _expanded(shards: Sequence[Shard], team: Team) -> list[Status]:
+    """Where it is safe, freezing is left to the threads that are done first."""
+    if len(shards) == 1 or not all(s.past for s in shards):
+        return team.each(Shard.expand, shards)
+    chores = iter([s.freezing() for s in shards])
+
+    def expand(shard: Shard) -> Status:
+        status = shard.expand(freezing=False)
+        for chore in chores:
+            chore()
+        return status
+
+    return team.each(expand, shards)
 
 
 def _one_by_one(shards: Sequence[Shard], limit: int | None) -> tuple[Shard, Status] | None:

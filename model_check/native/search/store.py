@@ -13,7 +13,8 @@ from __future__ import annotations
 
 import sys
 from array import array
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
@@ -33,6 +34,8 @@ STATES = 1 << 16
 SLOT = 64 / BUCKET
 FULL = 0.85
 """How much of the table is used at most: beyond, one looks into more and more places in vain."""
+BRIM = 0.98
+"""And if all boxes are full of new states, which hardly happens."""
 GROWTH = 2.0
 SLOW_GROWTH = 1.25
 """How much larger the next table is as a rule and at least; one that will be the last, by both."""
@@ -172,7 +175,11 @@ class Shard:
     @property
     def batch(self) -> int:
         """States that one batch can bring at most, and the boxes of all others besides."""
-        return self.source.batch * self.source.successors + (self.shards - 1) * self.box
+        return self.source.batch * self.source.successors + self._waiting
+
+    @property
+    def _waiting(self) -> int:
+        return (self.shards - 1) * self.box
 
     def needed(self, states: int) -> int:
         """Bytes that it takes to hold so many states in memory, about."""
@@ -200,6 +207,7 @@ class Shard:
             return False
         states = max(self.held, self._foreseen if early else 0) + self.batch
         needed = states - self.past
+        needed = max(needed - self._waiting, int(needed * FULL / BRIM) + 1)
         places = self.places
         if needed > FULL * places:
             places = int(max(self._growth * places, needed / FULL + 1))
@@ -232,19 +240,22 @@ class Shard:
         """Empty the table: no successor will be one of the states so far."""
         had_all, self.past = not self.past, self.held
         if had_all:  # a level needs far less
-            self.places = min(self.places, max(2 * STATES, 2 * (self.size + self.batch)))
+            self.places = min(self.places, max(2 * STATES, 2 * self.size + self.batch))
             self.fill()
         else:
             self.code.function("empty")(self.table, self._buckets)
         self._settle_room()
 
     def sort(self) -> None:
-        """Sort a level that is not in the table, by way of the room of the next one."""
+        """Sort the level, all of which is in memory, by way of the room of the next one."""
         if self.room < self.held + self.size:
             self._enlarge(2 * self.room)
         bins = self.code.memory(1 << SORTED_BITS, half=True)
         sort = self.code.function("sort")
-        sort(self.keys, self.parents, self.first, self.held, bins, self.scratch)
+        buckets = 0 if self.past or self._stale else self._buckets
+        sort(
+            self.keys, self.parents, self.first, self.held, bins, self.table, buckets, self.scratch
+        )
 
     def recall(self) -> None:
         """From now on a successor may be any state. The table has yet to be :meth:`grown`."""
@@ -335,8 +346,8 @@ class Shard:
         meta = self.meta
         meta[Meta.SIZE] = self._buckets
         # What the others send must always find room.
-        waiting = (self.shards - 1) * self.box
-        meta[Meta.ROOM] = min(self.room, self.past + int(FULL * self.places), OUTSIDE - 1) - waiting
+        most = min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._waiting
+        meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
 
     def _words(self, states: int) -> int:
         """Words for so many keys. A word may be written at the last byte."""
@@ -401,7 +412,9 @@ class Shard:
 
     def key(self, number: int) -> bytes:
         """What is kept of a state: its key, or its mark."""
-        keys, _, at, _ = next(self.parts(number, number + 1))
+        keys, at = self.keys, number - self.base
+        if at < self.freezer.count:
+            keys, _, at, _ = next(self.parts(number, number + 1))
         with self.code.view(keys, at * self.source.stride, self.source.stride) as view:
             return bytes(view)
 
@@ -416,6 +429,8 @@ class Shard:
         return self.files
 
     def _parent(self, number: int) -> int:
+        if number >= self.base + self.freezer.count:
+            return int(self.parents[number - self.base])
         if number >= self.base:
             _, parents, at, _ = next(self.parts(number, number + 1))
             return int(parents[at])
@@ -512,14 +527,20 @@ class Shard:
             with code.view(self._read[1], 0, (end - start) * 4) as view:
                 files.read_parents(self.number, start, view)
 
-    def expand(self) -> Status:
+    def freezing(self) -> Callable[[], None]:
+        """The task of freezing what is expanded by now. States that have left the table are read by
+        nobody, so another thread may do it for them while this shard expands."""
+        end = self.expanded if self.past else self.first
+        due = self.freezes and not self.base and self.freezer.prepared(end, self.shards)
+        return partial(self.freezer.freeze, self.keys, self.parents, end if due else 0)
+
+    def expand(self, *, freezing: bool = True) -> Status:
         """Expand states, keep successors that are new, and put those of others into boxes."""
         self.empty_boxes()
         if not self.left:
             return Status.EDGE
-        if self.freezes and not self.base:
-            end = self.expanded if self.past else self.first
-            self.freezer.freeze(self.keys, self.parents, end, self.shards)
+        if freezing:
+            self.freezing()()
         keys, parents = self._to_expand()
         return Status(
             self._run(
@@ -624,14 +645,17 @@ def shards_of(
     code: Code, source: Source, number: int, box: int, marks: Marks | None = None, home: int = 0
 ) -> list[Shard]:
     """Shards of one process, which share their boxes. Each sends up to ``box`` records a round,
-    to all others together. ``home`` are the bits of a key that decide, if not all do."""
+    to all others together. ``home`` says which bits of a key decide (:mod:`.home`)."""
     made = [Shard(code, source, i, number, box // max(1, number - 1), marks) for i in range(number)]
     boxes = code.memory(number * len(made[0].boxes))
     sent = code.memory(number * (number + APART))
+    width = 64 * source.packing.words
+    parities = max(0, home.bit_length() - 1) // width
+    data = home.to_bytes((1 + parities) * width // 8, "little")
     for shard in made:
         shard.boxes, shard.sent, shard.meta[Meta.ROW] = boxes, sent, shard.number
-        shard.meta[Meta.HOMED] = int(home != 0)
-        data = home.to_bytes(8 * source.packing.words, "little")
+        shard.meta[Meta.HOMED] = int(home % (1 << width) != 0)
+        shard.meta[Meta.PARITIES] = min(parities, (number & -number).bit_length() - 1)
         for k, bits in enumerate(array("q", data)):
             code.function("home")(shard.scratch, k, bits)
     return made

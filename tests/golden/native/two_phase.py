@@ -20,31 +20,34 @@ OLD = 8195
 NEW = 8196
 KEY = 8197
 HOME = 8198
-HASHES = 8199
-NUMBERS = 8231
+HASHES = 8205
+NUMBERS = 8237
 GROUP = 64
 CROWD = 384
 ONE_OF_W = 4294967296
 ONE_OF_R = 1431655766
 ACCEPTED = 256
-TAKEN = 8263
-DOUBTFUL = 9031
-TURNS = 9416
-AGAIN = 9801
-OLDS = 10571
-PLACES = 10635
-STEPS = 10699
-THOROUGH = 10764
-BEGINS = 10828
-ENABLED = 11213
-TALLY = 11214
+TAKEN = 8269
+DOUBTFUL = 9037
+TURNS = 9422
+AGAIN = 9807
+OLDS = 10577
+PLACES = 10641
+STEPS = 10705
+THOROUGH = 10770
+BEGINS = 10834
+ENABLED = 11219
+TALLY = 11220
 ABREAST = 0
-OLD_COLUMNS = 11217
-NEW_COLUMNS = 11281
-MOVES = 12065
-ORDER = 12449
-MADE = 12833
-OUT = 13985
+OLD_COLUMNS = 11223
+NEW_COLUMNS = 11287
+MOVES = 12071
+ORDER = 12455
+MADE = 12839
+AWAY = 13991
+OWNERS = 15143
+LEAVING = 15527
+OUT = 15528
 NEXT = 0
 END = 1
 FROM = 2
@@ -74,7 +77,8 @@ HOMED = 25
 RANK = 26
 COMING = 27
 FULLEST = 28
-WITNESS = 29
+PARITIES = 29
+WITNESS = 30
 IS_EDGE = 0
 IS_GROW = 1
 IS_STATES = 2
@@ -343,6 +347,82 @@ def all_steps(st, s, out, t, tmp):
     return 1
 def canonical(st, s, tmp):
     return 0
+
+DIGITS = 2048
+
+def digit(st, n):
+    return gather(ldu(st, n * STRIDE + 0), 0xfdf) << 0
+
+def brought_back(p, first, end):
+    """Replace these bytes by those that follow them."""
+    b = first
+    while b < end:
+        stu(p, b, ldu(p, b + end - first))
+        b = b + 8
+    return 0
+
+def renumbered(st, numbers, first, end, tab, size, tmp):
+    x = first
+    while x < end + AHEAD:
+        at = HASHES + (x & AHEAD - 1)
+        if x - AHEAD >= first:
+            renumber(tab, size, ld(tmp, at), x - AHEAD, ld32(numbers, x - AHEAD))
+        if x < end:
+            sto(tmp, at, hash_stored(st, x, tmp))
+            prefetch(tab, 8 * place(ld(tmp, at), size))
+        x = x + 1
+    return 0
+
+def renumber(tab, size, h, old, new):
+    """It may come upon a state with the same eight bits that has just got the old number. The two
+    then change places, and both are still found: all buckets between them are full."""
+    b = place(h, size)
+    while 1:
+        m = alike(tab, b, h)
+        while m:
+            if ld32(tab, 16 * b + 4 + ctz(m)) == old:
+                return sto32(tab, 16 * b + 4 + ctz(m), new)
+            m = m & m - 1
+        b = b + 1 if b + 1 < size else 0
+    return 0
+
+def sort(st, par, first, end, bins, tab, size, tmp):
+    """Sort the last states, by way of the room behind them. bins has a 0 for each digit. The size
+    of the table is given as 0 if they are not in it."""
+    n = first
+    while n < end:
+        d = digit(st, n)
+        sto32(bins, d, ld32(bins, d) + 1)
+        n = n + 1
+    at = 0
+    d = 0
+    while d < DIGITS:
+        n = ld32(bins, d)
+        sto32(bins, d, at)
+        at = at + n
+        d = d + 1
+    n = first
+    while n < end:
+        d = digit(st, n)
+        at = ld32(bins, d)
+        sto32(bins, d, at + 1)
+        if STRIDE < 8:
+            fetch(st, n * STRIDE, tmp, KEY)
+            move(tmp, KEY, st, (end + at) * STRIDE)
+        else:
+            b = 0
+            while b < STRIDE - 8:
+                stu(st, (end + at) * STRIDE + b, ldu(st, n * STRIDE + b))
+                b = b + 8
+            stu(st, (end + at + 1) * STRIDE - 8, ldu(st, (n + 1) * STRIDE - 8))
+        sto32(par, end + at, ld32(par, n))
+        sto32(par, n, first + at)
+        n = n + 1
+    if size:
+        renumbered(st, par, first, end, tab, size, tmp)
+    brought_back(st, first * STRIDE, end * STRIDE)
+    return brought_back(par, 4 * first, 4 * end)
+
 def in_columns(p, i, j):
     sto(p, j + 0 * GROUP, ld(p, i + 0))
     return 0
@@ -393,13 +473,21 @@ def copy(p, i, q, j):
 def send(p, i, q, j):
     return transfer(p, i, q, j, R)
 
+def parity(q, j, at, tmp):
+    return popcount(ld(q, j + 0) & ld(tmp, at + 0)) & 1
+
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
+    low = 0
+    i = 0
+    while i < ld(meta, PARITIES):
+        i = i + 1
+        low = 2 * low + parity(q, j, HOME + i * HASH, tmp)
     if ld(meta, HOMED):
         h = 0
         h = mixed(h ^ ld(q, j + 0) & ld(tmp, HOME + 0))
         h = lshr(mixed(h), 32)
-    return (lshr(h, 8) & 16777215) * shards >> 24
+    return (lshr(h, 8) & 16777215) * (shards >> i) >> 24 << i | low
 
 def home(tmp, k, bits):
     """Say which bits of a word of a key decide."""
@@ -813,8 +901,7 @@ def one_by_one(par, meta, cnt, rec, news, tmp):
 
 def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
     """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
-    the table may name states that are not counted. DOUBTFUL lists the same records in any order,
-    and perhaps others, with 0 for a hash."""
+    the table may name states that are not counted. DOUBTFUL lists the same records in any order."""
     news = entered(st, par, act, tab, meta, rec, left, more, tmp)
     settled = ld(meta, SETTLED)
     status = IS_EDGE
@@ -845,6 +932,7 @@ def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
         x = first
         while x < first + records:
             prefetch(tab, 8 * place(ld(rec, x * R + HASH), size))
+            prefetch(rec, (x + 32) * R)
             send(rec, x * R, tmp, TAKEN + (x - first) * R)
             x = x + 1
         left = doubtful(st, par, act, tab, meta, tmp, TAKEN, records, more, tmp)
@@ -894,12 +982,21 @@ def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts,
     sto(meta, INSIDE, inside)
     return 0
 
+def group_end(src_par, start, i, end, group):
+    """The position after so many more states that lie within the constraint."""
+    while CONSTRAINED and group and i < end:
+        group = group - (ld32(src_par, start + i) >= 0)
+        i = i + 1
+    return min(i + group, end)
+
 def grouped(src, src_par, meta, i, stop, tmp):
     """Unpack the states at these positions that lie within the constraint; how many."""
     start = ld(meta, FROM)
     n = 0
     while i < stop:
-        prefetch(src, (start + i + GROUP) * WIDTH >> 3)
+        prefetch(src, (start + i + 2 * GROUP) * WIDTH >> 3)
+        if CONSTRAINED:
+            prefetch(src_par, start + i + 4 * GROUP >> 1)
         fetch(src, (start + i) * WIDTH, tmp, KEY)
         unpack(tmp, KEY, tmp, OLDS + n * W)
         if ABREAST:
@@ -973,9 +1070,12 @@ def represented(t, y, tmp):
     return canonical(tmp, t, tmp)
 
 def recorded(a, moves, m, tab, meta, tmp):
-    """Judge the steps that are listed, and make records of them from number m on; their end."""
+    """Judge the steps that are listed, and make records of them from number m on; their end.
+    Those of other shards go to AWAY, and never touch the table of this one."""
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
+    shards = ld(meta, SHARDS)
+    halved = TUNED and shards == 2 and ld(meta, PARITIES)
     if SYMMETRIC:
         presort(moves, tmp)
     y = 0
@@ -1003,23 +1103,35 @@ def recorded(a, moves, m, tab, meta, tmp):
         k = MADE + m * R
         pack(tmp, t, tmp, k)
         h = hash_record(tmp, k, tmp)
-        prefetch(tab, 8 * place(h, size))
         sto(tmp, k + HASH, h)
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
+        y = y + 1
+        if shards > 1:
+            if halved:
+                owner = parity(tmp, k, HOME + HASH, tmp)
+            else:
+                owner = owner_of(tmp, k, h, shards, meta, tmp)
+            if owner != ld(meta, SHARD):
+                x = ld(tmp, LEAVING)
+                send(tmp, k, tmp, AWAY + x * R)
+                sto(tmp, OWNERS + x, owner)
+                sto(tmp, LEAVING, x + 1)
+                continue
+        prefetch(tab, 8 * place(h, size))
         sto(tmp, ORDER + m, j)
         m = m + 1
-        y = y + 1
     return m
 
 def expanded(n, tab, meta, cnt, tmp):
     """Make the records of a group; how many. COMING says what has stopped it."""
     sto(meta, COMING, IS_EDGE)
     sto(tmp, ENABLED, 0)
+    sto(tmp, LEAVING, 0)
     m = 0
     a = 0
     while a < NA:
         moves = listed(a, n, cnt, tmp)
-        if moves < 0 or m + moves > CROWD:
+        if moves < 0 or m + ld(tmp, LEAVING) + moves > CROWD:
             return stopped(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
             m = recorded(a, moves, m, tab, meta, tmp)
@@ -1059,33 +1171,22 @@ def ordered(n, left, tmp):
         x = x + 1
     return 0
 
-def routed(left, box, sent, meta, tmp):
-    """Move those of the records in TURNS that belong to other shards into their boxes; how many
-    stay. What this shard has known needs no owner."""
+def routed(box, sent, meta, tmp):
+    """Move the records that belong to other shards into their boxes."""
     shards = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
-    mine = 0
-    x = 0
-    while x < left:
-        k = ld(tmp, TURNS + x)
-        owner = owner_of(tmp, k, ld(tmp, k + HASH), shards, meta, tmp)
-        sto(tmp, TURNS + mine, k)
-        sto(tmp, AGAIN + x - mine, k | owner << 32)
-        mine = mine + (owner == me)
-        x = x + 1
     row = ld(meta, ROW)
+    fullest = ld(meta, FULLEST)
     x = 0
-    while x < left - mine:
-        owner = ld(tmp, AGAIN + x) >> 32
+    while x < ld(tmp, LEAVING):
+        owner = ld(tmp, OWNERS + x)
         n = ld(sent, row * (shards + APART) + owner)
         k = ((row * shards + owner) * ld(meta, BOX) + n) * R
-        prefetch(box, k + 32)
-        send(tmp, ld(tmp, AGAIN + x) & NUMBER, box, k)
-        sto(tmp, (ld(tmp, AGAIN + x) & NUMBER) + HASH, 0)
+        prefetch(box, k + 128)
+        send(tmp, AWAY + x * R, box, k)
         sto(sent, row * (shards + APART) + owner, n + 1)
-        sto(meta, FULLEST, max(ld(meta, FULLEST), n + 1))
+        fullest = max(fullest, n + 1)
         x = x + 1
-    return mine
+    return sto(meta, FULLEST, fullest)
 
 def copy_counts(cnt, first, to):
     a = 0
@@ -1106,23 +1207,23 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
         if ld(meta, COUNT) + CROWD > ld(meta, ROOM) or ld(meta, FULLEST) + CROWD > ld(meta, BOX):
             return IS_GROW
         copy_counts(cnt, 0, 3 * NA)
-        stop = min(i + group, end)
+        stop = group_end(src_par, ld(meta, FROM), i, end, group)
         n = grouped(src, src_par, meta, i, stop, tmp)
         m = expanded(n, tab, meta, cnt, tmp)
         if ld(meta, RANK) < 0:
             copy_counts(cnt, 3 * NA, 0)
             return IS_GROW
         status = ld(meta, COMING)
-        if status != IS_EDGE and stop - i > 1:
+        if status != IS_EDGE and n > 1:
             copy_counts(cnt, 3 * NA, 0)
-            group = stop - i >> 1
+            group = n >> 1
             status = IS_EDGE
             continue
         sto(meta, SOURCE, ld(tmp, PLACES))
+        if status == IS_EDGE:
+            routed(box, sent, meta, tmp)
         left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
         ordered(n, left, tmp)
-        if ld(meta, SHARDS) > 1:
-            left = routed(left, box, sent, meta, tmp)
         r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
         if r != IS_EDGE:
             return r

@@ -12,6 +12,7 @@ from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
 from ballotproof.model_check.native.program import expansion
 from ballotproof.model_check.native.program.sorting import sorting
+from ballotproof.model_check.native.program.table import TABLE
 from ballotproof.model_check.native.search import ahead, freezer, levels, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model, Protocol, Set, action, invariant, require
@@ -53,6 +54,7 @@ def swept(monkeypatch):
     monkeypatch.setattr(levels, "BUDGET", 300)
     monkeypatch.setattr(ahead, "WIDE", 0)
     monkeypatch.setattr(ahead, "SORTED", 0)
+    monkeypatch.setattr(ahead, "RENUMBERED", -100)
     monkeypatch.setattr(freezer, "FROM_STATES", 0)
     monkeypatch.setattr(freezer, "FROM_BYTES", 0)
     return past
@@ -64,7 +66,7 @@ def test_a_step_that_leads_back_brings_all_states_back(threads, swept):
     for claims in ((), None):
         swept.clear()
         agree(model, Limits(), Interpreted, claims, Resources(threads=threads))
-        assert sum(swept[-threads:]) == 256 - 8 - 1
+        assert sum([x for x in swept if x][-threads:]) == 256 - 8 - 1
 
 
 @pytest.mark.parametrize(("threads", "held"), [(1, 1 << 30), (2, 1 << 30), (2, 700)])
@@ -81,17 +83,45 @@ def test_with_checkpoints_and_disk(threads, held, request, tmp_path, monkeypatch
     assert swept or held < 3_000
 
 
+@pytest.mark.parametrize("threads", [1, 2])
+def test_levels_are_sorted_while_they_are_in_the_table(threads, swept):
+    for claims in ((), ("no_second_message",)):
+        agree(counting(2, protocol=Broken), Limits(), Compiled, claims, Resources(threads=threads))
+    assert set(swept) == {0}
+
+
+CROWDED = """
+AHEAD = 4
+HASHES = 4
+BUCKET = 12
+
+def hash_stored(st, n, tmp):
+    return wmul(ld8(st, n * STRIDE) & 3, 1 << 61)
+
+def known(st, par, more, n, rec, k):
+    return agree(st, n * STRIDE, rec, k)
+
+def found(st, tab, n, tmp):
+    fetch(st, n * STRIDE, tmp, KEY)
+    return find(st, 0, 0, tab, 9, tmp, KEY, hash_stored(st, n, tmp))
+"""
+"""Four hashes with the same eight bits, whose buckets overflow into each other."""
+
+
 @pytest.mark.parametrize("size", [1, 7, 8, 14, 25])
-def test_sorting_is_stable_and_touches_no_other_level(size):
+def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size):
     chance = random.Random(size)
     bits = sum(1 << i for i in chance.sample(range(8 * size), 5))
     text = f"STRIDE = {size}\nKEY = 0\n{Packing.dense((8,) * size).text()}\n{sorting(bits)}"
-    code = Compiled(text, checked=True)
-    states = [chance.randbytes(size) for _ in range(100)]
+    code = Compiled(text + TABLE + CROWDED, checked=True, exported=("sort", "rehash", "found"))
+    states = [bytes([x]) + chance.randbytes(size - 1) for x in chance.sample(range(256), 100)]
     keys, parents = code.memory(25 * size), code.memory(200, half=True)
     code.view(keys, 0, 100 * size)[:] = b"".join(states)
     code.view(parents, 0, 400)[:] = array("i", range(100)).tobytes()
-    code.function("sort")(keys, parents, 9, 100, code.memory(32, half=True), code.memory(4))
+    table, scratch = code.memory(8 * 9), code.memory(8)
+    code.function("rehash")(keys, table, 0, 100, 0, 9, scratch)
+    code.function("sort")(keys, parents, 9, 100, code.memory(32, half=True), table, 9, scratch)
+    assert [code.function("found")(keys, table, i, scratch) for i in range(100)] == [*range(100)]
     level = sorted(range(9, 100), key=lambda i: int.from_bytes(states[i], "little") & bits)
     assert [parents[i] for i in range(100)] == [*range(9), *level]
     assert code.view(keys, 0, 100 * size) == b"".join(states[parents[i]] for i in range(100))

@@ -48,7 +48,8 @@ def filled(size, keys, parents, *, compiled=True):
         code.view(memory, 0, len(data))[:] = data
     made = Freezer(code, size)
     for end in (len(parents) // 12, len(parents) // 4):
-        made.freeze(*memories, end, 1)
+        assert made.prepared(end, 1)
+        made.freeze(*memories, end)
     return code, made, memories
 
 
@@ -97,7 +98,8 @@ def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
     broken = find("broken.paxos_own_value/3-acceptors-2-ballots")[0]
     for model, claims in ((counting(3, 3, protocol=Broken), ()), (broken.model, None)):
         agree(model, Limits(), Compiled, claims, Resources(threads=threads))
-        assert at_once[-1].count
+        assert any(x.count for x in at_once)
+        at_once.clear()
 
 
 @pytest.mark.parametrize("held", [3_000, 1 << 30])

@@ -1,6 +1,7 @@
 """Whichever bits decide the shard of a state, the search is the same."""
 
 import random
+from collections import Counter
 
 import pytest
 
@@ -29,7 +30,7 @@ def searched(most=None, **resources):
     return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
 
 
-@pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1)])
+@pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1), (4, 6), (2, 3)])
 def test_a_checkpoint_keeps_them(before, after, tmp_path):
     searched(4_000, threads=before, checkpoint=tmp_path)
     assert read_header(tmp_path).home != "0"
@@ -37,18 +38,48 @@ def test_a_checkpoint_keeps_them(before, after, tmp_path):
     assert figures(resumed) == figures(searched(threads=1))
 
 
-@pytest.mark.parametrize("share", [0.02, 0.5, 1])
-def test_any_bits_will_do(share, monkeypatch):
-    def drawn(states, _):
-        bits = range(states.source.packing.bits)
-        return sum(1 << i for i in random.Random(0).sample(bits, 1 + int(share * (len(bits) - 1))))
+@pytest.mark.parametrize(
+    ("share", "parities", "threads"), [(0.02, 0, 3), (0.5, 1, 2), (0.2, 3, 4), (1, 2, 6)]
+)
+def test_any_bits_will_do(share, parities, threads, monkeypatch):
+    def drawn(keys, *_):
+        bits, chance = range(max(keys).bit_length()), random.Random(0)
+        some = 1 + int(share * (len(bits) - 1))
+        return [sum(1 << i for i in chance.sample(bits, some)) for _ in range(1 + parities)]
 
-    monkeypatch.setattr(levels, "home_bits", drawn)
-    assert figures(searched(threads=3)) == figures(searched(threads=1))
+    monkeypatch.setattr(home, "deciding", drawn)
+    assert figures(searched(threads=threads)) == figures(searched(threads=1))
     (broken,) = find("broken.paxos_own_value/3-acceptors-2-ballots")
     agree(broken.model, Limits(), Compiled, None, Resources(threads=2))
 
 
 def test_all_decide_where_every_step_changes_everything():
-    assert home.deciding([(i, i ^ 255) for i in range(256)], 2) == 0
-    assert home.deciding([], 2) == 0
+    assert home.deciding(range(256), [255] * 256, 2) == [0]
+    assert home.deciding([], [], 2) == [0]
+
+
+def test_parities_cut_evenly_and_by_the_preferred_bits():
+    chance = random.Random(0)
+    keys = [chance.getrandbits(40) & chance.getrandbits(40) for _ in range(5_000)]
+    changes = [1 << i % 40 for i in range(1_000)]
+    hashed, *masks = home.deciding(keys[:1_000], changes, 4, first=(1 << 20) - 1)
+    assert hashed == 0
+    assert max(masks) < 1 << 20
+    shards = Counter(tuple((key & m).bit_count() % 2 for m in masks) for key in keys[1_000:])
+    assert max(shards.values()) < 1_150
+
+
+def test_the_sampled_steps_are_those_of_the_interpreter(monkeypatch):
+    def compared(states, _, keys):
+        def state(key):
+            return states.unpacked(states.source.packing.unpack(key))
+
+        for source, target in list(home._steps(states, keys))[::10]:
+            reached = [t.target for t in system.successors(state(keys[source]))]
+            real.append(state(target.to_bytes(states.source.stride, "little")) in reached)
+        return 0
+
+    real, system = [], system_of(FIVE)
+    monkeypatch.setattr(levels, "home_bits", compared)
+    searched(2_000)
+    assert set(real) == {True}
