@@ -82,6 +82,19 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
+    def extent(self) -> dict[str, int]:
+        """For each place a number that grows whenever room is made there."""
+        facts = {f"facts {x}": len(seen) for x, seen in self.patterns.seen.items()}
+        ints = {f"ints {x}": high - self.low[x] for x, high in self.high.items()}
+        return facts | ints | self.room
+
+    def spare(self) -> None:
+        """Give the sets that were observed a third more room: the fullest are too rare to be met by
+        chance, and widening would add a half."""
+        for place, elements in self._met.items():
+            if (room := self.room[place]) > 3:
+                self.admit_length(place, min(len(elements), room + room // 3))
+
     def brevity(self) -> int | None:
         """The number of the bound :data:`BRIEF`, if it has made the program a slower one."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None

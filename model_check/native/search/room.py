@@ -6,6 +6,7 @@ What was not seen is met by the search, which then goes on with more room (:mod:
 from __future__ import annotations
 
 import random
+from itertools import islice
 from typing import Any, cast
 
 from ....spec.lang.errors import SpecError
@@ -26,8 +27,11 @@ __all__ = [
 ]
 
 SAMPLE = 100
-"""So many states from the start, and those on a few random walks, which go deeper."""
-WALKS = 16
+"""So many states from the start, and those on random walks, which go deeper."""
+WALKS = 150
+IDLE_WALKS = 3
+"""For each action, so many walks in a row that need no more room are enough."""
+RECENT = 4
 WALK_STEPS = 60
 MOST_STEPS = 20_000
 """No further walk begins once so many steps were computed."""
@@ -53,6 +57,7 @@ def outgrown(bounds: Bounds, levels: list[int]) -> int | None:
 
 def survey_around(system: Interpreter, bounds: Bounds, state: State) -> None:
     """Make room for what is computed where the search has found too little."""
+    _walked(system, bounds, [state], set())
     survey(system, bounds, [state, *targets_of(system, state)[:SURVEYED]])
 
 
@@ -68,20 +73,54 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
                 new = [x for x in dict.fromkeys(targets_of(system, state)) if x not in seen]
                 seen.update(new)
                 waiting += new
-        chance, steps = random.Random(0), 0
-        for start in chance.choices(waiting, k=WALKS) if waiting else ():
-            state = start
-            for _ in range(WALK_STEPS if steps < MOST_STEPS else 0):
-                targets = targets_of(system, state)
-                if not targets:
-                    break
-                state, steps = chance.choice(targets), steps + len(targets)
-                observe_state(system, bounds, state, met)
-                waiting.append(state)
-        last = list(dict.fromkeys(waiting[-WALKS * WALK_STEPS - SAMPLE :]))
+        waiting += _walked(system, bounds, waiting, met)
+        bounds.spare()
+        last = list(dict.fromkeys(waiting[-10 * SURVEYED :]))
         survey(system, bounds, last[:: 1 + len(last) // SURVEYED])
     except SpecError:
         pass  # the search itself will meet the mistake
+
+
+def _walked(
+    system: Interpreter, bounds: Bounds, starts: list[State], met: set[tuple[str, Any]]
+) -> list[State]:
+    """Make room for the states of random walks, as long as these find that more is needed.
+
+    Each bound that they miss costs a program. So they take the actions that were taken least, keep
+    within the constraint, and two of three branch off from a walk that has needed room.
+    """
+    chance, taken = random.Random(0), dict.fromkeys(system.actions, 1)
+    seen: dict[State, None] = {}
+    leading: dict[str, list[State]] = {}  # for each bound, the path on which it last grew
+    extent, steps, idle = bounds.extent(), 0, 0
+    starts = [x for x in starts[:SAMPLE] if system.within(x)]
+    for number in range(WALKS if starts else 0):
+        if number % 3 and leading:
+            before = chance.choice(list(leading.values())[-RECENT:])
+            path = before[: chance.randint(len(before) // 2, len(before)) + 1]
+        else:
+            path = [chance.choice(starts)]
+        idle += 1
+        for state in islice(path, len(path) - 1, WALK_STEPS):  # grows while it is read
+            found = system.triples(state)
+            steps += len(found)
+            new = [x for x in found if x[2] != state and x[2] not in seen]
+            for action, _, target in sorted(new, key=lambda x: taken[x[0]] * chance.random()):
+                seen[target] = None
+                taken[action] += 1
+                observe_state(system, bounds, target, met)
+                if system.within(target):
+                    path.append(target)
+                    break
+        wider = bounds.extent()
+        for place in wider:
+            if wider[place] != extent.get(place):
+                leading.pop(place, None)
+                leading[place], idle = path, 0
+        extent = wider
+        if idle >= IDLE_WALKS * len(taken) or steps >= MOST_STEPS:
+            break
+    return list(seen)
 
 
 def targets_of(system: Interpreter, state: State) -> list[State]:
