@@ -6,6 +6,7 @@ This is what the command line calls, and what a test of a user's own protocol ca
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from enum import Enum
 from functools import partial
@@ -50,6 +51,9 @@ __all__ = [
     "with_options",
 ]
 
+
+LARGE = 50_000
+"""Unless a search is known to have fewer states, better code is begun along with the first."""
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""
@@ -319,13 +323,17 @@ def natively(
 ) -> Exploration:
     """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
     from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
+    from .native.machine.aside import ASIDE  # noqa: PLC0415  # likewise
     from .native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
     from .native.machine.machine import Compiled  # noqa: PLC0415  # brings the compiler
     from .native.search.search import native  # noqa: PLC0415  # brings the compiler
 
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
-    code = partial(Compiled, cache=cache, checked=checked, quick=resources.memory_bytes is None)
+    quick = resources.memory_bytes is None
+    expected = getattr(system.model.expect, "states", None)
+    large = min(expected or LARGE, limits.states or LARGE) >= LARGE
+    code = partial(Compiled, cache=cache, checked=checked, quick=quick, large=large)
     make = None
     if resources.cluster is not None:
         from .native.search.cluster import Clustered, Spread  # noqa: PLC0415  # only when it is asked for
@@ -334,19 +342,20 @@ def natively(
             resources.workers, resources.cluster, every_s=resources.every_s, cache=cache
         )
         make = partial(Clustered, spread=spread)
-    return native(
-        system,
-        claims,
-        limits,
-        keep_going=keep_going,
-        report=report,
-        code=code,
-        symmetry=symmetry,
-        resources=resources,
-        checked=checked,
-        make=make,
-        kept=Cache(folder() if cache else None, kind=PROGRAM),
-    )
+    with ASIDE.allowed() if quick and make is None and not checked else nullcontext():
+        return native(
+            system,
+            claims,
+            limits,
+            keep_going=keep_going,
+            report=report,
+            code=code,
+            symmetry=symmetry,
+            resources=resources,
+            checked=checked,
+            make=make,
+            kept=Cache(folder() if cache else None, kind=PROGRAM),
+        )
 
 
 def symmetry_of(system: System) -> Symmetry:

@@ -105,6 +105,8 @@ class Program:
 
     bounds: Bounds
     checked: bool = False
+    finished: Callable[[str], None] | None = None
+    """Who is told the text of each function as soon as it is written."""
     functions: list[Written] = field(default_factory=list)
     helpers: dict[Hashable, Written] = field(default_factory=dict)
     scratch_words: int = 0
@@ -115,6 +117,12 @@ class Program:
 
     def function(self, name: str, write: Callable[[], Written]) -> Written:
         """What ``write`` makes: written out or, if that is too long, compact."""
+        made = self._function(name, write)
+        if self.finished and made.constant is None and not self.checked:
+            self.finished(made.text)
+        return made
+
+    def _function(self, name: str, write: Callable[[], Written]) -> Written:
         outer = self.compact, self._left
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)

@@ -11,7 +11,6 @@ from contextlib import suppress
 
 from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has no types
 
-from .assembly import Assembly
 from .vectors import DECLARED, LANES, Action, InPlace, NotForVectors, Program
 
 __all__ = ["abreast", "has_vectors"]
@@ -27,9 +26,8 @@ def has_vectors() -> bool:
     return llvm.llvm_version_info >= (18,) and all(map(features.get, FEATURES))
 
 
-def abreast(source: str, known: dict[str, Assembly]) -> tuple[str, dict[str, str]]:
-    """The program, and the functions that it is to be given in assembly. Those that change are
-    taken out of the translations that are ``known``."""
+def abreast(source: str) -> tuple[str, dict[str, str]]:
+    """The program, and the functions that it is to be given in assembly."""
     constants = {name: int(x) for name, x in CONSTANT.findall(source)}
     if not constants.get("NEW_COLUMNS") or not has_vectors():
         return source, {}
@@ -51,8 +49,6 @@ def abreast(source: str, known: dict[str, Assembly]) -> tuple[str, dict[str, str
             first |= _presorting(sorting.name, words)
     if not given:
         return source, {}
-    for name in (*first, *(x for x, text in texts.items() if "ABREAST" in text)):
-        known.pop(name, None)
     for name, lines in first.items():
         head, _, body = texts[name].partition("\n")
         rest = "" if name.startswith("act_") else "\n" + body

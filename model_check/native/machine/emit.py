@@ -15,7 +15,9 @@ from __future__ import annotations
 
 import ast
 import re
+from contextlib import suppress
 from functools import cached_property
+from typing import NamedTuple
 
 from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has no types
 
@@ -23,7 +25,7 @@ from ....spec.lang.errors import InternalError, Unsupported
 from .assembly import Assembly
 from .broken import Breach
 
-__all__ = ["INTRINSICS", "to_llvm"]
+__all__ = ["INTRINSICS", "foresee", "forget", "to_llvm"]
 
 INTRINSICS = {
     "ld": 2,  # the word number i of a memory
@@ -140,11 +142,9 @@ def to_llvm(
     inlined: tuple[str, ...] = (),
     given: dict[str, str] | None = None,
     apart: tuple[str, ...] = (),
-    known: dict[str, Assembly] | None = None,
 ) -> str:
     """The program as LLVM assembly. Functions that are ``inlined`` are so however long they are,
-    and those ``apart`` never. It may call those that are ``given`` in assembly. ``known`` keeps
-    what is translated for the next call with the same program.
+    and those ``apart`` never. It may call those that are ``given`` in assembly.
 
     With ``checked``, every index is tested: into a memory against the number of words that stands
     before it (at index -1), into a table against its size; and so are the distances of shifts, and
@@ -155,7 +155,6 @@ def to_llvm(
     module = _Module(source, checked)
     module.given = given or {}
     module.parts += module.given.values()
-    known = {} if known is None else known
     needed = [name for name in exported if name in module.functions]
     for name in needed:  # grows while it is read: what nobody calls is not translated
         text, line = module.functions[name]
@@ -163,16 +162,69 @@ def to_llvm(
         size = sum(map(len, text.split('"""')[::2]))
         small = size <= SMALL and name not in apart
         attributes = "alwaysinline" if linkage and (small or name in inlined) else ""
-        if name not in known:
-            known[name] = _Function(module, text, line).made()
-        needed += [x for x in known[name].called if x not in needed]
-        module.parts.append(known[name].text(name, linkage, attributes))
+        made = _translated(module, text, line)
+        needed += [x for x in made.called if x not in needed and x not in module.given]
+        module.parts.append(made.text(name, linkage, attributes))
     return "\n".join(module.parts) + "\n"
 
 
+def foresee(source: str) -> None:
+    """Do for some functions what can be done before the rest of their program is known."""
+    module = _Module(source, checked=False, whole=False)
+    for text, line in module.functions.values():
+        with suppress(InternalError, Unsupported):  # it needs a constant
+            _translated(module, text, line)
+
+
+def forget() -> None:
+    """Give back the memory of the translations that are kept."""
+    _KEPT.clear()
+
+
+class _Kept(NamedTuple):
+    """The translation of a function, which holds wherever its constants have these values. Its
+    syntax is kept only if it has some, as those of the search do."""
+
+    constants: dict[str, str]
+    made: Assembly | None
+    definition: ast.FunctionDef | None
+
+
+_KEPT: dict[tuple[str, bool], _Kept] = {}
+MOST_KEPT = 400
+
+
+def _translated(module: _Module, text: str, line: int) -> Assembly:
+    """Most functions are asked for again: for better code, wider bounds or another model."""
+    key = text, module.gathers
+    constants, made, definition = _KEPT.get(key, _Kept({}, None, None))
+    if made and not module.checked and constants.items() <= module.constants.items():
+        if all(map(module.has, made.called)):
+            return made
+    if len(_KEPT) >= MOST_KEPT:
+        forget()
+    function = _Function(module, text, line, definition or _parsed(text))
+    _KEPT[key] = _Kept({}, None, function.definition)
+    made = function.made()
+    definition = function.definition if function.constants else None
+    _KEPT[key] = _Kept(function.constants, None if module.checked else made, definition)
+    return made
+
+
+def _parsed(text: str) -> ast.FunctionDef:
+    try:
+        (definition,) = ast.parse(text).body
+    except SyntaxError as error:  # Python reads no more than 200 parentheses within each other
+        raise Unsupported(
+            f"an expression nests too deeply ({error}); the engine interpret can"
+        ) from error
+    assert isinstance(definition, ast.FunctionDef)
+    return definition
+
+
 class _Module:
-    def __init__(self, source: str, checked: bool) -> None:
-        self.checked = checked
+    def __init__(self, source: str, checked: bool, whole: bool = True) -> None:
+        self.checked, self.whole = checked, whole
         self.gathers = bool(llvm.get_host_cpu_features().get("bmi2"))
         self.parts = [f'target triple = "{llvm.get_default_triple()}"', DECLARED, NOTING * checked]
         self.constants: dict[str, str] = {}
@@ -182,14 +234,17 @@ class _Module:
         line = 0
         for text in STATEMENT.split(source + BY_RUNS):
             if text.startswith("def "):
-                self.functions[text[4 : text.index("(")]] = text, line
-            elif text.strip() and not text.startswith("#"):
+                self.functions[text[4 : text.index("(")]] = text.rstrip(), line
+            elif whole and text.strip() and not text.startswith("#"):
                 try:
                     self.constant(text)
                 except ValueError:
                     said = f"generated line {line + 1}: no statement of a program"
                     raise InternalError(said) from None
             line += text.count("\n") + 1
+
+    def has(self, function: str) -> bool:
+        return function in self.functions or function in self.given or not self.whole
 
     def constant(self, text: str) -> None:
         name, value = text.strip().split(" = ")
@@ -203,19 +258,15 @@ class _Module:
 
 
 class _Function:
-    def __init__(self, module: _Module, text: str, before: int) -> None:
-        try:
-            (definition,) = ast.parse(text).body
-        except SyntaxError as error:  # Python reads no more than 200 parentheses within each other
-            raise Unsupported(
-                f"an expression nests too deeply ({error}); the engine interpret can"
-            ) from error
-        assert isinstance(definition, ast.FunctionDef)
+    def __init__(
+        self, module: _Module, text: str, before: int, definition: ast.FunctionDef
+    ) -> None:
         parameters = [a.arg for a in definition.args.args]
         self.module = module
         self.definition = definition
         self.lines = text.split("\n")
         self.before = before
+        self.constants: dict[str, str] = {}  # those that it has used
         self.locals = {*parameters, *ASSIGNED.findall(text)}
         self.out = Assembly(parameters)
         self.loops: list[tuple[str, str]] = []
@@ -392,7 +443,7 @@ class _Function:
             case ast.Call(func=ast.Name(id=name)):
                 return self.call(name, [self.value(x) for x in e.args], e)
             case ast.Name() if e.id in self.module.constants:
-                return self.module.constants[e.id]
+                return self.constants.setdefault(e.id, self.module.constants[e.id])
             case ast.UnaryOp(op=ast.USub()):
                 x = self.value(e.operand)
                 return out.pure(f"sub i64 0, {x}") if x[0] == "%" else _signed(-int(x))
@@ -401,7 +452,9 @@ class _Function:
             case ast.Compare() | ast.UnaryOp(op=ast.Not()) | ast.BoolOp():
                 return out.pure(f"zext i1 {self.truth(e)} to i64")
             case ast.Subscript(value=ast.Name(id=table)):
-                index = self.within(self.value(e.slice), str(self.module.tables[table]), e)
+                index = self.value(e.slice)
+                if self.module.checked:
+                    index = self.within(index, str(self.module.tables[table]), e)
                 place = out.pure(f"getelementptr i64, ptr @{table}, i64 {index}")
                 return out.pure(f"load i64, ptr {place}")
             case _:
@@ -430,8 +483,6 @@ class _Function:
                 if self.module.checked:
                     self.tested("ule", args[0], args[1], e, Breach.VALUE)
                 return "0"
-            case _ if name in self.module.given:
-                return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
             case "wmul":
                 return pure(f"mul i64 {args[0]}, {args[1]}")
             case "prefetch":
@@ -449,7 +500,7 @@ class _Function:
             case "gather" | "scatter":
                 return self.moved(name == "gather", args[0], int(args[1]) % (1 << 64))
             case _:
-                if name not in self.module.functions:
+                if not self.module.has(name):
                     raise self.fail(e)
                 out.called[name] = None
                 return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")

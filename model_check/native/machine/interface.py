@@ -11,6 +11,7 @@ __all__ = [
     "LOOPS",
     "MOST_PARITIES",
     "NEVER",
+    "SHARED",
     "SORTED_BITS",
     "FIRST",
     "SWITCHES",
@@ -30,6 +31,8 @@ EXPORTED = (
 
 FIRST = ("run", "rehash", "recount", "canonical")
 """Those of them that a small search needs."""
+SHARED = ("accept",)
+"""What threads need besides, and has most of its code in common with those."""
 
 LOOPS = ("area_filled", "area_spread", "area_inserted_1",
     "grouped", "taken", "moving", "ordered", "routed", "expanded", "probed", "doubtful", "entered",

@@ -20,10 +20,12 @@ from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
 from . import intrinsics, objects
-from .assembly import Assembly
+from .aside import ASIDE
 from .broken import BoundBroken, Breach
 from .cache import Cache, folder, key
-from .interface import EXPORTED, FIRST, LOOPS, SWITCHES
+from .compiler import Order
+from .interface import EXPORTED, FIRST, SHARED
+from .objects import Tier
 from .shedding import shed
 
 __all__ = ["Code", "Compiled", "Interpreted", "Memory"]
@@ -209,16 +211,21 @@ LARGE_BYTES = 1 << 22
 """Memories of this size are asked for in huge pages: they are reached into at random."""
 
 
-PATIENCE_S = 8e-6
-"""For each character of a program, how much time it must have before it to be worth optimising:
-somewhat more than this takes."""
+PATIENCE_S = 3e-6
+"""For each character of a program, how much time it must have before it to win back fair code."""
+FOR_BEST = 8
+"""And how many times as much for the best."""
+CHEAPER = 3
+"""So many times less is enough for fair code that is made meanwhile, and for the best code of a
+program that is run again."""
+GAIN = 0.6
+"""The time of fair code, as a part of that of quick code."""
+OVERDUE_S = 1e-4
+"""For each character, after how long code that was begun is no longer expected."""
 AHEAD = 4.5
 MOST_AHEAD = 20.0
 """How many times its work so far a program is thought to have before it, unless told, and at most.
 Half of that work is always added, so that no wrong forecast keeps it from being optimised."""
-
-TUNED = re.compile(r"^def (\w+).*\n(?: .*\n)*? .*\bTUNED\b", re.MULTILINE)
-"""Functions that ask this constant, which is 0 in quick code: what it guards is not translated."""
 
 
 class Compiled:
@@ -226,7 +233,9 @@ class Compiled:
 
     Most searches are over before LLVM could have optimised them. So the first code is made
     ``quick``, and replaced between two calls once that is likely to pay; a program keeps nothing
-    but in its memories. Until then, what only large searches need is compiled when it is called.
+    but in its memories. Until it is the best, what only large searches need is compiled when it is
+    called. Better code is made :mod:`.aside` if possible; for a search that is ``large``, from the
+    start.
     """
 
     def __init__(
@@ -237,6 +246,7 @@ class Compiled:
         cache: bool = True,
         exported: tuple[str, ...] = EXPORTED,
         quick: bool = True,
+        large: bool = False,
     ) -> None:
         self._sizes = {
             line[4 : line.index("(")]: line.count(",") + 1
@@ -248,41 +258,45 @@ class Compiled:
         self._name = key([*objects.identity(), *exported, str(checked), source])
         self._engines: list[Any] = []  # another thread may still be running the one before
         self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
-        self._translated: dict[str, Assembly] = {}
         self._shed_at = 0
         self._lock = threading.Lock()
         self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
-        self.quick = quick and self._cache.get(self._name) is None
-        first = tuple(x for x in FIRST if x in self._sizes)
-        self._load(first if self.quick and "run" in first else exported, quick=self.quick)
+        self._begun: tuple[Order, int, float] | None = None  # its ticket, and when it is overdue
+        self.tier, self._again = Tier.QUICK, False
+        for tier in reversed(Tier) if quick else [Tier.BEST]:
+            order = self._order(tier)
+            if (kept := self._cache.get(self._named(order))) is not None:
+                self._again = tier is Tier.FAIR
+                self._install(order, kept)
+                return
+        if quick and large:
+            self._begin(self._order(Tier.FAIR))
+        self._load(self._order(Tier.QUICK if quick else Tier.BEST))
 
-    def _load(self, functions: tuple[str, ...], *, quick: bool) -> None:
-        name = key([self._name, "quick", *functions]) if quick else self._name
-        kept = self._cache.get(name)
-        if kept is None:
-            from .emit import to_llvm  # noqa: PLC0415  # only when there is something to translate
+    def _order(self, tier: Tier, *functions: str) -> Order:
+        if not functions:
+            whole = tier is Tier.BEST or "run" not in self._sizes
+            wanted = self._exported if whole else FIRST + SHARED * (tier is Tier.FAIR)
+            functions = tuple(x for x in wanted if x in self._sizes)
+        return Order(self._source, functions, self._checked, tier)
 
-            source, given = self._source, None
-            if not (quick or self._checked):
-                from .abreast import abreast  # noqa: PLC0415
+    def _named(self, order: Order) -> str:
+        return key([self._name, order.tier.name, *order.functions])
 
-                source, given = abreast(source, self._translated)
-            if not quick:
-                for x in TUNED.findall(self._source):
-                    self._translated.pop(x, None)
-            text = to_llvm(
-                source.replace("\nTUNED = 1\n", "\nTUNED = 0\n") if quick else source,
-                functions,
-                checked=self._checked,
-                inlined=SWITCHES,
-                apart=LOOPS,
-                given=given,
-                known=self._translated,
-            )
-            engine, code = objects.machine_code(text, quick=quick)
+    def _begin(self, order: Order) -> bool:
+        if (ticket := ASIDE.begin(order)) is not None:
+            self._begun = order, ticket, time.monotonic() + OVERDUE_S * len(order.source)
+        return ticket is not None
+
+    def _load(self, order: Order, made: bytes | None = None) -> None:
+        name = self._named(order)
+        if (code := self._cache.get(name)) is None:
+            code = made or ASIDE.compiled(order)
             self._cache.put(name, code)
-        else:
-            engine = objects.loaded(kept)
+        self._install(order, code)
+
+    def _install(self, order: Order, code: bytes) -> None:
+        engine = objects.loaded(code)
         self._engines.append(engine)
 
         def called(x: str, size: int) -> Function:
@@ -290,28 +304,46 @@ class Compiled:
             return ctypes.CFUNCTYPE(word, *[word] * size)(engine.get_function_address(x))
 
         broken = called("broken", 1) if self._checked else None
-        self._calls |= {x: (called(x, n), broken) for x, n in self._sizes.items() if x in functions}
-        self.quick = quick
-        if not quick:
-            self._translated.clear()
+        self._calls |= {x: (called(x, self._sizes[x]), broken) for x in order.functions}
+        if order.tier > self.tier:
+            self.tier, self._begun = order.tier, None
+            self._spent_s *= GAIN
+
+    def _improve(self) -> None:
+        """Take better code if it is ready, or have it made if it would pay."""
+        if self._begun is not None:
+            order, ticket, overdue_s = self._begun
+            if (made := ASIDE.finished(ticket)) or time.monotonic() > overdue_s:
+                self._load(order, made)
+            return
+        coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
+        quick = self.tier is Tier.QUICK
+        if quick and coming_s * CHEAPER > fair_s and self._begin(self._order(Tier.FAIR)):
+            return
+        sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # to wait costs little by now
+        if sure_s * (GAIN if quick else CHEAPER if self._again else 1) > FOR_BEST * fair_s:
+            if not self._begin(order := self._order(Tier.BEST)):
+                self._load(order)
+        elif quick and coming_s > fair_s:
+            self._load(self._order(Tier.FAIR))
 
     def _provide(self, name: str) -> None:
         with self._lock:
-            if self.quick and self._spent_s * (0.5 + self._ahead) > self._patience_s:
-                self._load(self._exported, quick=False)
+            if self.tier is not Tier.BEST:
+                self._improve()
             if name not in self._calls:
-                self._load((name,), quick=True)
+                self._load(self._order(self.tier, name))
 
     def function(self, name: str) -> Function:
         if name not in self._sizes:
             raise InternalError(f"the program has no function {name}")
 
         def run(*args: Any) -> int:
-            if self.quick:
+            if self.tier is not Tier.BEST:
                 self._provide(name)
             call, broken = self._calls[name]
             given = [x.address if isinstance(x, NativeMemory) else x for x in args]
-            if self.quick:
+            if self.tier is not Tier.BEST:
                 start_s = time.thread_time()
                 result = call(*given)
                 used_s = time.thread_time() - start_s
@@ -333,6 +365,10 @@ class Compiled:
     def shed(self) -> bool:
         loaded, self._shed_at = self._shed_at, len(self._engines)
         if loaded < self._shed_at:
+            if self.tier is Tier.BEST:
+                ASIDE.close()
+            if emit := sys.modules.get(f"{__package__}.emit"):
+                emit.forget()
             shed("llvmlite")
         return loaded < self._shed_at
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from enum import IntEnum
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -14,7 +15,18 @@ import llvmlite  # type: ignore[import-untyped]  # it says nothing about its typ
 
 from .linking import linked, processor
 
-__all__ = ["identity", "loaded", "machine_code"]
+__all__ = ["Tier", "identity", "loaded", "machine_code", "object_code"]
+
+
+class Tier(IntEnum):
+    """How much the compiler does for code that runs fast."""
+
+    QUICK = 0
+    """Nothing."""
+    FAIR = 1
+    """It keeps values in registers: most of what can be gained, for a fifth of the best's cost."""
+    BEST = 2
+
 
 PASSES: tuple[Callable[[Any], None], ...] = (
     lambda p: p.add_always_inliner_pass(),
@@ -30,7 +42,15 @@ PASSES: tuple[Callable[[Any], None], ...] = (
 """What pays for programs of this kind: they run as fast as with all that LLVM does at level 2, and
 are compiled in a third of the time. NewGVN is left out: on large programs it aborts the process."""
 
-TRANSLATOR = ("emit.py", "assembly.py", "abreast.py", "vectors.py", "interface.py", "objects.py")
+TRANSLATOR = (
+    "emit.py",
+    "assembly.py",
+    "abreast.py",
+    "vectors.py",
+    "interface.py",
+    "objects.py",
+    "compiler.py",
+)
 """The modules that decide what code a program becomes."""
 
 
@@ -42,17 +62,28 @@ def binding() -> Any:
 def machine_code(assembly: str, *, quick: bool = False, inlined: bool = False) -> tuple[Any, bytes]:
     """Code for this machine: the engine that holds it, and the object file for the cache. What is
     made ``quick`` is not optimised; with ``inlined`` it still has its calls written out."""
-    llvm, target = binding(), target_machine(0 if quick else 2)
+    code = object_code(assembly, Tier.QUICK if quick else Tier.BEST, inlined=inlined)
+    return loaded(code), code
+
+
+def object_code(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
+    """The object file alone."""
+    llvm, target = binding(), target_machine(tier.value)
     module = llvm.parse_assembly(assembly)
     module.verify()
-    if inlined or not quick:
+    if inlined or tier is not Tier.QUICK:
         options = llvm.create_pipeline_tuning_options(speed_level=2)
         passes = llvm.create_new_module_pass_manager()
-        for add in PASSES[:4] if quick else PASSES:
+        for add in PASSES if tier is Tier.BEST else PASSES[:4]:
             add(passes)
         passes.run(module, llvm.create_pass_builder(target, options))
+    if tier is Tier.FAIR:  # the quick choice of instructions, with the good choice of registers
+        for function in module.functions:
+            if not function.is_declaration:
+                function.add_function_attribute("noinline")
+                function.add_function_attribute("optnone")
     code: bytes = target.emit_object(module)
-    return loaded(code), code
+    return code
 
 
 def identity() -> tuple[str, ...]:

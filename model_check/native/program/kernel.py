@@ -28,6 +28,7 @@ from ..lower.layout import Layout
 from ..lower.lower import Lowering
 from ..lower.packing import Packing
 from ..lower.write import Program, Written
+from ..machine.aside import ASIDE
 from ..machine.interface import APART, BUCKET, MOST_PARITIES, NEVER, Meta, Status
 from . import expansion, frozen, memo
 from .expansion import EXPANSION
@@ -110,7 +111,7 @@ class _Builder:
         self.abstract = abstract
         self.symmetry = symmetry
         self.layout = Layout(self.spec, codec, bounds)
-        self.out = Program(bounds, checked)
+        self.out = Program(bounds, checked, ASIDE.foresee)
         self.lowering = Lowering(self.spec, self.layout, self.out)
         self.writes = [frozenset(components_written(a.body)) for a in self.spec.actions]
         self.remembered: memo.Read = {}
@@ -121,6 +122,7 @@ class _Builder:
         return [p for p in found if self.selected is None or p.name in self.selected]
 
     def build(self) -> Source:
+        ASIDE.foresee(TABLE + INSERTION + EXPANSION)
         acts = [self.lowering.action(i) for i in range(len(self.spec.actions))]
         successors = max(1, sum(a.successors for a in acts))
         if len(acts) > MOST_ACTIONS:

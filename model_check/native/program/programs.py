@@ -32,6 +32,7 @@ from ...passes.confine import confine
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
+from ..machine.aside import ASIDE
 from ..machine.cache import Cache, key
 from .source import Source
 
@@ -108,6 +109,7 @@ class Programs:
         then."""
         found = self._kept.get(self._name("room"))
         if found is None:
+            ASIDE.prepare()  # nor is a program, then
             return False
         msgspec.json.decode(found, type=Room).give(bounds)
         return True

@@ -99,13 +99,13 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
     monkeypatch.setattr(machine, "PATIENCE_S", 1.0)
     made: list[str] = []
-    compile_ = objects.machine_code
+    compile_ = objects.object_code
 
-    def counted(text: str, *, quick: bool) -> tuple[Any, bytes]:
+    def counted(text: str, tier: objects.Tier) -> bytes:
         made.append(text)
-        return compile_(text, quick=quick)
+        return compile_(text, tier)
 
-    monkeypatch.setattr(objects, "machine_code", counted)
+    monkeypatch.setattr(objects, "object_code", counted)
 
     def result() -> int:
         code = Compiled(SOURCE)
@@ -162,23 +162,22 @@ def test_code_that_has_run_for_a_while_is_optimised_and_kept_so(tmp_path, monkey
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
     code = Compiled(ONCE)
     run = code.function("run")
-    assert code.quick
+    assert code.tier is objects.Tier.QUICK
     first = run(0, 10_000_000)
     assert run(0, 10_000_000) == first
-    assert not code.quick
-    assert not Compiled(ONCE).quick
+    assert code.tier > objects.Tier.QUICK
+    assert Compiled(ONCE).tier is code.tier
 
 
 def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) -> None:
     text = "N = 1\nTUNED = 1\ndef run(x):\n    return x + TUNED\n"
     monkeypatch.setattr(machine, "PATIENCE_S", 3.2 / len(text))
-    monkeypatch.setattr(machine.time, "thread_time", iter(range(100)).__next__)
-    code = Compiled(text, cache=False)
-    code.expect(0)
-    assert [code.function("run")(0) for _ in range(9)] == [0] * 7 + [1] * 2
-    code = Compiled(text, cache=False)
-    code.expect(10)
-    assert [code.function("run")(0) for _ in range(2)] == [0, 1]
+    monkeypatch.setattr(machine.time, "thread_time", iter(range(999)).__next__)
+    for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
+        code = Compiled(text, cache=False)
+        code.expect(ahead)
+        seen = [(code.function("run")(0), code.tier) for _ in range(60)]
+        assert [seen.count((x is objects.Tier.BEST, x)) for x in objects.Tier] == calls
 
 
 def number(chance, depth):

@@ -86,13 +86,13 @@ def compare(model):
     fast = Compiled(source.text, cache=False, exported=CALLED, quick=False)
     plain = Interpreted(source.text)
     assert list(steps(fast, source, groups)) == list(steps(plain, source, groups))
-    return "".join(abreast(source.text, {})[1].values())
+    return "".join(abreast(source.text)[1].values())
 
 
 @pytest.fixture
 def unoptimised(monkeypatch):
-    make = objects.machine_code
-    monkeypatch.setattr(objects, "machine_code", lambda text, **_: make(text, quick=True))
+    make = objects.object_code
+    monkeypatch.setattr(objects, "object_code", lambda text, _: make(text, objects.Tier.QUICK))
     monkeypatch.setattr(vectors, "QUEUE", 12)
     monkeypatch.setattr(vectors, "QUEUED", 0)
 
@@ -109,7 +109,7 @@ def test_vectors_take_over_within_a_search(unoptimised, monkeypatch):
     monkeypatch.setattr(machine, "PATIENCE_S", 0)
     made = []
     agree(TWO_PHASE, Limits(), lambda x: made.append(Compiled(x, cache=False)) or made[-1])
-    assert not made[-1].quick
+    assert made[-1].tier is objects.Tier.BEST
 
 
 @pytest.mark.parametrize(
