@@ -79,7 +79,8 @@ def coverage_of(
     total: int | None = None,
 ) -> Coverage:
     """What is reached from these ``states`` of a system of the model, which has ``total``; and if
-    they are not all and leave a line out, from every state, as long as these are few enough."""
+    they are not all and leave a line out, from every state, as long as these are few enough.
+    Counts tell only whether a place was reached."""
     if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
         system = system_of(model, Engine.INTERPRET)
         assert isinstance(system, Interpreter)
@@ -88,7 +89,7 @@ def coverage_of(
     marked.initial()
     strided = (state for first in range(STRIDE) for state in states[first::STRIDE])
     for number, state in enumerate(strided, 1):
-        marked.successors(state)
+        marked.try_out(state)
         if marked.reached():
             return Coverage(tuple(marked.counted()), number, whole=True)
     number, whole = len(states), len(states) == total

@@ -85,6 +85,10 @@ class Marked:
         self._reached: list[int] = [0] * len(self.places)
         names_of.update(reached=self._reached, _reach=self._reach)
         self._initial, self._successors = names_of["initial"], names_of["successors"]
+        self._open = [
+            (names_of[routine.name], _marks_of(action, marked))
+            for routine, action in zip(emitted.actions, marked.actions, strict=True)
+        ]
 
     # ------------------------------------------------------------------------------- marking
     def _block(
@@ -138,6 +142,14 @@ class Marked:
         made: list[Transition] = self._successors(state)
         return made
 
+    def try_out(self, state: State) -> None:
+        """Take only those actions in a state that have a place left to reach."""
+        for action, marks in self._open:
+            while marks and self._reached[marks[-1]]:
+                marks.pop()
+            if marks:
+                action(state, [])
+
     def counted(self) -> list[Place]:
         """The places, with how often each has been reached so far."""
         for place, count in zip(self.places, self._reached, strict=True):
@@ -149,6 +161,19 @@ class Marked:
         if spans is None:
             return all(self._reached)
         return all(self._reached[self._numbers[span]] for span in spans)
+
+
+def _marks_of(action: n.Action, spec: n.Spec) -> list[int]:
+    """The numbers of the places in an action and in all that it calls."""
+    bodies, called, marks = [action.body], set[str](), []
+    for body in bodies:  # grows while it is read
+        for x in (*statements_in(body), *everything_in(body)):
+            if isinstance(x, n.Let | n.Bind) and x.value is TRUE:
+                marks.append(int(x.name.removeprefix("mark_")))
+            elif isinstance(x, n.Call | n.Perform) and x.function not in called:
+                called.add(x.function)
+                bodies.append(spec.function(x.function).body)
+    return marks
 
 
 def _sometimes(e: n.Expr) -> dict[Span, Span | None]:

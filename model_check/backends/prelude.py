@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from functools import reduce
+from functools import lru_cache, reduce
 from itertools import repeat
 from typing import Any, NoReturn
 
@@ -172,6 +172,7 @@ def order(elements: Iterable[Any]) -> tuple[Any, ...]:
     return tuple(sorted(elements, key=_place))
 
 
+@lru_cache(1 << 12)
 def _place(x: Any) -> tuple[Any, ...]:
     match x:
         case None:

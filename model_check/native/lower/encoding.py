@@ -147,13 +147,21 @@ def code_of(holder: SeqShape | ListShape, value: Value, codec: Codec) -> list[in
     return code
 
 
+DECODED = 1_024
+
+
 def value_of(holder: SeqShape | ListShape, code: list[int], codec: Codec) -> Value:
     """The element with this code."""
-    lanes = [
-        (code[word] >> offset & (1 << lane.width) - 1) + lane.low
-        for lane, (word, offset) in zip(holder.of.lanes, holder.seats, strict=True)
-    ]
-    return decode(holder.of, lanes, codec)
+    known, key = holder.decoded, tuple(code)
+    if key not in known:
+        if len(known) >= DECODED:
+            known.clear()
+        lanes = [
+            (code[word] >> offset & (1 << lane.width) - 1) + lane.low
+            for lane, (word, offset) in zip(holder.of.lanes, holder.seats, strict=True)
+        ]
+        known[key] = decode(holder.of, lanes, codec)
+    return known[key]
 
 
 def seat_of(shape: SetShape, x: Value) -> tuple[int, int]:

@@ -195,6 +195,11 @@ class Coded:
     of: Shape
 
     @cached_property
+    def decoded(self) -> dict[tuple[int, ...], Value]:
+        """Some elements by their codes, for :mod:`.encoding`."""
+        return {}
+
+    @cached_property
     def groups(self) -> tuple[range, ...]:
         """For each word of a code, which lanes of the element it has."""
         starts, used = [0], self.SPARE

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -63,6 +62,8 @@ class Disk:
         if self.archive is not None:
             return self.archive
         if self._passing is None:
+            import tempfile  # noqa: PLC0415  # few searches need a disk
+
             folder = Path(tempfile.mkdtemp(prefix="ballotproof-", dir=self._beside))
             self._passing = Archive(folder, self._code, self._stride, passing=True)
             self._passing.begin(shards)

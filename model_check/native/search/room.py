@@ -29,8 +29,8 @@ __all__ = [
 SAMPLE = 100
 """So many states from the start, and those on random walks, which go deeper."""
 WALKS = 150
-IDLE_WALKS = 3
-"""For each action, so many walks in a row that need no more room are enough."""
+IDLE = 40
+"""For each action, so many states in a row that need no more room are enough."""
 RECENT = 4
 WALK_STEPS = 60
 MOST_STEPS = 20_000
@@ -100,10 +100,9 @@ def _walked(
             path = before[: chance.randint(len(before) // 2, len(before)) + 1]
         else:
             path = [chance.choice(starts)]
-        idle += 1
         for state in islice(path, len(path) - 1, WALK_STEPS):  # grows while it is read
             found = system.triples(state)
-            steps += len(found)
+            steps, idle = steps + len(found), idle + 1
             new = [x for x in found if x[2] != state and x[2] not in seen]
             for action, _, target in sorted(new, key=lambda x: taken[x[0]] * chance.random()):
                 seen[target] = None
@@ -118,7 +117,7 @@ def _walked(
                 leading.pop(place, None)
                 leading[place], idle = path, 0
         extent = wider
-        if idle >= IDLE_WALKS * len(taken) or steps >= MOST_STEPS:
+        if idle >= IDLE * len(taken) or steps >= MOST_STEPS:
             break
     return list(seen)
 

@@ -6,7 +6,6 @@ Machine code that is called through ctypes lets other threads run meanwhile.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
 from typing import TypeVar
 
 __all__ = ["Team"]
@@ -20,7 +19,11 @@ class Team:
 
     def __init__(self, threads: int) -> None:
         self.threads = threads
-        self._pool = ThreadPoolExecutor(threads - 1) if threads > 1 else None
+        self._pool = None
+        if threads > 1:
+            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # brings logging
+
+            self._pool = ThreadPoolExecutor(threads - 1)
 
     def each(self, task: Callable[[T], R], items: Sequence[T]) -> list[R]:
         """The task for each item, at the same time; when all are done, in their order. The caller
@@ -31,7 +34,8 @@ class Team:
         try:
             first = task(items[0])
         finally:
-            wait(others)
+            for other in others:
+                other.exception()  # waits
         return [first, *(x.result() for x in others)]
 
     def close(self) -> None:

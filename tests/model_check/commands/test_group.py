@@ -137,7 +137,8 @@ def test_a_small_model_is_checked_without_solvers_compilers_and_other_specificat
 
 def test_machine_code_needs_the_compiler_and_no_solver() -> None:
     model = "paxos.single_decree/3-acceptors-2-ballots"
-    assert imported("check", model, "--engine", "native") & HEAVY == {"llvmlite"}
+    modules = imported("check", model, "--engine", "native")
+    assert modules & (HEAVY | {"logging"}) == {"llvmlite"}
 
 
 # ------------------------------------------------------------------------------------ verdicts

@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 import re
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -180,6 +179,17 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
         assert [seen.count((x is objects.Tier.BEST, x)) for x in objects.Tier] == calls
 
 
+def test_a_translation_is_used_again_only_where_it_means_the_same() -> None:
+    run = "def run(x):\n    return T[x] + N + other(x)\n"
+    other = "def other(x):\n    return {}\n".format
+    emit.foresee(run + other(0))
+    for entry, constant, result in ((1, 10, 0), (2, 10, 0), (2, 20, 0), (2, 20, 300)):
+        text = f"T = ({entry},)\nN = {constant}\n{run}{other(result)}"
+        assert Compiled(text, cache=False).function("run")(0) == entry + constant + result
+    with pytest.raises(InternalError, match="other"):
+        emit.to_llvm(f"T = (2,)\nN = 20\n{run}", ("run",))
+
+
 def number(chance, depth):
     if not depth:
         return chance.choice(["a", "b", "c", "x", "y", "0", "3", "OFF", "ld(m, 1)"])
@@ -220,11 +230,13 @@ def statements(chance, depth, in_loop):
             yield from ("    " + x for x in ["n = n + 1", *statements(chance, depth - 1, True)])
 
 
-@pytest.mark.parametrize("quick", [False, True])
+@pytest.mark.parametrize("tier", objects.Tier)
 @pytest.mark.parametrize("checked", [False, True])
-def test_random_programs_mean_the_same(checked: bool, quick: bool) -> None:
+def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
     """Values that are used again, operands computed ahead, locals without memory, dead blocks."""
-    chance = random.Random(2 * checked + quick)
+    make = objects.object_code
+    monkeypatch.setattr(objects, "object_code", lambda text, _: make(text, tier))
+    chance = random.Random(3 * checked + tier)
     names = tuple(f"f{i}" for i in range(25))
     source = "OFF = 0\nT = (4, -1, 2)\n"
     for name in names:
@@ -232,7 +244,7 @@ def test_random_programs_mean_the_same(checked: bool, quick: bool) -> None:
         body += [f"{x} = 0" for x in "abc"]
         source += "\n    ".join([f"def {name}(m, x, y):", *body]) + "\n"
     codes = (
-        Compiled(source, checked=checked, cache=False, exported=names, quick=quick),
+        Compiled(source, checked=checked, cache=False, exported=names, quick=False),
         Interpreted(source),
     )
     for name in names * 20:
