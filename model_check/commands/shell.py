@@ -38,7 +38,7 @@ class Ballotproof(click.Group):
         thresholds = gc.get_threshold()
         gc.set_threshold(YOUNG)
         try:
-            code = with_deep_stack(super().main, *args, **settings)
+            code: object = with_deep_stack(super().main, *args, **settings)
         except click.ClickException as error:
             error.show()
             code = USAGE

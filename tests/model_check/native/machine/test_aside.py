@@ -125,7 +125,9 @@ def test_a_busy_copy_ends_with_a_process_that_is_killed():
 
 def test_the_answer_does_not_depend_on_when_better_code_arrives(copies, monkeypatch):
     model = next(
-        x.model for x in find("broken.two_phase*") if getattr(x.model.expect, "steps", 0) > 7
+        x.model
+        for x in find("broken.*/3-resource-managers")
+        if getattr(x.model.expect, "steps", 0) > 7
     )
     finished, asked = ASIDE.finished, []
 

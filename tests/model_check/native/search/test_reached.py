@@ -8,7 +8,7 @@ from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.search import freezer, levels, reached, search, store
+from ballotproof.model_check.native.search import freezer, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
 
 from ....agree.random_specs import from_seed
@@ -24,6 +24,7 @@ def rewritten(monkeypatch):
     """Nothing is sampled, and nothing is too little to go on from; the states of each time."""
     states, give = [], reached.Reached.give
     monkeypatch.setattr(search, "sample", lambda system, bounds: None)
+    monkeypatch.setattr(room, "WALKS", 0)
     monkeypatch.setattr(reached, "WORTH", 1)
     monkeypatch.setattr(reached, "WINDOW", 50)
     monkeypatch.setattr(
@@ -107,6 +108,7 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
         self.clock = start_s - 1_000, limits
 
     monkeypatch.setattr(search, "sample", lambda system, bounds: None)
+    monkeypatch.setattr(room, "WALKS", 0)
     monkeypatch.setattr(levels.Native, "observe_last", took_long)
     system = interpreter(counting(2, nodes=1))
     found = native(system, Claims(system), Limits(seconds=500), code=Interpreted)

@@ -15,7 +15,7 @@ from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.layout import Layout
 from ballotproof.model_check.native.machine.machine import Interpreted
-from ballotproof.model_check.native.search import search, store
+from ballotproof.model_check.native.search import room, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -117,6 +117,7 @@ def counting(most: int, nodes: int = 2, protocol: type[Protocol] = Counting) -> 
 def test_bounds_grow_until_everything_has_a_place(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a sample beforehand nothing is known of the ints but that 0 and 1 occur."""
     monkeypatch.setattr(search, "sample", lambda system, bounds: None)
+    monkeypatch.setattr(room, "WALKS", 0)
     widened: list[tuple[str, str]] = []
     widen = Bounds.widen
 
