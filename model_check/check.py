@@ -5,6 +5,7 @@ This is what the command line calls, and what a test of a user's own protocol ca
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import replace
@@ -57,6 +58,13 @@ LARGE = 50_000
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""
+
+WORTH_SIFTING = 10_000
+"""From so many steps on, machine code that has made a search judges the long run too."""
+
+COUNTED = 2_000_000
+"""Unless told otherwise, so many states are counted exactly; a larger model is explored by orbits.
+Below that, symmetry saves hardly more than it takes to compile."""
 
 
 class Order(Enum):
@@ -168,23 +176,29 @@ def check(
         report = examination.watched(system, report)
         found = visit(system, claims)
         if claims.liveness and found.complete and (keep_going or not found.findings):
-            if engine is Engine.NATIVE:
-                again = states_again(system, found, limits)
-                if again.stopped is not None:  # of some of the states, nothing can be said
-                    return replace(found, stopped=again.stopped)
-                found.expanded = again.expanded
-            from .explore.fairness import demands_of  # noqa: PLC0415  # for the long run
-            from .explore.liveness import judge_long_run  # noqa: PLC0415  # for the long run
+            return in_the_long_run(system, claims, found)
+        return found
 
-            judge_long_run(
-                system,
-                claims,
-                found,
-                demands_of(model),
-                limits,
-                keep_going=keep_going,
-                report=report,
-            )
+    def in_the_long_run(system: System, claims: Claims, found: Exploration) -> Exploration:
+        from .explore.fairness import demands_of  # noqa: PLC0415  # for the long run
+        from .explore.liveness import judge_long_run  # noqa: PLC0415  # for the long run
+
+        demands = demands_of(model)
+        judge = partial(judge_long_run, system, claims, keep_going=keep_going, report=report)
+        if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(model):
+            judged = replace(found, findings=list(found.findings))
+            try:
+                judge(judged, demands, limits, sift=found.sifter(found, claims.liveness))
+            except Unsupported as reason:
+                examination.note = f"native cannot judge the long run: {reason}"
+            else:
+                return judged
+        if found.sifter or engine is Engine.NATIVE:
+            again = states_again(system, found, limits)
+            if again.stopped is not None:  # of some of the states, nothing can be said
+                return replace(found, stopped=again.stopped)
+            found.expanded = again.expanded
+        judge(found, demands, limits)
         return found
 
     def visit(system: System, claims: Claims) -> Exploration:
@@ -208,7 +222,7 @@ def check(
 
             return depth_first(system, claims, limits, keep_going=keep_going, report=report)
         orbit = None if symmetry is None else symmetry.orbit
-        if engine is Engine.AUTO and not claims.liveness:  # the long run needs all states here
+        if engine is Engine.AUTO and not expects_a_lasso(model):
             return begun(system, claims, symmetry)
         return breadth_first(
             system, claims, limits, keep_going=keep_going, report=report, orbit=orbit
@@ -218,6 +232,26 @@ def check(
         """By the interpreter, until the native engine takes over."""
 
         def other(rest: Limits) -> Exploration:
+            wanted = model.expect if isinstance(model.expect, ExpectHolds) else ExpectHolds()
+            exact = (wanted.states, wanted.depth, rest.states) != (None, None, None)
+            if exact or model.symmetry is not None or long_run:
+                return compiled(rest, symmetry)
+            orbits, start_s = symmetry_of(system), time.monotonic()
+            found = compiled(replace(rest, states=COUNTED) if orbits.order > 1 else rest, None)
+            if found.stopped is not Why.STATES:
+                return found
+            del found  # with its states
+            used_s = time.monotonic() - start_s
+            if rest.seconds is not None:
+                rest = replace(rest, seconds=max(0.0, rest.seconds - used_s))
+            try:
+                found = compiled(rest, orbits)
+                examination.permutations = orbits.order
+            except Unsupported:
+                found = compiled(rest, None)
+            return replace(found, seconds=found.seconds + used_s)
+
+        def compiled(rest: Limits, symmetry: Symmetry | None) -> Exploration:
             return natively(
                 system,
                 claims.anew(),
@@ -256,6 +290,16 @@ def check(
     if isinstance(verdict, Holds) and not verdict.evidence.states:
         return Unknown(verdict.evidence, Why.NOTHING)  # a claim about no state is no news
     return verdict
+
+
+def expects_a_lasso(model: Model) -> bool:
+    """Whether the length of a counterexample of the long run is expected. That is not the least
+    possible one, but the one that the interpreter finds among all states."""
+    match model.expect:
+        case ExpectViolated(name, steps, cycle):
+            return (steps, cycle) != (None, None) and name in claims_of_long_run(model)
+        case _:
+            return False
 
 
 def refuse_fingerprints(resources: Resources, long_run: Sequence[str]) -> None:

@@ -87,6 +87,17 @@ class Symmetry:
         for move in self._moves:
             yield tuple(v if f is None else f(v) for f, v in zip(move, state, strict=True))
 
+    def alike(self, a: Any, b: Any) -> bool:
+        """Whether two states are of one orbit, however large the group is."""
+        from .isomorphism import isomorphic  # noqa: PLC0415  # only for a counterexample
+
+        codec = self._codec
+        fixed = [(sort, codec.constant(name, sort)) for name, sort in self._constants]
+        fixed += [(SetSort(s), range(codec.size(s))) for s in self._subsets]
+        sort = TupleSort((*(f.sort for f in self._spec.fields), *(s for s, _ in fixed)))
+        both = ((*self._cells.whole(x), *(v for _, v in fixed)) for x in (a, b))
+        return isomorphic(codec, self._free, sort, *both)
+
     # ------------------------------------------------------------------------------- group
     @cached_property
     def group(self) -> tuple[Permutation, ...]:

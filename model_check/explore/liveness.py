@@ -18,12 +18,23 @@ import time
 from collections.abc import Iterator, Sequence
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import InternalError, SpecError
 from .claims import Claims, Kind
 from .fairness import Demand
 from .graph import Graph, graph_of
 from .lasso import Lasso, find_lasso
-from .search import Exploration, Finding, Limits, MistakeFound, Path, Report, Stopped, Why, path_of
+from .search import (
+    Exploration,
+    Finding,
+    Limits,
+    MistakeFound,
+    Path,
+    Report,
+    Sift,
+    Stopped,
+    Why,
+    path_of,
+)
 from .system import Form, LongRun, State, System
 
 __all__ = ["breaks", "judge_long_run", "telling_state"]
@@ -41,6 +52,7 @@ def judge_long_run(
     *,
     keep_going: bool = False,
     report: Report | None = None,
+    sift: Sift | None = None,
 ) -> None:
     """Judge the selected claims about the long run, and add to ``found`` what comes of it.
 
@@ -53,7 +65,7 @@ def judge_long_run(
     judge = _Judge(system, found, demands, limits, report)
     try:
         for name in claims.liveness:
-            finding = judge.claim(name)
+            finding = judge.claim(name, sift)
             if finding is not None:
                 found.findings.append(finding)
                 if not keep_going:
@@ -116,15 +128,22 @@ class _Judge:
             self._graph = graph_of(self.system, self.states, self.demands, look=self.look)
         return self._graph
 
-    def claim(self, name: str) -> Finding | None:
+    def claim(self, name: str, sift: Sift | None) -> Finding | None:
         """A behaviour that breaks a claim for some choice of its parameters, or None."""
         spoken = False
         for claim in self.system.long_run(name):
+            if sift is not None:
+                suspects = sift(claim, self.look)
+                spoken, self.states, self._graph = spoken or suspects.spoken, suspects.states, None
+                if not self.states:
+                    continue
             truth = self.truth(claim)
             spoken = spoken or any(truth.premise)
             lasso = self.broken(claim.form, truth)
             if lasso is not None:
                 return self.finding(claim, lasso)
+            if sift is not None:
+                raise InternalError(f"engines disagree: only machine code finds {name} broken")
         if not spoken:
             self.unspoken.append(name)
         return None

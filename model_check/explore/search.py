@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field
 from enum import Enum
-from typing import ClassVar
+from typing import ClassVar, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
@@ -24,7 +24,9 @@ __all__ = [
     "Path",
     "Report",
     "Search",
+    "Sift",
     "Stopped",
+    "Suspects",
     "Walks",
     "Why",
     "path_of",
@@ -142,7 +144,8 @@ class Exploration:
     ``at_least``: random walks met more states than could be kept, so that ``states``, ``outside``
     and the states of actions are lower bounds. ``again``: the walk that broke a claim can be taken
     again by its number alone. ``waiting`` says for what, while nothing is explored; ``growing`` in
-    lines, what seems to have no bound (:mod:`.growth`).
+    lines, what seems to have no bound (:mod:`.growth`). ``sifter`` is left by a search that has
+    only a sample in ``expanded``: given this and the names of claims, it helps with the long run.
     """
 
     states: int = 0
@@ -171,11 +174,24 @@ class Exploration:
     again: bool = True
     waiting: str = ""
     growing: tuple[str, ...] = ()
+    sifter: Callable[[Exploration, Sequence[str]], Sift] | None = None
 
     @property
     def complete(self) -> bool:
         """Every state within the bounds was expanded: neither a limit nor a finding ended it."""
         return self.stopped is None and not self.halted
+
+
+class Suspects(NamedTuple):
+    """Whether the premise of a claim is ever true, and some states among which a behaviour breaks
+    it or it has no value. None are needed if it holds."""
+
+    spoken: bool
+    states: Sequence[State]
+
+
+Sift = Callable[[LongRun, Callable[[], None]], Suspects]
+"""A faster engine's answer on a claim. It calls what it is given now and then, which may raise."""
 
 
 class MistakeFound(Exception):

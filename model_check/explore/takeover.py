@@ -11,9 +11,10 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from typing import NamedTuple
 
-from ...spec.lang.errors import Unsupported
+from ...spec.lang.errors import SpecError, Unsupported
 from .breadth_first import BreadthFirst, Orbit
 from .claims import Claims
 from .search import NO_LIMITS, Exploration, Limits, Report, Why
@@ -24,6 +25,9 @@ __all__ = ["FIRST_LOOK_STEPS", "WORTH_STEPS", "Outcome", "TakenOver", "steps_lef
 WORTH_STEPS = 200_000
 """How many steps must be left for the faster engine to be worth its start: the interpreter takes
 one or two seconds for them."""
+
+WORTH_INITIAL = 30_000
+"""With so many initial states it starts at once."""
 
 WORTH_S = 1.0
 """How many seconds of this processor must be left, once as many were used."""
@@ -130,6 +134,9 @@ class _Beginning(BreadthFirst):
 
     def explore(self) -> None:
         self._start_cpu_s = time.process_time()
+        with suppress(SpecError):  # which the search meets in its own way
+            if len(self.system.initial()) >= WORTH_INITIAL and self.limits.states is None:
+                self._hand_over()
         super().explore()
 
     def beat(self) -> None:

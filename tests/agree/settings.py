@@ -16,6 +16,7 @@ from ballotproof.model_check.native.lower import (
     shapes,
     write,
 )
+from ballotproof.model_check.native.program import sowing
 from ballotproof.model_check.native.search import room
 from ballotproof.model_check.passes import inline
 
@@ -45,6 +46,8 @@ def quickly(seed: int) -> Iterator[None]:
         if seed % 4 < 2:
             stack.enter_context(patch.object(choice, "FEW_ENTRIES", 0))
             stack.enter_context(patch.object(sequences, "FEW_ROWS", 0))
+        if seed % 13 < 4:
+            stack.enter_context(patch.object(sowing, "MANY", 0))
         if seed % 17 == 3:
             stack.enter_context(patch.object(room, "LONG", 10))
         yield

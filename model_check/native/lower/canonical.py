@@ -49,7 +49,14 @@ NONE = "def canonical(st, s, tmp):\n    return 0"
 
 def is_exact(symmetry: Symmetry | None) -> bool:
     """Whether all states of an orbit are sure to end in the same one."""
-    return symmetry is None or all(f.order <= FEWER_TRIED for f in symmetry.factors)
+    for f in () if symmetry is None else symmetry.factors:
+        if f.blocks and f.order > _most_tried(sum(len(b) - 1 for b in f.blocks)):
+            return False
+    return True
+
+
+def _most_tried(pairs: int) -> int:
+    return 1 if pairs > MOST_TIED else MOST_TRIED if pairs < 6 else FEWER_TRIED
 
 
 def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> str:
@@ -70,13 +77,15 @@ def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> st
     starts = [program.scratch(words) for _ in levels]
     end = program.scratch(words)
     straight: Lines = [*(f"w{k} = ld(st, s + {k})" for k in range(words)), "doubt = 0"]
+    in_vectors = True
     for i, factor in enumerate(levels):
         following = starts[i + 1] if i + 1 < len(levels) else None
         later = frozenset(s.name for f in levels[i + 1 :] for s in f.sorts)
         level = _Level(layout, program, symmetry, i, starts[i], end, following, later)
         level.write(factor)
+        in_vectors = in_vectors and bool(level.straight)
         straight += [*level.straight, "doubt = doubt | open"]
-    if not listed:
+    if in_vectors:
         results = [*(f"w{k}" for k in range(words)), "doubt"]
         straight += [*(f"sto(out, {k}, {x})" for k, x in enumerate(results)), "return 0"]
         program.functions.append(written("presorted", "st, s, out", straight))
@@ -136,6 +145,10 @@ class _Level:
         for x in sorted({x for b in blocks for x in b}):
             name = signer.signature(self.layout, self.names, x)
             f.line(f"g{x} = {name.text}")
+        if len(neighbours) > MOST_TIED:
+            self.moves(list(exchanges.values()))
+            self.finish([*self.leading(), *_flat(f.lines), *self.sorting(blocks), *self.descend()])
+            return
         for block in blocks:
             for end in range(len(block) - 1, 0, -1):
                 for x, y in itertools.pairwise(block[: end + 1]):
@@ -158,13 +171,34 @@ class _Level:
             f.line(f"sto(tmp, {self.next + k}, {word.text})")
         self.moves([exchanges[pair] for pair in neighbours])
         lines = [*self.leading(), *_flat(f.lines), *self.descend()]
-        if len(neighbours) <= MOST_TIED:
-            starts, steps = self.orders(blocks, len(neighbours))
-            where = self.program.table(starts)
-            table = self.program.table(steps)
-            lines.append("if open:")
-            lines += ["    " + x for x in self.tries(table.text, f"{where.text}[tied]")]
+        starts, steps = self.orders(blocks, len(neighbours))
+        where = self.program.table(starts)
+        table = self.program.table(steps)
+        lines.append("if open:")
+        lines += ["    " + x for x in self.tries(table.text, f"{where.text}[tied]")]
         self.finish(lines)
+
+    def sorting(self, blocks: tuple[tuple[int, ...], ...]) -> list[str]:
+        """Order many elements by a loop of moves: written out, it grows with their square."""
+        lines = [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
+        move = 0
+        for block in blocks:
+            at = self.program.scratch(len(block))
+            lines += [f"sto(tmp, {at + i}, g{x})" for i, x in enumerate(block)]
+            lines += [
+                f"p = {at}",
+                f"while p < {at + len(block) - 1}:",
+                "    g = ld(tmp, p + 1)",
+                "    if g < ld(tmp, p):",
+                "        sto(tmp, p + 1, ld(tmp, p))",
+                "        sto(tmp, p, g)",
+                f"        move_{self.number}(tmp, {self.next}, p - {at} + {move})",
+                f"        p = max(p - 1, {at})",
+                "    else:",
+                "        p = p + 1",
+            ]
+            move += len(block) - 1
+        return lines
 
     def exchange(self, sort: ElementSort, size: int, x: int, y: int) -> Permutation:
         """Two elements change places."""
@@ -186,7 +220,7 @@ class _Level:
     ) -> tuple[tuple[int, ...], tuple[int, ...]]:
         """For each set of neighbours that are tied: where the exchanges that try all orders begin,
         and all exchanges, ended by -1."""
-        most = MOST_TRIED if pairs < 6 else FEWER_TRIED
+        most = _most_tried(pairs)
         first = list(itertools.accumulate((len(b) - 1 for b in blocks), initial=0))
         starts: list[int] = []
         steps: list[int] = []
@@ -249,17 +283,13 @@ class _Level:
         else:
             lines += [f"    sto(tmp, {self.next + k}, ld(tmp, {walk + k}))" for k in words]
             lines.append(f"    r = least_{self.number + 1}(tmp)")
-        indent = "    "
-        for k in words:
-            lines += [
-                f"{indent}a = ld(tmp, r + {k})",
-                f"{indent}b = ld(tmp, {best + k})",
-                f"{indent}if a < b:",
-            ]
-            lines += [f"{indent}    sto(tmp, {best + i}, ld(tmp, r + {i}))" for i in words]
-            if k < self.words - 1:
-                lines.append(f"{indent}if a == b:")
-                indent += "    "
+        lines += [
+            "    a = 0",
+            f"    while a < {self.words - 1} and ld(tmp, r + a) == ld(tmp, {best} + a):",
+            "        a = a + 1",
+            f"    if ld(tmp, r + a) < ld(tmp, {best} + a):",
+            *(f"        sto(tmp, {best + k}, ld(tmp, r + {k}))" for k in words),
+        ]
         lines += ["    p = p + 1", f"    k = {table}[p]", f"r = {best}"]
         return lines
 

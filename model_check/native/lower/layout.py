@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from functools import cached_property, lru_cache
 from typing import TypeVar
@@ -189,12 +189,21 @@ class Layout:
     def pack(self, state: State) -> list[int]:
         """A state of the interpreter as words. **Errors** OutOfBounds."""
         whole = sum(map(self._bits, self.fields, state))
-        return [whole >> WORD_BITS * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
+        return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
+
+    def packed(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
+        """The words of many states, given field by field. **Errors** OutOfBounds."""
+        parts = []
+        for name, column in columns.items():
+            bits = {x: self._bits_of(name, x) for x in dict.fromkeys(column)}
+            parts.append(map(bits.__getitem__, column))
+        size = 8 * self.words
+        return b"".join([sum(row).to_bytes(size, "little") for row in zip(*parts, strict=True)])
 
     def _bits_of(self, name: str, value: Value) -> int:
         """A field where it lies in all words, side by side."""
         pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
-        return sum(x - p.lane.low << WORD_BITS * p.word + p.offset for p, x in pairs)
+        return sum(x - p.lane.low << 64 * p.word + p.offset for p, x in pairs)
 
     def unpack(self, words: Iterable[int]) -> State:
         """Words as a state of the interpreter."""

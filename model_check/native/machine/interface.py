@@ -23,7 +23,10 @@ __all__ = [
 WALKS_EXPORTED = ("walks", "rehash")
 """The functions of a program for random walks that are called from outside."""
 
+OF_GRAPH = ("graph_roots", "graph_steps", "graph_truth", "graph_reach", "graph_stop", "graph_cycle")
+
 EXPORTED = (
+    "sow", *OF_GRAPH,
     "run", "accept", "rehash", "recount", "deal", "canonical", "mark", "sift", "settle",
     "summed", "hand", "collect", "freeze", "thaw", "home", "empty", "sort", "widen", "adopt",
     "highest",

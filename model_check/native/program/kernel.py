@@ -37,6 +37,7 @@ from .insertion import INSERTION, JUDGING, WHOLE
 from .rank import counted_bits, ranking
 from .sorting import SHORT_KEY, most_tested, sorting
 from .source import Source
+from .sowing import SOWING
 from .table import TABLE
 from .walking import WALKING, Walk
 
@@ -44,7 +45,6 @@ __all__ = ["program"]
 
 MOST_BATCHED = 32
 MOST_SUCCESSORS = 1 << 14
-MOST_WITNESSES = 60
 MOST_ACTIONS = 255
 AHEAD = 32
 """So many places of the table are asked for before the first is looked at."""
@@ -70,6 +70,7 @@ def program(
     checked: bool = False,
     walks: bool = False,
     mark: int = 0,
+    sown: bool = False,
 ) -> Source:
     """The program that searches a model, checking the selected claims, with these bounds; or takes
     random walks.
@@ -77,12 +78,15 @@ def program(
     **In** a specification after ``close``; ``abstract`` has the codec of each refinement. With
     ``symmetry``, states are turned into the representatives of their orbits; ``checked``, it tests
     that what it packs has room; with ``mark``, it keeps marks of so many bytes of longer keys.
+    With ``sown`` it judges initial states too.
     **Errors** Unsupported, with the place and the reason.
     """
     try:
-        return _Builder(
+        builder = _Builder(
             spec, codec, bounds, selected, abstract or {}, symmetry, checked, walks, mark
-        ).build()
+        )
+        builder.sown = sown
+        return builder.build()
     except RecursionError:
         raise Unsupported(
             f"{spec.span}: loops within loops that come to too many steps in one; {ELSEWHERE}"
@@ -90,6 +94,8 @@ def program(
 
 
 class _Builder:
+    sown = False
+
     def __init__(
         self,
         spec: n.Spec,
@@ -233,6 +239,11 @@ class _Builder:
                 written = self.lowering.property(f"inv_{p.name}_{i}", e)
                 claims.append(_Claim(written, frozenset(components_read(e))))
         self.dispatch("check", "st, s, a, tmp", "st, s, tmp", claims)
+        if self.sown:
+            asks = self.asking(claims, "st, s, tmp")
+            self.whole.append(
+                "\n".join(["def invariants(st, s, tmp):", *asks, "    return 1", SOWING])
+            )
 
     def dispatch(self, name: str, parameters: str, arguments: str, claims: list[_Claim]) -> None:
         """A function that asks, after each action, the claims that depend on what it writes."""
@@ -309,11 +320,7 @@ class _Builder:
             condition = premise(body.value)
             if condition is not None:
                 asked.append((p.name, condition))
-        if len(asked) > MOST_WITNESSES:
-            raise Unsupported(
-                f"{self.spec.span}: more than {MOST_WITNESSES} reachable properties and premises; "
-                "the interpreter can run it (--engine interpret)"
-            )
+        del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one
         lines = ["def reached(st, s, left, tmp):"]
         for i, (name, e) in enumerate(asked):
             written = self.lowering.property(f"see_{i}_{name}", e)

@@ -23,6 +23,7 @@ from typing import Any
 import msgspec
 
 from ....spec import lang
+from ....spec.lang.errors import SpecError
 from ...backends.codec import Codec
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
@@ -34,6 +35,7 @@ from ..lower.layout import Layout
 from ..lower.packing import Packing
 from ..machine.aside import ASIDE
 from ..machine.cache import Cache, key
+from . import sowing
 from .source import Source
 
 __all__ = [
@@ -263,7 +265,15 @@ def made_program(
         checked=checked,
         walks=walks,
         mark=mark,
+        sown=not walks and _has_many_initial(system),
     )
+
+
+def _has_many_initial(system: Interpreter) -> bool:
+    try:
+        return len(system.initial()) >= sowing.MANY
+    except SpecError:
+        return False  # the search itself will meet the mistake
 
 
 def selected_of(claims: Claims) -> Collection[str]:

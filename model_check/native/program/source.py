@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import ClassVar
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
@@ -16,6 +17,8 @@ __all__ = ["Source"]
 @dataclass(frozen=True)
 class Source:
     """The program for one model, and what Python has to know of it."""
+
+    MOST_PENDING: ClassVar[int] = 60
 
     text: str
     layout: Layout

@@ -70,7 +70,7 @@ class Ahead:
     def __init__(
         self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] | None = None
     ) -> None:
-        ranks = {rank_of(words, counted) for words in initial or () if counted}
+        ranks = {rank_of(words, counted) for words in initial or ()} if counted else set()
         self._rank = ranks.pop() if len(ranks) == 1 else None
         self._unasked = bool(counted) and initial is None
 

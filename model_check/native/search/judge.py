@@ -5,7 +5,7 @@ Wherever the program finds something, the path to it is run again here.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -21,12 +21,16 @@ from ...explore.search import (
 from ...explore.system import State, Transition
 from ..lower.bounds import OutOfBounds
 from ..machine.interface import Meta, Status
+from ..program import sowing
 from . import room
 from .room import TooNarrow, observe_state, targets_of
 from .states import States
 from .store import OUTSIDE, Shard
 
 __all__ = ["Judge"]
+
+SOWN = 1 << 15
+"""Initial states that machine code is given at once."""
 
 
 class Judge:
@@ -39,37 +43,71 @@ class Judge:
         self.seen: list[list[int]] = []  # states in which something pending was seen
         self.narrow_at: State | None = None
 
-    def store_initial(self) -> set[tuple[int, ...]]:
+    def store_initial(self) -> Iterator[list[int]]:
         """Make, judge and store the initial states; their words. **Errors** TooNarrow, Stopped."""
         (shard,) = self.stored.shards
-        layout = self.source.layout
-        outside = 0
-        met: set[tuple[int, ...]] = set()
-        for state in self.system.initial():
-            self.here = partial(Path, state)
-            inside = self.system.within(state)
-            if inside:
-                self._keep_limits(shard.count - outside)
-            broken = self.claims.initial(state)
-            try:
-                words = layout.pack(self.stored.whole(state))
-            except OutOfBounds as error:
-                number = self.source.bounds.number(error.which, error.place)
-                raise TooNarrow(number) from None
-            words = self.stored.representative(words)
-            broken_bound = self.source.packing.without_place(words)
-            if broken_bound is not None:
-                raise TooNarrow(broken_bound)
-            if tuple(words) in met:
-                continue
-            met.add(tuple(words))
-            shard.add(words, 0 if inside else -OUTSIDE)
-            outside += not inside
-            if broken:
-                self._search.found(broken, partial(Path, state))
+        met: dict[bytes, int] = {}
+        counted = 0
+        try:
+            for state, key, inside, plain in self._initial():
+                if key in met:
+                    continue
+                if inside:
+                    self._keep_limits(counted)
+                broken = [] if plain else self.claims.initial(state)
+                met[key], counted = 0 if inside else -OUTSIDE, counted + inside
+                if broken:
+                    self._search.found(broken, partial(Path, state))
+                if not len(met) % SOWN:
+                    self._search.beat()
+        finally:
+            shard.begin_with(met)
+            self._search.result.states = shard.meta[Meta.INSIDE] = counted
+            self._search.result.levels = [counted] if counted else []
+        return map(self.source.packing.unpack, met)
+
+    def _initial(self) -> Iterator[tuple[State, bytes, int, bool]]:
+        """Each with its key, whether it lies within the constraint, and whether machine code has
+        found that the claims have nothing to say of it."""
+        states = self.system.initial()
+        try:
+            if len(states) < sowing.MANY:
+                yield from map(self._alone, states)
+            else:
+                for start in range(0, len(states), SOWN):
+                    self.stored.code.expect(len(states) / (start + 1))
+                    yield from self._sown(states[start : start + SOWN])
+        except OutOfBounds as error:
+            raise TooNarrow(self.source.bounds.number(error.which, error.place)) from None
         self.here = lambda: None
-        shard.meta[Meta.INSIDE] = shard.count - outside
-        return met
+
+    def _alone(self, state: State) -> tuple[State, bytes, int, bool]:
+        self.here = partial(Path, state)
+        inside = self.system.within(state)
+        words = self.stored.representative(self.source.layout.pack(self.stored.whole(state)))
+        if (broken_bound := self.source.packing.without_place(words)) is not None:
+            raise TooNarrow(broken_bound)
+        return state, self.source.packing.pack(words), inside, False
+
+    def _sown(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
+        code, size, end = self.stored.code, self.source.packing.size, len(states)
+        data = self.source.layout.packed(room.columns_of(self.system, states))
+        words, keys, flags = (code.memory(x // 8 + 2) for x in (len(data), end * size, end))
+        code.view(words, 0, len(data))[:] = data
+        stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
+        sow, scratch, first = code.function("sow"), self.stored.shards[0].scratch, 0
+        while first < end:
+            stop = sow(words, first, end, self.pending(), keys, flags, scratch)
+            for i in range(first, stop):
+                plain = not self.claims.refinements or self._refines(states[i])
+                yield states[i], stored[i * size : (i + 1) * size].tobytes(), inside[i], plain
+            if stop < end:
+                yield self._alone(states[stop])
+            first = stop + 1
+
+    def _refines(self, state: State) -> bool:
+        self.here = partial(Path, state)
+        return not self.system.broken_initial_refinements(state)
 
     def _keep_limits(self, stored: int) -> None:
         if self._search.limits.depth is not None and self._search.limits.depth <= 0:
@@ -79,9 +117,9 @@ class Judge:
 
     def recall(self, witnesses: list[State]) -> None:
         """Show the claims what an earlier search has shown them."""
-        for state in self.system.initial():
-            self.system.within(state)
-            self.claims.initial(state)
+        for state, _, _, plain in self._initial() if self.pending() else ():
+            if not plain:
+                self.claims.state(state)
         for state in witnesses:
             self.claims.state(state)
             self.seen.append(self.source.layout.pack(self.stored.whole(state)))

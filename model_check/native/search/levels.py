@@ -216,7 +216,7 @@ class Native(Search):
         reached, stored = self.reached, self.stored
         if reached is None:
             return False
-        rewriter = Rewriter.of(reached.stored, stored, self._compile, self.symmetry)
+        rewriter = Rewriter.of(reached.stored, stored, self._compile)
         if rewriter is not None:
             threads = len(reached.ends)
             self.result.states, self.result.levels = sum(reached.levels), list(reached.levels)

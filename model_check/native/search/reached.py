@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from ....spec.lang.errors import InternalError, Unsupported
-from ...backends.symmetry import Symmetry
 from ..machine.interface import Meta
 from ..machine.machine import Code
 from .deal import Dealer
@@ -120,14 +119,12 @@ class Rewriter:
         )
 
     @classmethod
-    def of(
-        cls, old: States, to: States, code: Callable[[str], Code], symmetry: Symmetry | None
-    ) -> Rewriter | None:
-        """None if only marks are kept, or two stored states could become one."""
-        from ..lower.canonical import is_exact  # noqa: PLC0415  # only when a program is made
-        from ..program.widening import widening  # noqa: PLC0415  # likewise
+    def of(cls, old: States, to: States, code: Callable[[str], Code]) -> Rewriter | None:
+        """None if only marks are kept. Where an orbit has several representatives, two may become
+        one, which is then stored and counted twice, as before."""
+        from ..program.widening import widening  # noqa: PLC0415  # only when a program is made
 
-        if any(s.marks for s in (*old.shards, *to.shards)) or not is_exact(symmetry):
+        if any(s.marks for s in (*old.shards, *to.shards)):
             return None
         try:
             text, scratch = widening(old.source, to.source)

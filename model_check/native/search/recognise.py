@@ -207,9 +207,9 @@ def levels(
     found. The words of each initial state, and whether it lies within the constraint, are given."""
     shard = Shard(code, source)
     meta = shard.meta
-    for words, inside in initial:
-        shard.add(words, 0 if inside else -OUTSIDE)
-        meta[Meta.INSIDE] += inside
+    keys = {source.packing.pack(words): 0 if inside else -OUTSIDE for words, inside in initial}
+    shard.begin_with(keys)
+    meta[Meta.INSIDE] = list(keys.values()).count(0)
     meta[Meta.BUDGET], meta[Meta.DEADLOCK] = WINDOW, int(deadlock)
     shard.reserve(shard.count)
     shard.fill()

@@ -6,7 +6,9 @@ What was not seen is met by the search, which then goes on with more room (:mod:
 from __future__ import annotations
 
 import random
+from collections.abc import Sequence
 from itertools import islice
+from operator import itemgetter
 from typing import Any, cast
 
 from ....spec.lang.errors import SpecError
@@ -19,6 +21,7 @@ __all__ = [
     "SAMPLE",
     "TooNarrow",
     "cells_of",
+    "columns_of",
     "observe_state",
     "outgrown",
     "sample",
@@ -65,7 +68,13 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
     """Make room for what occurs in some states; the same ones in each run."""
     met: set[tuple[str, Any]] = set()
     try:
-        waiting = list(dict.fromkeys(system.initial()))
+        waiting = list(system.initial())
+        if len(waiting) > 10 * SAMPLE:
+            for name, column in columns_of(system, waiting).items():
+                sort = system.spec.field(name).sort
+                for value in dict.fromkeys(column):
+                    observe(sort, value, name, bounds, system.codec)
+            waiting = random.Random(0).sample(waiting, 10 * SAMPLE)
         seen = set(waiting)
         for state in waiting:  # grows while it is read
             observe_state(system, bounds, state, met)
@@ -138,6 +147,14 @@ def observe_state(
         if (f.name, value) not in met:
             met.add((f.name, value))
             observe(f.sort, value, f.name, bounds, system.codec)
+
+
+def columns_of(system: Interpreter, states: Sequence[State]) -> dict[str, list[Any]]:
+    """The values of each field in these states."""
+    rows = cast("Sequence[tuple[Any, ...]]", states)
+    if any(system.cells.split(f.name) for f in system.spec.fields):
+        rows = list(map(system.cells.whole, rows))
+    return {f.name: list(map(itemgetter(i), rows)) for i, f in enumerate(system.spec.fields)}
 
 
 def cells_of(state: State) -> tuple[Any, ...]:

@@ -7,8 +7,9 @@ the last word wherever something is found: the path to it is run again there.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 
 from ....spec.lang.errors import UsageError
 from ...backends.interpret import Interpreter
@@ -21,6 +22,7 @@ from ...explore.search import (
     Finding,
     Limits,
     Report,
+    Sift,
 )
 from ..lower.bounds import BRIEF, Bounds
 from ..lower.flow import kinds_of
@@ -34,6 +36,12 @@ from .reached import Reached
 from .room import TooNarrow, sample
 
 __all__ = ["native"]
+
+FIGURES = (
+    "states", "transitions", "depth", "initial", "outside", "levels", "frontier", "actions",
+    "unreached", "vacuous",
+)  # fmt: skip
+"""What stays true of an attempt when the next one is stopped before it has come as far."""
 
 
 def native(
@@ -97,6 +105,7 @@ def native(
         found += result.findings
         if not keep_going or not result.halted:
             result.findings = found
+            result.sifter = partial(_sifter, system, bounds, code)
             if keep_going:
                 result.seconds = time.monotonic() - start_s
             return result
@@ -104,6 +113,18 @@ def native(
         left = [name for name in selected_of(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is Kind.DEADLOCK for f in found)
         claims = Claims(system, left, deadlock=deadlock)
+
+
+def _sifter(
+    system: Interpreter,
+    bounds: Bounds,
+    code: Callable[[str], Code],
+    found: Exploration,
+    names: Sequence[str],
+) -> Sift:
+    from .long_run import Sifter  # noqa: PLC0415  # for the long run
+
+    return Sifter(system, bounds, found, names, code)
 
 
 def with_room(
@@ -119,9 +140,11 @@ def with_room(
     checked: bool = False,
     make: Callable[..., Native] | None = None,
 ) -> Exploration:
-    """Search, and go on with wider bounds as often as they are too narrow."""
+    """Search, and go on with wider bounds as often as they are too narrow. A program awaits
+    only so many premises and reachable states; any others that are not seen get another search."""
     reached: Reached | None = None
     clock: tuple[float, Limits] | None = None
+    furthest = Exploration()
     try:
         while True:
             search = (make or Native)(
@@ -138,11 +161,16 @@ def with_room(
             )
             search.reached, search.clock = reached, clock or search.clock
             try:
-                return search.run()
+                result = search.run()
+                break
             except BoundBroken as error:
                 raise error.at(search.source.origin(error.line)) from None
             except TooNarrow as narrow:
                 bounds.widen(narrow.number)
+                if search.result.states > furthest.states:
+                    furthest = replace(
+                        search.result, unreached=claims.unreached, vacuous=claims.vacuous
+                    )
                 resources = replace(resources, resume=False)  # the checkpoint has the old keys
                 search.observe_last()
                 for shard in search.shards:
@@ -153,3 +181,24 @@ def with_room(
     finally:
         if reached is not None:
             reached.disk.close()
+    if result.stopped and not result.checkpoint and result.states < furthest.states:
+        return replace(result, **{name: getattr(furthest, name) for name in FIGURES})
+    unwatched = {*result.unreached, *result.vacuous}.difference(search.source.pending)
+    full = len(search.source.pending) == search.source.MOST_PENDING
+    if not (full and unwatched and result.complete):
+        return result
+    if limits.seconds is not None:
+        limits = replace(limits, seconds=max(0.0, limits.seconds - result.seconds))
+    claims, resources = Claims(system, unwatched), replace(resources, checkpoint=None, resume=False)
+    more = with_room(
+        system, claims, limits, report, code, bounds, symmetry, programs, resources, checked, make
+    )
+    seen = unwatched.difference(more.unreached, more.vacuous)
+    return replace(
+        result,
+        unreached=tuple(x for x in result.unreached if x not in seen),
+        vacuous=tuple(x for x in result.vacuous if x not in seen),
+        findings=[f for f in result.findings if more.complete and f.name not in seen],
+        stopped=more.stopped,
+        seconds=result.seconds + more.seconds,
+    )

@@ -64,7 +64,7 @@ class States:
     ) -> None:
         self._system = system
         self.source = source
-        self._symmetric = symmetry is not None
+        self._symmetry = symmetry
         self._marks = marks
         self.shards: list[Shard] = []
         self.starts: list[list[int]] = []
@@ -104,7 +104,7 @@ class States:
     # ------------------------------------------------------------------------------ symmetry
     def representative(self, words: list[int]) -> list[int]:
         """The state of the orbit that is explored."""
-        if not self._symmetric:
+        if self._symmetry is None:
             return words
         for i, word in enumerate(words):
             self._words[i] = word
@@ -112,22 +112,22 @@ class States:
         return [self._words[i] for i in range(len(words))]
 
     def alike(self, state: State, stored: State) -> bool:
-        """Whether two states are of one orbit, of which the second one has room in the layout."""
-        if not self._symmetric or state == stored:
+        """Whether two states are of one orbit. The second one has room in the layout."""
+        if self._symmetry is None or state == stored:
             return state == stored
-        layout = self.source.layout
-        try:
-            words = layout.pack(self.whole(state))
-        except OutOfBounds:
-            return False
-        return self.representative(words) == self.representative(layout.pack(self.whole(stored)))
+        from ..lower.canonical import is_exact  # noqa: PLC0415  # only for a counterexample
+
+        if is_exact(self._symmetry):
+            return self._key(state) == self._key(stored)
+        return self._symmetry.alike(state, stored)
 
     def behaviour_to(self, level: int, place: int) -> list[State]:
         """The states of a behaviour that ends in a state of the orbit that is stored so."""
         if self._marks is not None:
-            return self._taken_again(level, place)
-        stored = [self.state(shard, number) for shard, number in self._path_to(level, place)]
-        if not self._symmetric:
+            stored = self._taken_again(level, place)
+        else:
+            stored = [self.state(shard, number) for shard, number in self._path_to(level, place)]
+        if self._symmetry is None:
             return stored
         made = [stored[0]]
         for wanted in stored[1:]:
@@ -143,8 +143,8 @@ class States:
 
     # ------------------------------------------------------------------- where marks are kept
     def _taken_again(self, level: int, place: int) -> list[State]:
-        """A behaviour of states with the marks of the path to this state, ending in it, or in one
-        of its orbit. There is one; of several states with a mark, each is tried."""
+        """States with the marks of the path to this state, each the representative of a successor
+        of the one before. Of several states with a mark, each is tried."""
         path = self._path_to(level, place)
         wanted = [shard.key(number) for shard, number in path[:-1]]
         shard, number = path[-1]
@@ -189,7 +189,7 @@ class States:
                 found = self._marks.of(key) == wanted[at] and self._system.within(state)
             if found:
                 tried.add((at, state))
-                yield state
+                yield self.unpacked(self.source.packing.unpack(key))
 
     def _key(self, state: State) -> bytes | None:
         """The key of a state, or of the one that stands for its orbit; None if it has no room."""

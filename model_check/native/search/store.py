@@ -377,21 +377,18 @@ class Shard:
         if first < end:
             yield self.keys, self.parents, first, end
 
-    def add(self, words: list[int], parent: int) -> None:
-        """Store an initial state; it is not yet in the table."""
-        size = self.source.packing.size
-        number = self.count
-        if number + self.batch >= self.room:
-            self._enlarge(2 * self.room)
-        data = self.source.packing.pack(words)
+    def begin_with(self, initial: dict[bytes, int]) -> None:
+        """Store the keys of initial states with their parents; they are not yet in the table."""
+        if len(initial) + self.batch >= self.room:
+            self._enlarge(2 * (len(initial) + self.batch))
+        keys = b"".join(initial)
+        parts = [(self.keys, keys)]
         if self.marks is not None:
-            with self.code.view(self.reached, number * size, size) as view:
+            parts = [(self.reached, keys), (self.keys, b"".join(map(self.marks.of, initial)))]
+        for memory, data in (*parts, (self.parents, array("i", initial.values()).tobytes())):
+            with self.code.view(memory, 0, len(data)) as view:
                 view[:] = data
-            size, data = self.marks.size, self.marks.of(data)
-        with self.code.view(self.keys, number * size, size) as view:
-            view[:] = data
-        self.parents[number] = parent
-        self.meta[Meta.COUNT] = number + 1
+        self.meta[Meta.COUNT] = len(initial)
 
     def words(self, number: int) -> list[int]:
         """The words of a state."""

@@ -1,0 +1,168 @@
+"""Claims about the long run in machine code, after a search has counted all states and steps.
+
+The graph is made in a second pass, with the room for values that the search ended with. Where a
+claim is false, the interpreter is given a few states in which to find the behaviour.
+
+**Order and cost** 8 bytes a step, and 56 a state besides its words; one thread, in memory.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+from ....spec.lang.errors import InternalError
+from ...backends.interpret import Interpreter
+from ...explore.fairness import Concern, Demand, concerns_of, demands_of
+from ...explore.search import Exploration, Suspects
+from ...explore.system import Form, LongRun, State
+from ..lower.bounds import Bounds
+from ..machine.machine import Code
+from ..program.cycles import ROWS, Node, Tally
+from ..program.long_run import LongRunProgram
+from .room import TooNarrow, columns_of
+
+__all__ = ["Sifter"]
+
+ROUND = 1 << 14
+"""States between two looks at the clock."""
+
+Look = Callable[[], None]
+
+
+class Sifter:
+    """An :data:`...explore.search.Sift` for the claims of these names."""
+
+    def __init__(
+        self,
+        system: Interpreter,
+        bounds: Bounds,
+        found: Exploration,
+        names: Sequence[str],
+        code: Callable[[str], Code],
+    ) -> None:
+        self._system, self._bounds, self._found = system, bounds, found
+        self._names, self._demands, self._code = names, demands_of(system.model), code
+        self._graph: _Graph | None = None
+
+    def __call__(self, claim: LongRun, look: Look) -> Suspects:
+        """**Errors** Unsupported, MemoryError, and what ``look`` raises."""
+        while True:
+            try:
+                if self._graph is None:
+                    program = LongRunProgram(self._system, self._bounds, self._names, self._demands)
+                    self._graph = _Graph(self._system, program, self._code(program.text), look)
+                    self._graph.build(self._found.states, self._found.transitions, self._demands)
+                return self._graph.suspects(claim)
+            except TooNarrow as narrow:
+                self._graph = None
+                self._bounds.widen(narrow.number)
+
+
+class _Graph:
+    """The memories of :mod:`..program.cycles`."""
+
+    def __init__(
+        self, system: Interpreter, program: LongRunProgram, code: Code, look: Look
+    ) -> None:
+        self.system, self.program, self.code, self.look = system, program, code, look
+        self.words = program.layout.words
+        self.meta, self.tmp = code.memory(max(Tally) + 1), code.memory(program.scratch)
+
+    def call(self, name: str, *given: Any) -> int:
+        self.look()
+        result = self.code.function(f"graph_{name}")(*given)
+        if result < -1:
+            raise TooNarrow(-2 - result)
+        return result
+
+    def holding(self, data: bytes) -> Any:
+        made = self.code.memory(len(data) // 8)
+        self.code.view(made, 0, len(data))[:] = data
+        return made
+
+    def row(self, memory: Any, number: int) -> list[int]:
+        return [memory[number * self.words + k] for k in range(self.words)]
+
+    def build(self, states: int, steps: int, demands: Sequence[Demand]) -> None:
+        if states >> 31:
+            raise MemoryError
+        memory, meta, most = self.code.memory, self.meta, self.program.labels
+        meta[Tally.STATES + 1], meta[Tally.EDGES + 1], meta[Tally.LABELS + 1] = states, steps, most
+        self.states, labels = memory(states * self.words), memory(most * self.words)
+        table, index = memory(2 * states, half=True), memory(2 * most, half=True)
+        self.node = memory(len(Node) * states, half=True)
+        self.links = self.node, memory(states + 1), memory(2 * steps + 2, half=True)
+        self.order, self.stack = memory(states, half=True), memory(states, half=True)
+        numbering = self.states, table, labels, index, meta
+        initial = self.system.initial()
+        roots = self.holding(self.program.layout.packed(columns_of(self.system, initial)))
+        failed = self.call("roots", *numbering, roots, len(initial), self.tmp)
+        self.initial = meta[Tally.STATES]
+        for v in range(0, states, ROUND):
+            self.code.expect(2 * states / (v + 1) - 1)
+            failed = failed or self.call("steps", *numbering, *self.links, v, v + ROUND, self.tmp)
+        if failed or meta[Tally.STATES] != states:
+            raise InternalError("engines disagree: the graph is not that of the search")
+        self.concerns = self.concerns_by_label(labels, demands)
+
+    def concerns_by_label(self, labels: Any, demands: Sequence[Demand]) -> Any:
+        bits: dict[Concern, int] = {}
+        rows = [0] * (ROWS + 1)
+        for label in range(1, self.meta[Tally.LABELS]):
+            met = concerns_of(demands, self.program.step_of(self.row(labels, label)))
+            rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
+        rows[0] = sum(bit for (number, _), bit in bits.items() if demands[number].strong)
+        wide = self.meta[Tally.WIDE] = len(bits) // 64 + 1
+        return self.holding(b"".join(x.to_bytes(8 * wide, "little") for x in rows))
+
+    def suspects(self, claim: LongRun) -> Suspects:
+        states, spoken = self.meta[Tally.STATES], 0
+        which = self.program.names.index(claim.name), self.holding(self.program.choice(claim))
+        for v in range(0, states, ROUND):
+            end = min(states, v + ROUND)
+            spoken |= self.call(
+                "truth", self.states, self.node, self.meta, *which, v, end, self.tmp
+            )
+            if spoken < 0:  # a mistake, which the interpreter will meet
+                return Suspects(True, self.from_the_start([self.meta[Tally.AT]]))
+        anywhere = claim.form is Form.EVENTUALLY_ALWAYS
+        sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
+        listed = self.call("reach", *self.links, self.order, sources, int(anywhere))
+        stop = self.call("stop", *self.links, self.order, listed)
+        ends = self.nearest_component(stop) + ([self.order[stop]] if stop < listed else [])
+        ways: set[int] = set()
+        for end in ends:
+            v = end
+            while v not in ways:
+                ways.add(v)
+                v = self.of(v, Node.BEFORE)
+        return Suspects(bool(spoken), self.from_the_start(ways))
+
+    def nearest_component(self, listed: int) -> list[int]:
+        """A fair one among as few of the listed states as have one."""
+
+        def top(horizon: int) -> int:
+            memories = *self.links, self.order, self.stack, self.concerns, self.meta
+            return self.call("cycle", *memories, horizon)
+
+        if not top(listed):
+            return []
+        end = top(bisect_left(range(listed), True, key=lambda horizon: top(horizon) > 0))
+        return [self.stack[i] for i in range(self.meta[Tally.AT], end)]
+
+    def of(self, v: int, what: Node) -> int:
+        return int(self.node[len(Node) * v + what])
+
+    def from_the_start(self, ends: Iterable[int]) -> list[State]:
+        """These states, and those on a shortest path to each."""
+        found: set[int] = set()
+        for end in ends:
+            v = end
+            while v not in found:
+                found.add(v)
+                v = self.of(v, Node.PARENT) if v >= self.initial else v
+        fields, unpack = len(self.system.spec.fields), self.program.layout.unpack
+        rows = (self.row(self.states, v) for v in sorted(found))
+        return [self.system.cells.cut(unpack(words)[:fields]) for words in rows]

@@ -1,0 +1,134 @@
+"""Many initial states, many claims, many elements, many states."""
+
+import random
+from contextlib import suppress
+from dataclasses import replace
+
+import pytest
+
+from ballotproof.model_check import check as checking
+from ballotproof.model_check.explore import takeover
+from ballotproof.model_check.explore.breadth_first import breadth_first
+from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
+from ballotproof.model_check.native.lower import canonical
+from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.program import source, sowing
+from ballotproof.model_check.native.search import judge, levels, reached, search
+from ballotproof.model_check.native.search.search import native
+from ballotproof.spec.lang import Holds, Map, Protocol, action, fill, invariant, reachable, require
+
+from ....agree.assorted import MODELS, Node, model
+from ....agree.random_specs import from_seed
+from ....agree.test_native import agree
+from ....agree.two_engines import loaded
+from .test_search import interpreter
+
+
+class Pointers(Protocol):
+    """Signatures cannot tell circles of different lengths apart."""
+
+    to: Map[Node, Node | None]
+    count: int
+
+    def init(self, a: Node, b: Node) -> None:
+        self.to = fill(Node, None)
+        self.to[a] = b
+        self.count = 1
+
+    @action
+    def point(self, a: Node, b: Node) -> None:
+        require(self.to[a] is None and a != b and all(self.to[c] != b for c in Node))
+        self.to[a] = b
+        self.count += 1
+
+    @invariant
+    def few(self) -> bool:
+        return self.count < 5
+
+    @reachable
+    def three(self) -> bool:
+        return self.count == 3
+
+    @reachable
+    def nine(self) -> bool:
+        return self.count == 9
+
+    @reachable
+    def two(self) -> bool:
+        return self.count == 2
+
+    @reachable
+    def alone(self) -> bool:
+        return any(self.to[a] == a for a in Node)
+
+
+def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
+    monkeypatch.setattr(sowing, "MANY", 0)
+    monkeypatch.setattr(judge, "SOWN", 4)
+    agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
+    monkeypatch.setattr(source.Source, "MOST_PENDING", 1)
+    agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
+
+
+@pytest.mark.parametrize("fingerprint", [None, 1])
+def test_a_counterexample_where_orbits_have_several_representatives(fingerprint, monkeypatch):
+    """It leads through widenings too, which keep the states unless these are fingerprints."""
+    monkeypatch.setattr(canonical, "MOST_TIED", 1)
+    monkeypatch.setattr(search, "sample", lambda *_: None)
+    monkeypatch.setattr(reached, "WORTH", 1)
+    starts, start = [], levels.Native._start
+    monkeypatch.setattr(levels.Native, "_start", lambda self: starts.append(start(self)))
+    system = interpreter(model(Pointers, {Node: 5}))
+    options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
+    (finding,) = native(system, Claims(system), code=Interpreted, **options).findings
+    assert len(finding.path.steps) == 4
+    assert fingerprint or len(starts) == 1
+
+
+@pytest.mark.parametrize("seeds", [3, pytest.param(200, marks=pytest.mark.slow)])
+def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
+    def compare(model, most):
+        system, chance = interpreter(model), random.Random(0)
+        symmetry = system.symmetry()
+        states = breadth_first(system, Claims(system, ()), Limits(states=most)).expanded[-24:]
+        for a in chance.sample(states, min(3, len(states))):
+            orbit = [a, *symmetry.orbit(a)]
+            assert all(symmetry.alike(a, b) == (b in orbit) for b in [*states, *orbit[-3:]])
+
+    compare(model(Pointers, {Node: 4}), None)
+    for seed in range(seeds):
+        print("seed", seed)
+        with loaded(from_seed(seed).text) as (drawn,), suppress(MistakeFound):
+            compare(drawn, 40)
+
+
+def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(monkeypatch):
+    def stop(_):
+        raise Stopped(Why.TIME)
+
+    monkeypatch.setattr(search, "sample", lambda *_: None)
+    monkeypatch.setattr(
+        levels.Native, "observe_last", lambda _: monkeypatch.setattr(levels.Native, "_start", stop)
+    )
+    system = interpreter(model(Pointers, {Node: 3}))
+    found = native(system, Claims(system), code=Interpreted)
+    assert (found.stopped, found.states) == (Why.TIME, 9)
+
+
+def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
+    monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
+    three = model(Pointers, {Node: 3}, properties=["few"])
+    states = checking.check(three).states
+    monkeypatch.setattr(checking, "COUNTED", states - 1)
+    assert checking.check(replace(three, expect=Holds(states=states))).states == states
+    evidence = checking.check(three).evidence
+    assert (evidence.states, evidence.permutations) == (7, 6)
+    assert "one state of each orbit" in evidence.search
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("one", MODELS, ids=lambda m: m.name)
+def test_assorted_specifications(one):
+    agree(one, Limits(states=2_000), Compiled)
