@@ -45,7 +45,7 @@ from .shell import EXIT_CODES, main
     default=None,
     help="Explore one state of each orbit: elements of a sort are interchangeable, so states that "
     "differ only by exchanging them behave alike. [default: as the model says; else with "
-    "--engine native, where no number of states is expected]",
+    "--engine native or past two million states, where no number of states is expected]",
 )
 @click.option(
     "--search",

@@ -8,6 +8,7 @@ from unittest.mock import patch
 
 from ballotproof.model_check.backends import steps
 from ballotproof.model_check.native.lower import (
+    bounds,
     calls,
     choice,
     layout,
@@ -38,6 +39,7 @@ def quickly(seed: int) -> Iterator[None]:
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))
+            stack.enter_context(patch.object(bounds, "LONG_LIST", 3))
         if seed % 5 < 2:
             stack.enter_context(patch.multiple(inline, LARGE=0, SMALL=0))
             stack.enter_context(patch.multiple(calls, TABLE_WORDS=8, FEW=1))
@@ -48,6 +50,8 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.object(sequences, "FEW_ROWS", 0))
         if seed % 13 < 4:
             stack.enter_context(patch.object(sowing, "MANY", 0))
+        if seed % 19 < 3:
+            stack.enter_context(patch.object(write, "FLAT", 1 + seed % 19))
         if seed % 17 == 3:
             stack.enter_context(patch.object(room, "LONG", 10))
         yield

@@ -65,6 +65,7 @@ class Action(Body):
         self.successors = 0
         self.loaded_fields: Fields = {}
         self._hoisted: dict[tuple[int, int], tuple[Block, Block]] = {}
+        self._blocks: dict[int, bool] = {}
         self.assigned_at: dict[str, Span] = {}
 
     def write(self) -> None:
@@ -121,10 +122,21 @@ class Action(Body):
 
     def run(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write the statements; ``done`` writes what comes after them."""
-        if not body:
-            done()
-            return
-        s, rest = body[0], body[1:]
+        for i, s in enumerate(body):
+            if self.may_block(s):
+                self.statement(s, body[i + 1 :], done)
+                return
+            self.statement(s, (), lambda: None)  # so that a long action is no deep recursion
+        done()
+
+    def may_block(self, s: n.Stmt) -> bool:
+        """Whether what follows may be reached otherwise than exactly once."""
+        if id(s) not in self._blocks:
+            inside = walk.statements_in((s,))
+            self._blocks[id(s)] = any(isinstance(x, n.Require | n.Choose) for x in inside)
+        return self._blocks[id(s)]
+
+    def statement(self, s: n.Stmt, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         self.span = s.span
         match s:
             case n.Require():
@@ -302,7 +314,7 @@ class Action(Body):
             self.assigned(test, "b") if t.size_of(test) > 3 else test,
             partial(self.run, s.then),
             partial(self.run, s.orelse),
-            _may_block(s),
+            self.may_block(s),
             lambda: self.run(rest, done),
         )
 
@@ -599,8 +611,3 @@ def _element_at(scan: Scan, places: dict[Scan, int]) -> Value:
 
 def _skip(arrived: Callable[[], None]) -> None:
     arrived()
-
-
-def _may_block(s: n.Branch) -> bool:
-    inside = walk.statements_in((*s.then, *s.orelse))
-    return any(isinstance(x, n.Require | n.Choose) for x in inside)

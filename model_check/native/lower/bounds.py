@@ -26,10 +26,23 @@ from ...ir.sorts import (
 from .flow import Kinds
 from .patterns import Patterns
 
-__all__ = ["BRIEF", "Bounds", "ELSEWHERE", "LARGEST_INT", "OutOfBounds", "TOO_LARGE", "observe"]
+__all__ = [
+    "BRIEF",
+    "Bounds",
+    "DENSE",
+    "ELSEWHERE",
+    "LARGEST_INT",
+    "OutOfBounds",
+    "TOO_LARGE",
+    "observe",
+]
 
 BRIEF = "lines of a function"
 """While there is a bound on these, programs are made to compile quickly rather than to run so."""
+
+DENSE = "sets of ints as bits"
+LONG_LIST = 64
+"""Once something has grown so long, DENSE is among the bounds, and such sets may have many bits."""
 
 LARGEST_INT = (1 << 62) - 1
 """With either sign. Such an int fits a lane, and the sum of two fits a word."""
@@ -52,6 +65,7 @@ class Bounds:
         self.room: dict[str, int] = {}
         self.keys: list[tuple[str, str]] = []
         self._numbers: dict[tuple[str, str], int] = {}
+        self._widened: set[int] = set()
         self._met: dict[str, set[Any]] = {}
 
     def new_among(self, place: str, elements: Iterable[Any]) -> list[Any]:
@@ -124,7 +138,7 @@ class Bounds:
                 raise Unsupported(f"{place}: {TOO_LARGE}")
             case "low":
                 self.low[place] = -_wider(-self.low[place])
-            case "high" if place.startswith("temporary"):  # it mostly holds what some field does
+            case "high" if place.startswith(("temporary", "local")):  # mostly what some field holds
                 self.high[place] = max(_wider(self.high[place]), min(63, max(self.high.values())))
             case "high":
                 self.high[place] = _wider(self.high[place])
@@ -133,9 +147,13 @@ class Bounds:
             case "pattern":
                 self.patterns.widen(place)
             case _ if place.startswith(("temporary ", "local ")):  # which no state pays for
-                self.room[place] += max(min(self.room[place], 64), self.room[place] // 2)
+                more = self.room[place] * (3 if number in self._widened else 1)
+                self.room[place] += max(min(more, 64), self.room[place] // 2)
+                self._widened.add(number)
             case _:
                 self.room[place] += max(1, self.room[place] // 2)
+        if which == "room" and self.room[place] >= LONG_LIST:
+            self.length(DENSE)
         self.level()
 
     def level(self) -> None:
@@ -171,7 +189,7 @@ class Bounds:
 
 def _wider(most: int) -> int:
     """A bit more; for what has counted far, half as many bits again: it is likely to go on."""
-    more = most.bit_length() // 2 if most >= 255 else 1
+    more = most.bit_length() // 2 if most >= 1023 else 1
     return max(2 * most + 1, min((most + 1 << more) - 1, LARGEST_INT))
 
 
@@ -202,7 +220,7 @@ def observe(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) ->
             observe(codec.records[value[0]], value, place, bounds, codec)
         case SeqSort():
             bounds.admit_length(place, len(value))
-            for x in value:
+            for x in dict.fromkeys(value):
                 observe(sort.of, x, f"{place}[]", bounds, codec)
         case SetSort(UnionSort(records)):
             for record in records:

@@ -27,7 +27,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .bounds import ELSEWHERE, Bounds, observe
+from .bounds import DENSE, ELSEWHERE, Bounds, observe
 from .encoding import all_values, code_of, decode, encode
 from .shapes import (
     WORD_BITS,
@@ -158,7 +158,10 @@ class Layout:
         """A set as bits, if its elements are few enough, else as a list."""
         shape = self.shape(sort.of, f"{place}[]")
         count = cardinality(shape)
-        if count is None or count > LARGEST_SET_BITS:
+        most = LARGEST_SET_BITS
+        if DENSE in self.bounds.room and isinstance(shape, IntShape):  # if a list is no smaller
+            most = max(most, self.bounds.length(place) * (shape.lanes[0].width + 1))
+        if count is None or count > most:
             return self._list_shape(sort, place)
         if (sort, shape) not in self._sets:
             domain = tuple(all_values(shape, self.codec))

@@ -6,7 +6,9 @@ asked for where it happens: the function then returns a negative number, and the
 
 from __future__ import annotations
 
+import itertools
 import math
+import sys
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import field
@@ -48,6 +50,12 @@ ENTRIES = 100
 
 DEEPEST = 60
 """Blocks within each other that are written out; Python reads no more than 100."""
+
+FLAT = 64
+"""From this depth on, blocks stand one after the other, each behind a flag."""
+
+FRAMES = 4_000
+"""Enough to write a compact function of the deepest text that the front end reads."""
 
 LONG_LINE = 500
 """A line counts as one more for each so many characters."""
@@ -123,7 +131,7 @@ class Program:
         return made
 
     def _function(self, name: str, write: Callable[[], Written]) -> Written:
-        outer = self.compact, self._left
+        outer, frames = (self.compact, self._left), sys.getrecursionlimit()
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
         helpers, brief = len(self.helpers), BRIEF in self.bounds.room
@@ -145,9 +153,11 @@ class Program:
                 self.scratch_words, self._tables = scratch, tables
             del self.functions[functions:]
             self.compact, self._left = True, math.inf
+            sys.setrecursionlimit(max(frames, FRAMES))
             return write()
         finally:
             self.compact, self._left = outer
+            sys.setrecursionlimit(frames)
 
     def helper(self, name: str, write: Callable[[], Written], *which: Hashable) -> Written:
         """A function that is written when it is first asked for."""
@@ -368,6 +378,28 @@ def rendered(
             if isinstance(x, Line) and x.span is not None:
                 span = x.span
             made.append(("    " * indent + x, span))
+        elif indent == FLAT:
+            made += rendered(_flattened(x, "1", itertools.count()) or ["pass"], indent + 1, span)
         else:
             made += rendered(x or ["pass"], indent + 1, span)
+    return made
+
+
+def _flattened(lines: Lines, flag: str, numbers: Iterator[int]) -> Lines:
+    """Lines that do the same if the flag is 1, and nothing if it is 0. Only loops nest in them."""
+    made: Lines = []
+    inner = ""
+    for x, block in itertools.pairwise([*lines, ""]):
+        if not isinstance(x, str):
+            continue
+        if isinstance(block, str):
+            made += [f"if {flag}:", [x]]
+        elif x.startswith("while "):
+            made += [f"if {flag}:", [x, _flattened(block, "1", numbers)]]
+        elif x == "else:":
+            made += [f"{inner} = {flag} - {inner}", *_flattened(block, inner, numbers)]
+        else:
+            inner = f"z{next(numbers)}"
+            made += [f"{inner} = 0", f"if {flag}:", [x, [f"{inner} = 1"]]]
+            made += _flattened(block, inner, numbers)
     return made

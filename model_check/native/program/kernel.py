@@ -89,7 +89,7 @@ def program(
         return builder.build()
     except RecursionError:
         raise Unsupported(
-            f"{spec.span}: loops within loops that come to too many steps in one; {ELSEWHERE}"
+            f"{spec.span}: an action or claim nests too deeply for machine code; {ELSEWHERE}"
         ) from None
 
 

@@ -144,7 +144,7 @@ def with_room(
     only so many premises and reachable states; any others that are not seen get another search."""
     reached: Reached | None = None
     clock: tuple[float, Limits] | None = None
-    furthest = Exploration()
+    result = furthest = Exploration()
     try:
         while True:
             search = (make or Native)(
