@@ -22,9 +22,12 @@ from .system import System
 
 __all__ = ["FIRST_LOOK_STEPS", "WORTH_STEPS", "Outcome", "TakenOver", "steps_left", "with_takeover"]
 
-WORTH_STEPS = 200_000
+WORTH_STEPS = 60_000
 """How many steps must be left for the faster engine to be worth its start: the interpreter takes
-one or two seconds for them."""
+a third of a second for them."""
+
+MAY_END = 3
+"""So many times as many if a violation is expected, which may end the search at any step."""
 
 WORTH_INITIAL = 30_000
 """With so many initial states it starts at once."""
@@ -35,7 +38,7 @@ WORTH_S = 1.0
 FIRST_LOOK_STEPS = 1_000
 """After so many steps the first look; then after twice as many, and so on."""
 
-FORESEE_STEPS = 10_000
+FORESEE_STEPS = 2_500
 CAUTION = 2 / 3
 
 Other = Callable[[Limits], Exploration]
@@ -113,6 +116,7 @@ def with_takeover(
     """
     search = _Beginning(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
+    search.worth_steps = WORTH_STEPS * (1 if to_the_end else MAY_END)
     search.foresees = (
         to_the_end and expected_states is None and limits == Limits(seconds=limits.seconds)
     )
@@ -125,6 +129,7 @@ def with_takeover(
 
 class _Beginning(BreadthFirst):
     other: Other
+    worth_steps: int
     expected_states: int | None = None
     refused: str | None = None
     foresees = False
@@ -149,10 +154,10 @@ class _Beginning(BreadthFirst):
                 self._hand_over()
         elif self.result.transitions >= self._next_look_steps:
             self._next_look_steps = 2 * self.result.transitions
-            self._look(WORTH_STEPS)
+            self._look(self.worth_steps)
         elif (used_s := time.process_time() - self._start_cpu_s) >= self._next_look_cpu_s:
             self._next_look_cpu_s = 2 * used_s
-            self._look(min(WORTH_STEPS, self.result.transitions * WORTH_S / used_s))
+            self._look(min(self.worth_steps, self.result.transitions * WORTH_S / used_s))
 
     def _look(self, worth_steps: float) -> None:
         """**Errors** TakenOver."""

@@ -91,8 +91,10 @@ class Aside:
             ours.callback(os.close, self._answers)
             self._shelf = os.memfd_create("ballotproof")
             ours.callback(os.close, self._shelf)
-            self._copy = _copy(partial(_serve, orders, answers, self._shelf))
+            every, here = os.sched_getaffinity(0), {ctypes.CDLL(None).sched_getcpu()}
+            self._copy = _copy(partial(_serve, orders, answers, self._shelf, here, every))
             ours.pop_all()
+            _place(self._copy, every - here)
 
     def foresee(self, text: str) -> None:
         """These functions are likely to be part of the next program."""
@@ -214,7 +216,8 @@ def _copy(work: Callable[[], None]) -> int:
         os._exit(0)
 
 
-def _serve(orders: int, answers: int, shelf: int) -> None:
+def _serve(orders: int, answers: int, shelf: int, here: set[int], every: set[int]) -> None:
+    """It keeps away from the processor of its parent, ``here``, until that waits for it."""
     nothing = os.open(os.devnull, os.O_RDWR)
     for file in {*map(int, os.listdir("/proc/self/fd"))} - {orders, answers, shelf}:
         os.dup2(nothing, file)  # so that no lock, pipe or socket stays open here
@@ -230,10 +233,13 @@ def _serve(orders: int, answers: int, shelf: int) -> None:
             continue
         order = Order(given[0], given[1], given[2], Tier(given[3]))
         if kind == "compile":
+            _place(0, here, every)
+            here = every
             _send(answers, object_of(order))
         else:
             _end(worker)
             worker = _copy(partial(_shelve, assembly_of(order), order.tier, given[4], shelf))
+            _place(worker, every)
     _end(worker)
 
 
@@ -243,6 +249,14 @@ def _shelve(assembly: str, tier: Tier, ticket: int, shelf: int) -> None:
     os.ftruncate(shelf, 0)
     if os.pwrite(shelf, code, NUMBER.size) == len(code):
         os.pwrite(shelf, NUMBER.pack(ticket), 0)
+
+
+def _place(pid: int, *processors: set[int]) -> None:
+    """Let a process run on these, then on those. Linux would wake the reader of a pipe on the
+    processor of its writer, which it expects to sleep."""
+    for some in processors:
+        with suppress(OSError):
+            os.sched_setaffinity(pid, some)
 
 
 def _end(pid: int) -> None:

@@ -32,9 +32,9 @@ EXPORTED = (
     "highest",
 )  # fmt: skip
 
-FIRST = ("run", "rehash", "recount", "canonical")
+FIRST = ("run", "rehash", "recount", "canonical", "empty")
 """Those of them that a small search needs."""
-SHARED = ("accept",)
+SHARED = ("accept", "collect", "home")
 """What threads need besides, and has most of its code in common with those."""
 
 LOOPS = ("area_filled", "area_spread", "area_inserted_1",

@@ -213,7 +213,7 @@ LARGE_BYTES = 1 << 22
 
 PATIENCE_S = 3e-6
 """For each character of a program, how much time it must have before it to win back fair code."""
-FOR_BEST = 8
+FOR_BEST = 14
 """And how many times as much for the best."""
 CHEAPER = 3
 """So many times less is enough for fair code that is made meanwhile, and for the best code of a

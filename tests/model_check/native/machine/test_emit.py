@@ -172,6 +172,7 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
     text = "N = 1\nTUNED = 1\ndef run(x):\n    return x + TUNED\n"
     monkeypatch.setattr(machine, "PATIENCE_S", 3.2 / len(text))
     monkeypatch.setattr(machine.time, "thread_time", iter(range(999)).__next__)
+    monkeypatch.setattr(machine, "FOR_BEST", 8)
     for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
         code = Compiled(text, cache=False)
         code.expect(ahead)
