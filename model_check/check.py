@@ -5,6 +5,7 @@ This is what the command line calls, and what a test of a user's own protocol ca
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Sequence
 from contextlib import nullcontext
@@ -54,7 +55,7 @@ __all__ = [
 
 
 LARGE = 50_000
-"""Unless a search is known to have fewer states, better code is begun along with the first."""
+"""Unless a search is to have fewer states or end early, better code is begun along with the first."""
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""
@@ -369,13 +370,13 @@ def natively(
     from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
     from .native.machine.aside import ASIDE  # noqa: PLC0415  # likewise
     from .native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
-    from .native.machine.machine import Compiled  # noqa: PLC0415  # brings the compiler
-    from .native.search.search import native  # noqa: PLC0415  # brings the compiler
+    from .native.machine.machine import Compiled  # noqa: PLC0415  # likewise
 
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
     quick = resources.memory_bytes is None
-    expected = getattr(system.model.expect, "states", None)
+    expect = system.model.expect or ExpectHolds()
+    expected = expect.states if isinstance(expect, ExpectHolds) else 1
     large = min(expected or LARGE, limits.states or LARGE) >= LARGE
     code = partial(Compiled, cache=cache, checked=checked, quick=quick, large=large)
     make = None
@@ -387,6 +388,11 @@ def natively(
         )
         make = partial(Clustered, spread=spread)
     with ASIDE.allowed() if quick and make is None and not checked else nullcontext():
+        kept = Cache(folder() if cache else None, kind=PROGRAM)
+        if kept.folder is None or not os.path.isdir(kept.folder):
+            ASIDE.prepare()
+        from .native.search.search import native  # noqa: PLC0415  # while LLVM is loaded
+
         return native(
             system,
             claims,
@@ -398,7 +404,7 @@ def natively(
             resources=resources,
             checked=checked,
             make=make,
-            kept=Cache(folder() if cache else None, kind=PROGRAM),
+            kept=kept,
         )
 
 

@@ -61,26 +61,32 @@ class Cells:
         return self.of_field[field][0].record is not None
 
     # --------------------------------------------------------------------------- conversion
+    @cached_property
+    def _splits(self) -> list[tuple[int, bool, list[int]]]:
+        """Of each field that is split: its first cell, whether it is a bag, and the tags."""
+        found = []
+        for f in self.spec.fields:
+            cells = self.of_field[f.name]
+            if tags := [self.codec.tags[c.record] for c in cells if c.record is not None]:
+                found.append((cells[0].number, isinstance(f.sort, BagSort), tags))
+        return found
+
     def cut(self, state: State) -> State:
         """The values of the fields, as cells."""
-        made: list[Value] = []
-        for f, value in zip(self.spec.fields, state, strict=True):
-            if self.split(f.name):
-                bag = isinstance(f.sort, BagSort)
-                for cell in self.of_field[f.name]:
-                    assert cell.record is not None
-                    tag = self.codec.tags[cell.record]
-                    made.append(frozenset(x for x in value if (x[0] if bag else x)[0] == tag))
-            else:
-                made.append(value)
+        made = list(state)
+        for first, bag, tags in self._splits:
+            parts: dict[int, list[Value]] = {tag: [] for tag in tags}
+            for x in made[first]:
+                parts[(x[0] if bag else x)[0]].append(x)
+            made[first : first + 1] = map(frozenset, parts.values())
         return tuple(made)
 
     def whole(self, state: State) -> State:
         """Cells as the values of the fields."""
-        made: list[Value] = []
-        for f in self.spec.fields:
-            values = [state[c.number] for c in self.of_field[f.name]]
-            made.append(frozenset().union(*values) if self.split(f.name) else values[0])
+        made = list(state)
+        for first, _, tags in reversed(self._splits):
+            its = slice(first, first + len(tags))
+            made[its] = [frozenset().union(*made[its])]
         return tuple(made)
 
     def encode(self, snapshot: Snapshot) -> State:

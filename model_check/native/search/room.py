@@ -34,7 +34,9 @@ SAMPLE = 100
 WALKS = 150
 IDLE = 40
 """For each action, so many states in a row that need no more room are enough."""
+MANY_ACTIONS = 12
 RECENT = 4
+"""Walks branch off from those for the last so many bounds that grew."""
 WALK_STEPS = 60
 MOST_STEPS = 20_000
 """No further walk begins once so many steps were computed."""
@@ -126,7 +128,7 @@ def _walked(
                 leading.pop(place, None)
                 leading[place], idle = path, 0
         extent = wider
-        if idle >= IDLE * len(taken) or steps >= MOST_STEPS:
+        if idle >= IDLE * min(len(taken), MANY_ACTIONS) or steps >= MOST_STEPS:
             break
     return list(seen)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache
 from typing import Any, overload
 
 from ....spec.lang.errors import CheckpointError, InternalError
@@ -227,7 +228,7 @@ class States:
                 for number in range(0, shard.expanded, step)
                 if all_inside or not shard.is_outside(number)
             ]
-            made = Sample(some, lambda at: self.state(*at))
+            made = Sample(some, cache(lambda at: self.state(*at)))
             # What is on disk has to be looked at now: the files are about to be closed.
             return list(made) if any(s.base for s in self.shards) else made
         except (OSError, CheckpointError):
