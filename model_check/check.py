@@ -55,7 +55,7 @@ __all__ = [
 
 
 LARGE = 50_000
-"""Unless a search is to have fewer states or end early, better code is begun along with the first."""
+"""Unless a search is to have fewer states or end early, better code is begun at once."""
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""

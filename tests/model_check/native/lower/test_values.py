@@ -1,0 +1,16 @@
+"""Tables of known values."""
+
+from itertools import permutations
+from math import prod
+
+from ballotproof.model_check.ir.sorts import INT
+from ballotproof.model_check.native.lower.terms import Name
+from ballotproof.model_check.native.lower.values import Known, Scan, places_of
+
+
+def test_a_table_for_more_loops_has_the_value_at_each_place():
+    scans = [Scan(Name("i"), tuple(range(size))) for size in (1, 2, 3, 4)]
+    for own in (x for number in range(4) for x in permutations(scans, number)):
+        value = Known(INT, tuple(range(prod(len(s.domain) for s in own))), own)
+        for every in (own, *permutations(scans)):
+            assert list(value.over(every)) == [value.at(x) for x in places_of(every)]
