@@ -55,7 +55,7 @@ __all__ = [
 
 
 LARGE = 50_000
-"""Unless a search is to have fewer states or end early, better code is begun at once."""
+"""For a search that is expected to have so many states, better code is begun at once."""
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""
@@ -257,6 +257,7 @@ def check(
                 system,
                 claims.anew(),
                 rest,
+                large=True,
                 keep_going=keep_going,
                 cache=cache,
                 report=report,
@@ -365,6 +366,7 @@ def natively(
     report: Report | None,
     symmetry: Symmetry | None,
     resources: Resources,
+    large: bool = False,
 ) -> Exploration:
     """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
     from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
@@ -375,9 +377,8 @@ def natively(
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
     quick = resources.memory_bytes is None
-    expect = system.model.expect or ExpectHolds()
-    expected = expect.states if isinstance(expect, ExpectHolds) else 1
-    large = min(expected or LARGE, limits.states or LARGE) >= LARGE
+    expected = getattr(system.model.expect, "states", None) or 0
+    large = large or min(expected, limits.states or expected) >= LARGE
     code = partial(Compiled, cache=cache, checked=checked, quick=quick, large=large)
     make = None
     if resources.cluster is not None:

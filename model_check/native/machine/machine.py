@@ -215,7 +215,8 @@ PATIENCE_S = 3e-6
 """For each character of a program, how much time it must have before it to win back fair code."""
 FOR_BEST = 14
 """And how many times as much for the best."""
-CHEAPER = 3
+MEANWHILE = 6
+AGAIN = 3
 """So many times less is enough for fair code that is made meanwhile, and for the best code of a
 program that is run again."""
 GAIN = 0.6
@@ -318,10 +319,10 @@ class Compiled:
             return
         coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
         quick = self.tier is Tier.QUICK
-        if quick and coming_s * CHEAPER > fair_s and self._begin(self._order(Tier.FAIR)):
+        if quick and coming_s * MEANWHILE > fair_s and self._begin(self._order(Tier.FAIR)):
             return
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # to wait costs little by now
-        if sure_s * (GAIN if quick else CHEAPER if self._again else 1) > FOR_BEST * fair_s:
+        if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
             if not self._begin(order := self._order(Tier.BEST)):
                 self._load(order)
         elif quick and coming_s > fair_s:

@@ -97,10 +97,12 @@ def begin(model: Model, limits: Limits, found: list[Limits], expected: int | Non
 
 def test_a_small_model_is_left_to_the_interpreter() -> None:
     taken: list[Limits] = []
-    outcome = begin(TWO_PHASE, Limits(), taken, None)
+    outcome = begin(
+        Model(name="4", protocol=TwoPhase, sizes={ResourceManager: 4}), Limits(), taken, None
+    )
     assert not outcome.taken_over
     assert outcome.refused is None
-    assert (outcome.result.states, outcome.result.depth, taken) == (8_832, 17, [])
+    assert (outcome.result.states, outcome.result.depth, taken) == (1_568, 14, [])
 
 
 def test_who_expects_much_is_taken_over_at_the_first_look() -> None:

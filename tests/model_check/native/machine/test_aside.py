@@ -6,7 +6,6 @@ import subprocess
 import sys
 import threading
 import time
-from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
@@ -130,7 +129,7 @@ def test_the_answer_does_not_depend_on_when_better_code_arrives(copies, monkeypa
         for x in find("broken.*/3-resource-managers")
         if getattr(x.model.expect, "steps", 0) > 7
     )
-    model = replace(model, expect=None)
+    monkeypatch.setattr("ballotproof.model_check.check.LARGE", 0)
     finished, asked = ASIDE.finished, []
 
     def at_the_fifth_call(ticket):
