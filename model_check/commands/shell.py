@@ -6,6 +6,7 @@ import gc
 import io
 import os
 import sys
+from collections.abc import Callable
 from typing import Any
 
 import click
@@ -38,7 +39,8 @@ class Ballotproof(click.Group):
         thresholds = gc.get_threshold()
         gc.set_threshold(YOUNG)
         try:
-            code: object = with_deep_stack(super().main, *args, **settings)
+            run: Callable[..., Any] = super().main
+            code = with_deep_stack(run, *args, **settings)
         except click.ClickException as error:
             error.show()
             code = USAGE

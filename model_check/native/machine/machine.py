@@ -323,7 +323,8 @@ class Compiled:
             return
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # to wait costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
-            if not self._begin(order := self._order(Tier.BEST)):
+            order = self._order(Tier.BEST)
+            if self._again or not self._begin(order):  # or each run might begin it in vain
                 self._load(order)
         elif quick and coming_s > fair_s:
             self._load(self._order(Tier.FAIR))
