@@ -53,6 +53,8 @@ class Crew:
     def hire(self) -> None:
         """As many as are wanted, or as the system gives."""
         runner, words = self.runner, self.words
+        if self.locks or self.wanted == 1:
+            return
         words[at.ACQUIRE] = cast(pythonapi.PyThread_acquire_lock, c_void_p).value or 0
         words[at.UNLOCK] = cast(pythonapi.PyThread_release_lock, c_void_p).value or 0
         words[at.SPINS] = SPINS if self.wanted <= processors() else 0
@@ -76,20 +78,26 @@ class Crew:
         words[at.TASK], words[at.THREADS], words[at.DOUBT] = task, threads, False
         constants = slice(at.CONSTANTS, at.CONSTANTS + len(self.runner.program.constants))
         copied = slice(at.COPIED.start, at.COPIED.stop)
+        packing = slice(at.PACKING.start, at.PACKING.stop)
         for own in self.runner.threads[1:threads]:
+            own[packing] = words[packing]
             own[copied], own[constants], own[at.DOUBT] = words[copied], words[constants], False
 
     def doubts(self, task: str, first: int, end: int, *, alone: bool) -> bool:
         """Do a task for some states; whether an invariant is in doubt."""
+        return self.run(task, self.deal(first, end, alone=alone))
+
+    def deal(self, first: int, end: int, *, alone: bool) -> int:
+        """Set some states before the threads; for how many they are enough."""
         runner, words = self.runner, self.words
         alone |= runner.work < max(WORTH_THREADS, PYTHON_WORK * runner.computed)
-        if not alone and not self.locks and self.wanted > 1:
+        if not alone:
             self.hire()
         threads = 1 if alone else max(1, min(len(runner.threads), (end - first) // FEWEST))
         batch = min(-((first - end) // threads), MOST)
         words[at.FIRST], words[at.END], words[at.BATCH] = first, end, batch
         words[at.DEALT], words[at.HALTED] = min(first + threads * batch, end), False
-        return self.run(task, threads)
+        return threads
 
     def run(self, task: str, threads: int) -> bool:
         """Whether a thread is in DOUBT afterwards."""

@@ -32,7 +32,28 @@ def _bits(times: int) -> str:
         ret i64 %r"""
 
 
+NEAR = """%x1 = insertelement <8 x i64> poison, i64 %x, i32 0
+        %xs = shufflevector <8 x i64> %x1, <8 x i64> poison, <8 x i32> zeroinitializer
+        %most1 = insertelement <8 x i64> poison, i64 %most, i32 0
+        %mosts = shufflevector <8 x i64> %most1, <8 x i64> poison, <8 x i32> zeroinitializer
+        %ps = load volatile <8 x i64>, ptr %p.at, align 8
+        %apart = xor <8 x i64> %ps, %xs"""
+
 INSTRUCTIONS = dict([
+    _defined("near8", "p x most", f"""{NEAR}
+        %found = icmp ule <8 x i64> %apart, %mosts
+        fence acquire
+        {_bits(8)}"""),
+    _defined("open8", "p x most", f"""{NEAR}
+        %near = icmp ule <8 x i64> %apart, %mosts
+        %empty = icmp eq <8 x i64> %ps, zeroinitializer
+        %found = or <8 x i1> %near, %empty
+        {_bits(8)}"""),
+    _defined("replaced", "p old new", """
+        %both = cmpxchg ptr %p.at, i64 %old, i64 %new acq_rel acquire
+        %done = extractvalue {i64, i1} %both, 1
+        %r = zext i1 %done to i64
+        ret i64 %r"""),
     _defined("invoke", "f a b", """
         %r = call i64 %f.at(i64 %a, i64 %b)
         ret i64 %r"""),

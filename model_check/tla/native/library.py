@@ -1,7 +1,7 @@
 """The kernel as machine code. It is the same for all models: compiled once, then in the cache.
 
 Optimising it takes a second, which a small model need not wait for: until some search turns out
-long, it is compiled without that.
+long, it is compiled without that. What only packed states need is compiled when they first are.
 """
 
 from __future__ import annotations
@@ -25,14 +25,20 @@ FILES = [
         "cycles",
     )
 ]  # fmt: skip
+FOR_PACKED = [KERNEL / f"{name}.py" for name in ("codes", "groups", "seen", "packed")]
 OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
 OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "translation.py"))
 CALLED = {
     "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
     "mark_action": 4, "mark_atom": 4, "accepts": 2,
     "serve": 1, "together": 1, "audit": 4, "begun": 1, "credited": 1,
+    "rush": 2, "survey": 2, "start": 2,
 }  # fmt: skip
-"""What Python calls, with the number of arguments."""
+"""What Python calls or names, with the number of arguments."""
+CALLED_PACKED = {
+    "pack": 3, "restore": 3, "unfold": 3, "parent_of": 2, "meaning": 3, "file_all": 3, "index": 3,
+    "unstamp": 1, "touch": 2, "move": 2, "dash": 2, "flips": 6,
+}  # fmt: skip
 
 _LOADED: dict[bool, Any] = {}
 """By whether it was compiled quickly."""
@@ -40,14 +46,14 @@ _LOADED: dict[bool, Any] = {}
 
 @cache
 def address(name: str) -> int:
-    found: int = engine().get_function_address(name)
+    found: int = (packed_engine() if name in CALLED_PACKED else engine()).get_function_address(name)
     assert found, name
     return found
 
 
 @cache
 def function(name: str) -> Callable[..., int]:
-    return CFUNCTYPE(c_int64, *[c_int64] * CALLED[name])(address(name))
+    return CFUNCTYPE(c_int64, *[c_int64] * (CALLED | CALLED_PACKED)[name])(address(name))
 
 
 def engine() -> Any:
@@ -56,6 +62,11 @@ def engine() -> Any:
         code = Cache(folder()).get(name_of(quick=False))
         _LOADED[code is None] = loaded(quick=True) if code is None else objects.loaded(code)
     return _LOADED[min(_LOADED)]
+
+
+@cache
+def packed_engine() -> Any:
+    return loaded(quick=False, packed=True)
 
 
 def optimise() -> None:
@@ -70,17 +81,18 @@ def text_of(files: Iterable[str | Path]) -> str:
     return "\n".join(Path(file).read_text(encoding="utf-8") for file in files)
 
 
-def name_of(*, quick: bool) -> str:
-    return key([*objects.identity(), text_of([*FILES, *OTHERS]), str(quick)])
+def name_of(*, quick: bool, packed: bool = False) -> str:
+    return key([*objects.identity(), text_of(FILES + OTHERS + FOR_PACKED * packed), str(quick)])
 
 
-def loaded(*, quick: bool) -> Any:
-    kept, name = Cache(folder()), name_of(quick=quick)
+def loaded(*, quick: bool, packed: bool = False) -> Any:
+    kept, name = Cache(folder()), name_of(quick=quick, packed=packed)
     if (code := kept.get(name)) is not None:
         return objects.loaded(code)
     from .translation import assembly  # noqa: PLC0415  # only the first time
 
-    text = assembly(text_of(FILES), tuple(CALLED))
+    called = tuple(CALLED_PACKED if packed else CALLED)
+    text = assembly(text_of(FILES + FOR_PACKED * packed), called, nodes=not packed)
     made, code = objects.machine_code(text, quick=quick, inlined=True)
     kept.put(name, code)
     return made

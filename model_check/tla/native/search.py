@@ -12,7 +12,7 @@ from contextlib import suppress
 from ctypes import memmove
 from dataclasses import replace
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ....spec.lang.errors import InternalError
 from ...explore.claims import Kind
@@ -32,6 +32,9 @@ from .library import function
 from .runner import Runner
 from .terms import Term
 
+if TYPE_CHECKING:
+    from .packing import Packer
+
 __all__ = ["NativeSearch"]
 
 T = TypeVar("T")
@@ -42,6 +45,8 @@ LONG_INIT = 1 << 17
 WIDE = 512
 """A level of so many states is for :mod:`.kernel.wide`; but what a VIEW finds depends on the order
 of steps, so there it stays that of TLC."""
+WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
+"""The work up to the end of the level, and the states, from which on packing them is tried."""
 
 
 class Column(Sequence[T]):
@@ -67,11 +72,12 @@ class NativeSearch(Search):
         self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.width, heap = len(self.machine.names), runner.heap
+        self.packer: Packer | None = None
         self.lay_out()
         self.crew = Crew(runner, threads, self.equip)
         self.found.engine = "native"
-        self.found.states = Column(heap, lambda v: self.state_at(self.stored(v)))
-        self.found.parents = Column(heap, lambda v: ld32(self.stored(v), -1))
+        self.found.states = Column(heap, lambda v: self.state_at(self.row(v)))
+        self.found.parents = Column(heap, lambda v: ld32(self.row(v), -1))
         if self.found.edges is not None:
             self.found.edges = Column(heap, self.targets)
 
@@ -147,7 +153,10 @@ class NativeSearch(Search):
             key = t("if", self.term(self.within), key, t("key", *alone))
         heap.words[at.KEYS] = self.program.operand(key)
 
-    def stored(self, number: int) -> int:
+    def row(self, number: int) -> int:
+        """The address of the values of a state; its parent stands before them."""
+        if self.packer and self.packer.packed and number >= self.packer.packed.inside:
+            return self.packer.packed.row(number)
         words = self.heap.words
         return words[at.STORE] + 4 * (number * (words[at.RECORD] + 1) + 1)
 
@@ -196,6 +205,12 @@ class NativeSearch(Search):
 
     def level(self, first: int, end: int) -> None:
         self.look()
+        if self.packer is None and self.worth_packing(first, end):
+            from .packing import Packer  # noqa: PLC0415  # a short search does without
+
+            self.packer = Packer(self)
+        if self.packer and self.packer.searched(first, end):
+            return
         if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
             with suppress(Unfit):  # the terms so far will do
                 self.lay_out_terms()
@@ -205,15 +220,23 @@ class NativeSearch(Search):
         left = [(first, end)]
         try:
             if end - first >= WIDE and not self.view:
-                # What an unsound SYMMETRY finds depends on the order, which threads change.
-                alone = bool(self.group and (self.arbitrary() or self.suspect))
-                if self.crew.doubts("rush", first, end, alone=alone):
+                if self.crew.doubts("rush", first, end, alone=self.ordered()):
                     self.audit(end, outside)
                 left = self.crew.left()
             for part in left:
                 self.through("expand", *part)
         finally:
             function("credited")(self.heap.m)
+
+    def worth_packing(self, first: int, end: int) -> bool:
+        if self.view or self.allowed or self.steps_hold or self.found.edges is not None:
+            return False
+        long = self.runner.work * end >= WORTH_PACKING * (first or end) and end >= FEWEST_PACKED
+        return long and end - first >= WIDE and not self.machine.x.asks_level
+
+    def ordered(self) -> bool:
+        """What an unsound SYMMETRY finds depends on the order, which threads change."""
+        return bool(self.group and (self.arbitrary() or self.suspect))
 
     @cached_property
     def suspect(self) -> bool:
@@ -261,6 +284,8 @@ class NativeSearch(Search):
         heap = self.heap
         REGISTERS["level"] = len(self.found.levels) + (what in (at.WITHIN, at.KEYS, at.HOLDS))
         match what:
+            case at.WIDEN if self.packer and self.packer.packed:
+                return self.packer.packed.parts.widen(of)
             case at.NEXT | at.DEADLOCK:
                 self.place = of, None
                 steps = self.machine.successors()[0](self.found.states[of])

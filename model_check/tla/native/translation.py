@@ -17,25 +17,32 @@ APART = (
     "compared", "exchanged", "computed", "into", "operands", "having", "bodies", "collect", "sweep",
     "learn", "enlarge", "seat", "screened", "asked", "look_up", "linked", "taken", "is_fair",
     "descend", "shape_for", "acquire", "by_parents", "moving_steps", "keyed", "entered", "added",
-    "booked", "rush", "survey", "start", "lacking",
+    "booked", "lacking", "coded", "encode", "encode_images", "decode", "unpack", "imaged",
+    "rebuild", "unknown_lanes", "verdicts", "listed", "replay", "sighted", "file_away", "moves",
+    "worked_out", "admit",
 )  # fmt: skip
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 
 
 FUNCTION = re.compile(r"^def (\w+).*\n(?:[ )].*\n|\n)*", re.MULTILINE)
+CALL = re.compile(r"\b(\w+)\(")
 PROSE = re.compile(r'"""[^"]*"""|#.*')
 CONSTANT = re.compile(r"\b(?:at\.)?([A-Z][A-Z_]*)\b")
 UPDATE = re.compile(r"(\w+) ([-+*&|^])= (.*)")
 SEVERAL = re.compile(r" in \(|<=? .* <=? ")
 
 
-def assembly(source: str, called: tuple[str, ...]) -> str:
+def assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> str:
     source += "".join(node_of(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source))
     functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
     text = PROSE.sub("", "".join(functions.values()))
     text = "\n".join(plain(CONSTANT.sub(lambda x: str(getattr(layout, x[1], x[0])), text)))
-    exported = (*called, *APART, *(x for x in functions if x.startswith("do_")))
-    return to_llvm(text, exported, inlined=tuple(functions), given=INSTRUCTIONS)
+    exported = [*called, *(x for x in functions if nodes and x.startswith("do_"))]
+    reached = list(exported)
+    for name in reached:  # grows while it is read
+        reached += sorted({*CALL.findall(functions[name])} & functions.keys() - {*reached})
+    exported += [name for name in APART if name in reached]
+    return to_llvm(text, tuple(exported), inlined=tuple(functions), given=INSTRUCTIONS)
 
 
 def plain(text: str) -> Iterator[str]:

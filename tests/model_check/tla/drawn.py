@@ -158,3 +158,52 @@ def of_behaviours(seed: int) -> tuple[str, str]:
     lines.append(r"Spec == x \in 0..1 /\ y = FALSE /\ [][Next]_<<x, y>> /\ " + r" /\ ".join(fair))
     lines += [f"P{i} == {d.temporal(1 + i // 4)}" for i in range(6)]
     return "\n".join(lines), "SPECIFICATION Spec PROPERTIES P0 P1 P2 P3 P4 P5 CHECK_DEADLOCK FALSE"
+
+
+# Of processes, which are all alike: a an action, e the record of one, g a function of them.
+PARTS = {
+    "p": "c; c; w; g[`p`].to; `e`.to",
+    "i": r"""0; 1; g[c].k; `e`.k; t[1]; t[2]; t[1 + (`i` % 2)]; Len(`e`.log); (`i` + 1) % 3;
+        Cardinality(DOMAIN `e`) % 3; [t EXCEPT ![1 + (`i` % 2)] = `i`][2];
+        LET $[j \in 0..2] == IF j = 0 THEN `i` ELSE $[j - 1] IN $[`i`]""",
+    "b": r"""w # c; c \in on; t[1] = 0; `i` <= `i`; `e` # `e`; `p` = `p`; `b` \/ `b`; `g` = g;
+        \A $ \in on : g[$].k <= `i`; \E $ \in P : `g`[$].k = `i`""",
+    "e": r"""g[c]; g[c]; g[w]; `g`[`p`]; [`e` EXCEPT !.k = `i`]; [`e` EXCEPT !.to = `p`];
+        [`e` EXCEPT !.log = IF `b` THEN <<`i`>> ELSE <<0, `i`>>]; IF `b` THEN `e` ELSE `e`;
+        LET $ == `e` IN [$ EXCEPT !.k = $.log[1]]""",
+    "g": r"""g; [g EXCEPT ![c].k = (@ + 1) % 3]; [g EXCEPT ![w] = g[c]]; [`g` EXCEPT ![`p`] = `e`];
+        [`g` EXCEPT ![c].k = `i`]; IF `b` THEN `g` ELSE `g`; [$ \in P |-> g[g[$].to]]""",
+    "a": r"""g' = `g` /\ UNCHANGED <<w, t, on>>; g' = `g` /\ w' = `p` /\ UNCHANGED <<t, on>>;
+        t' = [t EXCEPT ![2] = `i`] /\ on' = on \cup {`p`} /\ UNCHANGED <<g, w>>;
+        t' = [t EXCEPT ![1] = t[2], ![3] = 0] /\ on' = on \ {c} /\ UNCHANGED <<g, w>>;
+        g' = `g` /\ g'[`p`].k # `i` /\ t' = <<t[2], `i`>> /\ UNCHANGED <<w, on>>""",
+}
+
+
+def of_processes(seed: int) -> tuple[str, str]:
+    """A module that reads and changes parts of functions, and its configuration."""
+    draw = random.Random(seed)
+
+    def filled(form: str, depth: int) -> str:
+        def hole(found: re.Match[str]) -> str:
+            forms = PARTS[found[1]].split(";")
+            return f"({filled(draw.choice(forms if depth else forms[:3]), depth - 1)})"
+
+        return re.sub("`(.)`", hole, form.strip().replace("$", f"x{depth}"))
+
+    module = r"""EXTENDS Naturals, Sequences, FiniteSets, TLC
+CONSTANT P
+VARIABLES g, w, t, on
+Init == /\ w \in P /\ t \in {<<0, 1>>, <<2, 0>>} /\ on = {w}
+        /\ \E f \in [P -> 0..1] : g = [p \in P |-> [k |-> f[p], to |-> p, log |-> <<0>>]]
+A == \E c \in P : `a`
+B == \E c \in on : `b` /\ (`a` \/ `a`)
+C == \E c \in P : IF `b` THEN `a` ELSE `b` /\ `a`
+Next == A \/ B \/ C
+Typed == g \in [P -> [k : 0..2, to : P, log : Seq(0..1)]]
+Inv == \A c \in on : g[c].k < 2 \/ (`b` /\ `b`)
+Within == \A c \in P : g[c].k < 2 \/ `b`
+All == Permutations(P)"""
+    more = [x for x in ("CONSTRAINT Within", "SYMMETRY All") if draw.random() < 0.4]
+    given = "CONSTANT P = {p1, p2, p3} INIT Init NEXT Next INVARIANT Typed Inv "
+    return filled(module, 3), given + " ".join(more)

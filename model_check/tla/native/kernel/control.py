@@ -25,16 +25,20 @@ from .values import (
 from .words import ctz, invoke_node, ld, ld32, sto, sto32
 
 
+def spend(m: int, work: int) -> None:
+    sto(m, at.WORK, ld(m, at.WORK) + work)
+    if ld(m, at.WORK) > ld(m, at.LOOK_AT):
+        sto(m, at.LOOK_AT, ld(m, at.WORK) + at.BETWEEN_LOOKS)
+        ask(m, at.LOOK, 0)
+
+
 def computed(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
     """The column of an operand: ``out``, or one that has it already."""
     if x < at.SLOTS_END:
         return ld(m, x)
     if not count:
         return out
-    sto(m, at.WORK, ld(m, at.WORK) + count * ld(x, at.COST) + 8)
-    if ld(m, at.WORK) > ld(m, at.LOOK_AT):
-        sto(m, at.LOOK_AT, ld(m, at.WORK) + at.BETWEEN_LOOKS)
-        ask(m, at.LOOK, 0)
+    spend(m, count * ld(x, at.COST) + 8)
     if ld(m, at.FULL) or free > ld(m, at.STACK) + at.STACK_FULL:
         sto(m, at.FULL, 1)
         return ld(m, at.CONSTANTS)  # which is BAD

@@ -61,9 +61,18 @@ START, TURN, FINISH, OWN = range(88, 92)
     HASHES, PLACES, TALLY, DOUBT, LEFT, LEFT_END, UNDIVIDED,
 ) = range(96, 123)  # fmt: skip
 
+# The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
+CODED, BORN = range(43, 45)
+PACKING = range(128, 148)
+(
+    FLIPPING, WORDS, SPAN, PARTS, CODES, MEANINGS, PACKED, PACKED_ROOM, BIRTHS, STAMP, SHARE, TRIAL,
+    SEEN, LINES, SEEN_ROOM, FORMER, FORMER_LINES, NEXT_GROUPS, HOLDS_GROUPS, WITHIN_GROUPS,
+) = PACKING  # fmt: skip
+SCRATCH, FLIPS, PATTERNS, SHOWN, SHOWN_COUNT, SEATED, VARIABLES, PACE, STUCK = range(148, 157)
+
 # Slots: the variables, the primed variables, the origin of a lane, the level of the search, bound
 # names; then constants. LEVELS has two columns: the level of the parents, and that of their steps.
-SLOTS, CONSTANTS, SLOTS_END = 128, 1 << 12, 1 << 15
+SLOTS, CONSTANTS, SLOTS_END = 160, 1 << 12, 1 << 15
 ALWAYS = CONSTANTS + 1  # the first two are BAD and TRUE
 
 # Bytes of the registers and slots of one thread, and of all. The first lie at a multiple of that.
@@ -75,7 +84,7 @@ HEAP = MOST_THREADS * THREAD
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # What Python is asked, besides the registers NEXT to DEADLOCK for what they compute.
-COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK = range(5)
+COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN = range(6)
 BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # How a part of the search ends.
@@ -101,6 +110,26 @@ MOST_ELEMENTS = 4 * LANES
 # The books of a node that remembers.
 ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)
 FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
+
+# A packed state begins with a tag, and a bit that tells it from an empty entry.
+TAG_BITS = 10
+TAG, PRESENT, BUSY = (1 << TAG_BITS) - 1, 1 << TAG_BITS, 1
+MOST_WORDS, MOST_SPAN, MOST_STEPS = 4, 24, 1 << 15
+CODE_BITS, RECENT_BITS, AHEAD = 18, 16, 32
+
+# A part and a group begin with their masks. The SHAPE of a leaf is 0, its SIZE the codes it has.
+SHAPE, SIZE, NUMBER, MISFIT, CHILDREN = range(MOST_WORDS, MOST_WORDS + 5)
+NODE, KEPT = range(MOST_WORDS, MOST_WORDS + 2)
+LISTS, LISTED, LISTS_ROOM, GROUP_BOOKS = range(BOOKS, BOOKS + 4)
+
+# The SCRATCH of a thread: a word for each lane or tag, half a word for each step, then the rest.
+RESULTS, UNKNOWN, VERDICTS, CREDITS, TAKINGS, NO_FLIPS, ORIGINS = range(0, 14 * COLUMN, 2 * COLUMN)
+HOMES, NEWS, MOVERS, IMAGES = (ORIGINS + i * (4 * MOST_STEPS + 5 * SLACK) for i in range(1, 5))
+ENABLERS = IMAGES + 8 * MOST_SPAN * LANES
+SOUGHT = ENABLERS + PRESENT * LANES
+FRESH = SOUGHT + 8 * MOST_WORDS * MOST_STEPS
+DECODED = FRESH + 8 * MOST_WORDS * MOST_STEPS
+SCRATCH_BYTES = DECODED + (8 * (MOST_WORDS + 1) << RECENT_BITS)
 
 # The rank of a node whose component is known.
 CLOSED, AGAIN = -1, -2

@@ -14,7 +14,7 @@ from .control import computed, into, operand, operands
 from .layout import BAD, COLUMN, FALSE, LANES, SLOTS, STEP_HEAD, TRUE, WIDTH
 from .threads import chief
 from .values import alike, ask, copy, fill, grow, hashed
-from .words import ld, ld32, prefetch, sto, sto32
+from .words import invoke_node, ld, ld32, prefetch, sto, sto32
 
 
 def stored(m: int, number: int) -> int:
@@ -35,6 +35,11 @@ def seat(m: int, primed: int, rows: int, head: int, numbers: int, lanes: int, co
         row = rows + step * ld32(numbers, lane)
         for j in range(width):
             sto32(columns + j * COLUMN, lane, ld32(row, j))
+    framed(m, lanes, count)
+
+
+def framed(m: int, lanes: int, count: int) -> None:
+    """Note that the variables have new values in some lanes."""
     sto(m, at.FRAMES, ld(m, at.FRAMES) + 1)
     sto(m, at.FRAME, ld(m, at.FRAMES))
     sto(m, at.FRAME_LANES, lanes)
@@ -49,6 +54,9 @@ def set_level(m: int, deeper: int) -> None:
 def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Note a step of the action X. The first operand says which of the PARENTS it leaves; the
     others are for the variables that Y lists."""
+    if ld(m, at.FLIPPING):
+        invoke_node(ld(m, at.FLIPPING), m, n, lanes, count, out, free)
+        return
     used = ld(m, at.STEPS_USED)
     if used + count > ld(m, at.STEPS_ROOM):
         sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != chief(m) else at.FULL, 1)

@@ -5,14 +5,15 @@ Those that other generated programs do not have are in :mod:`..instructions` as 
 
 from __future__ import annotations
 
-from ctypes import CFUNCTYPE, c_int32, c_int64, memmove
+from ctypes import CFUNCTYPE, c_int32, c_int64, c_uint8, memmove
 
-from ....native.machine.intrinsics import ctz, div, lshr, mod, popcount, wmul
+from ....native.machine.intrinsics import ctz, div, gather, lshr, mod, popcount, scatter, wmul
 
 __all__ = [
     "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",
     "invoke_node", "ld", "ld32", "lshr", "mod", "popcount", "prefetch", "publish", "published",
-    "below16", "sto", "sto32", "wmul",
+    "below16", "sto", "sto32", "wmul", "gather", "scatter", "near8", "open8", "replaced", "st8",
+    "ld8",
 ]  # fmt: skip
 
 BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
@@ -44,6 +45,30 @@ def ld32(p: int, i: int) -> int:
 
 def sto32(p: int, i: int, x: int) -> None:
     c_int32.from_address(p + 4 * i).value = x
+
+
+def ld8(p: int, i: int) -> int:
+    return c_uint8.from_address(p + i).value
+
+
+def st8(p: int, i: int, x: int) -> None:
+    c_uint8.from_address(p + i).value = x
+
+
+def replaced(p: int, old: int, new: int) -> int:
+    """Compare and swap, as one step for all threads; whether the word was the old one."""
+    if same := ld(p, 0) == old:
+        sto(p, 0, new)
+    return same
+
+
+def near8(p: int, x: int, most: int) -> int:
+    return sum((0 <= ld(p, i) ^ x <= most) << i for i in range(8))
+
+
+def open8(p: int, x: int, most: int) -> int:
+    """Each word is read once, so one that another thread fills with ``x`` is not missed."""
+    return near8(p, x, most) | near8(p, 0, 0)
 
 
 def prefetch(p: int, i: int) -> None:

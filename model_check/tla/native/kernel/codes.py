@@ -1,0 +1,238 @@
+"""Values into the bits of a packed state, and out of them.
+
+A variable is a tree of **parts**. An inner part is a function that always has one domain. A leaf
+numbers its values as they come, and takes the next free bit of the state when it needs another, so
+no packed state ever changes. A state has WORDS words. Its **images**, one for each exchange of
+SYMMETRY and the first for none, have SPAN words together. Where ``w`` or ``span`` is a parameter,
+the compiler writes the function out for the usual case of 1.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .layout import BAD, COLUMN, ITEMS, PRESENT, TAG
+from .states import framed, stored
+from .threads import acquire, chief, release
+from .values import ask, derived, drafted, item, made, mixed, shape, size
+from .words import gather, ld, ld32, lshr, popcount, publish, published, scatter, sto, sto32
+
+
+def scratch(m: int, offset: int) -> int:
+    return ld(m, at.SCRATCH) + offset
+
+
+def packed_at(m: int, number: int) -> int:
+    return ld(m, at.PACKED) + 8 * ld(m, at.WORDS) * number
+
+
+def masked_hash(first: int, state: int, mask: int, w: int) -> int:
+    """Of a first word, and what a mask leaves of the others. Its high bits are the good ones."""
+    h = mixed(0, first ^ lshr(first, 23))
+    if w > 1:
+        for j in range(1, w):
+            h = mixed(h ^ lshr(h, 29), ld(state, j) & ld(mask, j))
+    return h
+
+
+def masked_differ(entry: int, first: int, state: int, mask: int, w: int) -> int:
+    differs = ld(entry, 0) ^ first
+    if w > 1:
+        for j in range(1, w):
+            differs |= ld(entry, j) ^ ld(state, j) & ld(mask, j)
+    return differs
+
+
+def masked_copy(entry: int, first: int, state: int, mask: int, w: int) -> None:
+    sto(entry, 0, first)
+    for j in range(1, w):
+        sto(entry, j, ld(state, j) & ld(mask, j))
+
+
+def flip(to: int, p: int, count: int) -> None:
+    for j in range(count):
+        sto(to, j, ld(to, j) ^ ld(p, j))
+
+
+def wipe(to: int, count: int) -> None:
+    for j in range(count):
+        sto(to, j, 0)
+
+
+# ------------------------------------------------------------------------------------ leaves
+def spot(table: int, key: int, bits: int) -> int:
+    """The address of the entry of CODES or MEANINGS with a key above so many bits, or for it."""
+    place = lshr(mixed(0, key), 63 - at.CODE_BITS)
+    while published(table, place) and published(table, place) >> bits != key:
+        place = place + 1 & (2 << at.CODE_BITS) - 1
+    return table + 8 * place
+
+
+def meaning(m: int, leaf: int, code: int) -> int:
+    key = ld(leaf, at.NUMBER) << at.CODE_BITS | code
+    return ld(spot(ld(m, at.MEANINGS), key, 32), 0) << 32 >> 32
+
+
+def coded(m: int, leaf: int, v: int) -> int:
+    """The code of a value; -1 if codes or bits have run out."""
+    key = ld(leaf, at.NUMBER) << 32 | v & 0xFFFFFFFF
+    entry = published(spot(ld(m, at.CODES), key, at.CODE_BITS), 0)
+    if entry >> at.CODE_BITS != key:
+        acquire(m, ld(m, at.MAKING))
+        place = spot(ld(m, at.CODES), key, at.CODE_BITS)
+        code = ld(leaf, at.SIZE)
+        new = not ld(place, 0) and ld(chief(m), at.CODED) < 1 << at.CODE_BITS
+        if new and (popcount(code) != 1 or ask(m, at.WIDEN, ld(leaf, at.NUMBER))):
+            back = ld(leaf, at.NUMBER) << at.CODE_BITS | code
+            publish(spot(ld(m, at.MEANINGS), back, 32), 0, back << 32 | v & 0xFFFFFFFF)
+            publish(place, 0, key << at.CODE_BITS | code)
+            sto(leaf, at.SIZE, code + 1)
+            sto(chief(m), at.CODED, ld(chief(m), at.CODED) + 1)
+        entry = ld(place, 0)
+        release(m, ld(m, at.MAKING))
+    return entry & (1 << at.CODE_BITS) - 1 if entry else -1
+
+
+# ----------------------------------------------------------------------------------- packing
+def encode(m: int, part: int, v: int, to: int) -> None:
+    """Set the bits of a value, or FAILED."""
+    if v == BAD:
+        sto(m, at.FAILED, 1)
+    elif not ld(part, at.SHAPE):
+        code = coded(m, part, v)
+        if code < 0:
+            sto(m, at.FAILED, 1)
+        for j in range(ld(m, at.WORDS)):
+            sto(to, j, ld(to, j) | scatter(code, ld(part, j)))
+            code = code >> popcount(ld(part, j))
+    elif shape(m, v) != ld(part, at.SHAPE) or size(m, v) != ld(part, at.SIZE):
+        sto(part, at.MISFIT, 1)
+        sto(m, at.FAILED, 1)
+    else:
+        for i in range(ld(part, at.SIZE)):
+            encode(m, ld(part, at.CHILDREN + i), item(m, v, i), to)
+
+
+def encode_images(m: int, variable: int, v: int, to: int, free: int) -> None:
+    wipe(to, ld(m, at.SPAN))
+    for k in range(size(m, ld(m, at.EXCHANGES))):
+        image = derived(m, v, item(m, ld(m, at.EXCHANGES), k), free) if k else v
+        encode(m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS))
+
+
+def pattern(m: int, variable: int, v: int, free: int) -> int:
+    """The address of the bits that a value has in all images, until the next call."""
+    key = (variable + 1 << 32) + v
+    place = lshr(mixed(0, key), 64 - at.RECENT_BITS)
+    entry = ld(m, at.PATTERNS) + 8 * (ld(m, at.SPAN) + 1) * place
+    if ld(entry, 0) != key:
+        encode_images(m, variable, v, entry + 8, free)
+        sto(entry, 0, 0 if ld(m, at.FAILED) else key)
+    return entry + 8
+
+
+def pack(m: int, first: int, end: int) -> None:
+    """Copy some states of the STORE."""
+    for number in range(first, end):
+        # Those outside of the constraints have negative numbers here.
+        row = stored(m, number + (number < 0) * ld(m, at.STORE_ROOM))
+        to = packed_at(m, number + (number < 0) * ld(m, at.PACKED_ROOM))
+        sto(to, 0, PRESENT)
+        for j in range(ld(m, at.WIDTH)):
+            flip(to, pattern(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS))
+        if ld(m, at.FAILED):
+            return
+
+
+# --------------------------------------------------------------------------------- unpacking
+def decode(m: int, part: int, state: int, to: int) -> int:
+    w = ld(m, at.WORDS)
+    if ld(part, at.SHAPE):
+        free = to + ITEMS + 4 * ld(part, at.SIZE)
+        for i in range(ld(part, at.SIZE)):
+            sto32(to + ITEMS, i, decoded(m, ld(part, at.CHILDREN + i), state, free, w))
+        return made(m, drafted(to, ld(part, at.SHAPE), ld(part, at.SIZE)), to)
+    code = 0
+    while w:
+        w -= 1
+        code = code << popcount(ld(part, w)) | gather(ld(state, w), ld(part, w))
+    return meaning(m, part, code)
+
+
+def decoded(m: int, part: int, state: int, free: int, w: int) -> int:
+    """The value of a part."""
+    first = ld(state, 0) & ld(part, 0) | ld(part, at.NUMBER)
+    place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
+    entry = scratch(m, at.DECODED) + 8 * (w + 1) * place
+    if masked_differ(entry, first, state, part, w):
+        sto(entry, w, decode(m, part, state, free))
+        masked_copy(entry, first, state, part, w)
+    return ld(entry, w)
+
+
+def present(m: int, states: int, count: int) -> None:
+    """Make some packed states the lanes."""
+    sto(m, at.SHOWN, states)
+    sto(m, at.SHOWN_COUNT, count)
+    sto(m, at.SEATED, 0)
+
+
+def unpack(m: int, lanes: int, count: int) -> None:
+    """Give the variables their values in some lanes; if those are many, in all, and only once."""
+    if ld(m, at.SEATED):
+        return
+    if 3 * count > ld(m, at.SHOWN_COUNT):
+        lanes = ld(m, at.EVERY)
+        count = ld(m, at.SHOWN_COUNT)
+        sto(m, at.SEATED, 1)
+    w = ld(m, at.WORDS)
+    states = ld(m, at.SHOWN)
+    for j in range(ld(m, at.WIDTH)):
+        part = ld(ld(m, at.PARTS), j)
+        column = ld(m, at.SLOTS + j)
+        for i in range(count):
+            lane = ld32(lanes, i)
+            sto32(column, lane, decoded(m, part, states + 8 * w * lane, ld(m, at.STACK), w))
+    sto(m, at.VARIABLES, ld(m, at.SLOTS))
+    framed(m, lanes, count)
+
+
+def imaged(m: int) -> int:
+    """The address of the images of all lanes."""
+    span = ld(m, at.SPAN)
+    count = ld(m, at.SHOWN_COUNT)
+    if span == ld(m, at.WORDS):
+        return ld(m, at.SHOWN)
+    images = scratch(m, at.IMAGES)
+    unpack(m, ld(m, at.EVERY), count)
+    wipe(images, span * count)
+    for j in range(ld(m, at.WIDTH)):
+        column = ld(m, at.VARIABLES) + j * COLUMN
+        for lane in range(count):
+            flip(images + 8 * span * lane, pattern(m, j, ld32(column, lane), ld(m, at.STACK)), span)
+    return images
+
+
+def unfold(m: int, state: int, row: int) -> None:
+    for j in range(ld(m, at.WIDTH)):
+        sto32(row, j, decoded(m, ld(ld(m, at.PARTS), j), state, ld(m, at.STACK), ld(m, at.WORDS)))
+
+
+def parent_of(m: int, number: int) -> int:
+    """A stored state is tagged with the lane of its parent. BIRTHS has, for each batch, its first
+    new state above its first parent."""
+    births = ld(m, at.BIRTHS)
+    count = ld(m, at.BORN)
+    while count > 1:
+        half = count >> 1
+        births += 8 * half * (ld(births, half) >> 32 <= number)
+        count -= half
+    return (ld(births, 0) & 0xFFFFFFFF) + (ld(packed_at(m, number), 0) & TAG)
+
+
+def restore(m: int, first: int, end: int) -> None:
+    """The reverse of ``pack``. The parents of states outside are not needed any more."""
+    for number in range(first, end):
+        row = stored(m, number + (number < 0) * ld(m, at.STORE_ROOM))
+        unfold(m, packed_at(m, number + (number < 0) * ld(m, at.PACKED_ROOM)), row)
+        if number >= 0:
+            sto32(row, -1, parent_of(m, number))

@@ -1,0 +1,258 @@
+"""Actions and claims, remembered by the bits of a packed state that they read.
+
+A **group** is a mask of those bits, a NODE, and the place in OWN of its books. An entry of its
+table is the masked state and a result. That of a claim is its value. That of an action is a place
+in its LISTS above a number of steps. A step is the bits that it flips, tagged with its action.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .codes import flip, masked_copy, masked_differ, masked_hash, pattern, scratch, unpack, wipe
+from .control import computed, operand
+from .layout import COLUMN, PRESENT
+from .values import ask, copy, fill
+from .words import copy8, fill8, ld, ld32, lshr, prefetch, sto, sto32
+
+
+def flips(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """What ``do_step`` does while states are packed."""
+    used = ld(m, at.STEPS_USED)
+    span = ld(m, at.SPAN)
+    sto(m, at.STEPS_USED, used + count)
+    if used + count > at.MOST_STEPS:
+        return
+    steps = ld(m, at.FLIPS) + 8 * span * used
+    origins = scratch(m, at.ORIGINS) + 4 * used
+    column = operand(m, n, 0, lanes, count, free)
+    fill(steps, 0, 2 * span * count)
+    for i in range(count):
+        sto32(origins, i, ld32(column, ld32(lanes, i)))
+        sto(steps, span * i, ld(n, at.X))
+    for j in range(1, ld(n, at.COUNT)):
+        new = operand(m, n, j, lanes, count, free)
+        variable = ld(ld(n, at.Y), j - 1)
+        old = ld(m, at.VARIABLES) + variable * COLUMN
+        for i in range(count):
+            step = steps + 8 * span * i
+            flip(step, pattern(m, variable, ld32(old, ld32(origins, i)), free + COLUMN), span)
+            flip(step, pattern(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN), span)
+
+
+def worked_out(m: int, group: int, lanes: int, count: int) -> int:
+    unpack(m, lanes, count)
+    return computed(m, ld(group, at.NODE), lanes, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
+
+
+# ------------------------------------------------------------------------------------ tables
+def entry_for(group: int, books: int, state: int, w: int) -> int:
+    """The address of the result for a state, which is 0 if the entry is new."""
+    first = ld(state, 0) & ld(group, 0) | PRESENT
+    place = lshr(masked_hash(first, state, group, w), 40)
+    while True:
+        entry = ld(books, at.TABLE) + 8 * (w + 1) * (place & ld(books, at.MASK))
+        if not ld(entry, 0):
+            masked_copy(entry, first, state, group, w)
+            sto(books, at.MISSED, ld(books, at.MISSED) + 1)
+        if not masked_differ(entry, first, state, group, w):
+            return entry + 8 * w
+        place += 1
+
+
+def rebuild(m: int, group: int, books: int) -> None:
+    """Enlarge a full table. One that is seldom of use is emptied and rests; one that has its SHARE
+    of memory is emptied."""
+    w = ld(m, at.WORDS)
+    old = ld(books, at.TABLE)
+    count = ld(books, at.MASK) + 1 if old else 0
+    useless = ld(books, at.ASKED) < 2 * ld(books, at.MISSED) and count > ld(m, at.TRIAL)
+    sto(books, at.MISSED, 0)
+    if old and (useless or max(4 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)):
+        if useless:
+            sto(books, at.NAP, min(2 * ld(books, at.NAP) + 4, 256))
+            sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
+        wipe(old, count * (w + 1))
+        sto(books, at.LISTED, 0)
+        sto(books, at.ASKED, 0)
+        return
+    wider = max(4 * count, 2 * at.LANES)
+    new = ask(m, at.ALLOCATE, wider * (w + 1))
+    if not new:
+        sto(m, at.FULL, 1)
+        return
+    sto(books, at.TABLE, new)
+    sto(books, at.MASK, wider - 1)
+    for i in range(count):
+        entry = old + 8 * (w + 1) * i
+        if ld(entry, 0):
+            sto(entry_for(group, books, entry, w), 0, ld(entry, w))
+    ask(m, at.RELEASE, old)
+
+
+def is_awake(m: int, group: int, books: int) -> int:
+    if 3 * ld(books, at.MISSED) >= ld(books, at.MASK) or ld(books, at.LISTED) > ld(m, at.SHARE):
+        rebuild(m, group, books)
+    if ld(books, at.ASLEEP) > 0 or ld(m, at.FULL):
+        sto(books, at.ASLEEP, ld(books, at.ASLEEP) - ld(m, at.SHOWN_COUNT))
+        return 0
+    sto(books, at.ASKED, ld(books, at.ASKED) + ld(m, at.SHOWN_COUNT))
+    return 1
+
+
+def unknown_of(m: int, group: int, books: int, w: int) -> int:
+    table = ld(books, at.TABLE)
+    mask = ld(books, at.MASK)
+    read = ld(group, 0)
+    states = ld(m, at.SHOWN)
+    results = scratch(m, at.RESULTS)
+    lanes = scratch(m, at.UNKNOWN)
+    missed = 0
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        state = states + 8 * w * lane
+        first = ld(state, 0) & read | PRESENT
+        entry = table + 8 * (w + 1) * (lshr(masked_hash(first, state, group, w), 40) & mask)
+        sto(results, lane, entry + 8 * w)
+        prefetch(entry, 0)
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        state = states + 8 * w * lane
+        entry = ld(results, lane) - 8 * w
+        differs = masked_differ(entry, ld(state, 0) & read | PRESENT, state, group, w)
+        sto32(lanes, missed, lane)
+        missed += (differs != 0) | (ld(entry, w) == 0)
+    new = 0
+    for i in range(missed):
+        lane = ld32(lanes, i)
+        result = entry_for(group, books, states + 8 * w * lane, w)
+        sto(results, lane, result)
+        if not ld(result, 0):
+            sto(result, 0, 1 << 32)
+            sto32(lanes, new, lane)
+            new += 1
+    return new
+
+
+def unknown_lanes(m: int, group: int, books: int) -> int:
+    """List the addresses of the RESULTS of all lanes, and one lane for each that is UNKNOWN; how
+    many those are."""
+    w = ld(m, at.WORDS)
+    return unknown_of(m, group, books, 1) if w == 1 else unknown_of(m, group, books, w)
+
+
+# ------------------------------------------------------------------------------------ claims
+def verdicts(m: int, groups: int) -> int:
+    """A column with the least value of some claims, whose list ends with 0."""
+    count = ld(m, at.SHOWN_COUNT)
+    out = scratch(m, at.VERDICTS)
+    results = scratch(m, at.RESULTS)
+    lanes = scratch(m, at.UNKNOWN)
+    fill(out, at.TRUE, count)
+    while ld(groups, 0):
+        group = ld(groups, 0)
+        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        if is_awake(m, group, books):
+            new = unknown_lanes(m, group, books)
+            found = worked_out(m, group, lanes, new)
+            for i in range(new):
+                sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
+            for i in range(count):
+                sto32(out, i, min(ld32(out, i), ld(ld(results, i), 0)))
+        else:
+            found = worked_out(m, group, ld(m, at.EVERY), count)
+            for i in range(count):
+                sto32(out, i, min(ld32(out, i), ld32(found, i)))
+        groups += 8
+    return out
+
+
+# ----------------------------------------------------------------------------------- actions
+def has_room(m: int, books: int, more: int) -> int:
+    """Whether the LISTS can be made to take so many more words."""
+    needed = ld(books, at.LISTED) + more + at.SLACK
+    if needed > ld(books, at.LISTS_ROOM):
+        new = ask(m, at.ALLOCATE, 2 * needed)
+        if not new:
+            sto(m, at.FULL, 1)
+            return 0
+        if ld(books, at.LISTS):
+            copy(new, ld(books, at.LISTS), 2 * ld(books, at.LISTED))
+            ask(m, at.RELEASE, ld(books, at.LISTS))
+        sto(books, at.LISTS, new)
+        sto(books, at.LISTS_ROOM, 2 * needed)
+    return 1
+
+
+def listed(m: int, group: int, books: int, new: int) -> int:
+    """Compute the steps of the UNKNOWN lanes, and move them to the LISTS; whether they fit."""
+    span = ld(m, at.SPAN)
+    results = scratch(m, at.RESULTS)
+    lanes = scratch(m, at.UNKNOWN)
+    origins = scratch(m, at.ORIGINS)
+    before = ld(m, at.STEPS_USED)
+    worked_out(m, group, lanes, new)
+    end = ld(m, at.STEPS_USED)
+    for i in range(new):
+        sto(ld(results, ld32(lanes, i)), 0, 0)
+    if end > at.MOST_STEPS or ld(m, at.FULL) or not has_room(m, books, span * (end - before)):
+        return 0
+    for i in range(before, end):
+        result = ld(results, ld32(origins, i))
+        sto(result, 0, ld(result, 0) + span)
+    used = max(ld(books, at.LISTED), 1)
+    for i in range(new):
+        result = ld(results, ld32(lanes, i))
+        words = ld(result, 0)
+        sto(result, 0, (used if words else 1) << 32)
+        used += words
+    for i in range(before, end):
+        result = ld(results, ld32(origins, i))
+        place = (ld(result, 0) >> 32) + span * (ld(result, 0) & 0xFFFFFFFF)
+        for j in range(span):
+            sto(ld(books, at.LISTS), place + j, ld(ld(m, at.FLIPS), span * i + j))
+        sto(result, 0, ld(result, 0) + 1)
+    sto(books, at.LISTED, used)
+    sto(m, at.STEPS_USED, before)
+    return 1
+
+
+def replay(m: int, lists: int) -> None:
+    """Note the steps that the RESULTS name."""
+    span = ld(m, at.SPAN)
+    results = scratch(m, at.RESULTS)
+    lanes = scratch(m, at.UNKNOWN)
+    origins = scratch(m, at.ORIGINS)
+    steps = ld(m, at.FLIPS)
+    used = ld(m, at.STEPS_USED)
+    enabled = 0
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        result = ld(ld(results, lane), 0)
+        prefetch(lists, result >> 32)
+        sto(results, enabled, result)
+        sto32(lanes, enabled, lane)
+        enabled += result & 0xFFFFFFFF != 0
+    for i in range(enabled):
+        count = ld(results, i) & 0xFFFFFFFF
+        some = lists + 8 * (ld(results, i) >> 32)
+        if used + count <= at.MOST_STEPS:
+            copy8(steps + 8 * span * used, some)
+            fill8(origins + 4 * used, ld32(lanes, i))
+            if span * count > 4:
+                copy(steps + 8 * span * used + 32, some + 32, 2 * span * count - 8)
+                fill(origins + 4 * used + 32, ld32(lanes, i), count - 8)
+        used += count
+    sto(m, at.STEPS_USED, used)
+
+
+def stepped(m: int, groups: int) -> int:
+    """Note the steps out of all lanes; whether they fit."""
+    sto(m, at.STEPS_USED, 0)
+    while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
+        group = ld(groups, 0)
+        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        if is_awake(m, group, books):
+            new = unknown_lanes(m, group, books)
+            if not new or listed(m, group, books, new):
+                replay(m, ld(books, at.LISTS))
+        else:
+            worked_out(m, group, ld(m, at.EVERY), ld(m, at.SHOWN_COUNT))
+        groups += 8
+    return ld(m, at.STEPS_USED) <= at.MOST_STEPS

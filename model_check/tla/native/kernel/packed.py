@@ -1,0 +1,220 @@
+"""A level of packed states. Threads take turns only to number new states and be dealt a batch.
+
+Whatever is amiss sets HALTED; the level is then taken back, and searched unpacked.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .codes import imaged, packed_at, present, scratch
+from .columns import having, lacking
+from .control import spend
+from .groups import stepped, verdicts
+from .layout import LANES, TAG, TRUE
+from .seen import file_away, line_of, sighted, write_key
+from .states import buffered, stored
+from .threads import await_turn, chief, pass_turn
+from .values import copy, fill, grow
+from .wide import batches, keyed
+from .words import div, ld, ld8, ld32, popcount, prefetch, st8, sto, sto32
+
+
+def moves_of(m: int, images: int, w: int, span: int) -> int:
+    c = ld(m, at.SCRATCH)
+    steps = ld(m, at.FLIPS)
+    stamp = ld(m, at.STAMP)
+    lines = ld(m, at.LINES)
+    moving = 0
+    for i in range(ld(m, at.STEPS_USED)):
+        step = steps + 8 * span * i
+        lane = ld32(c + at.ORIGINS, i)
+        action = ld(step, 0) & TAG
+        changes = ld(step, 0) & ~TAG
+        if w > 1:
+            for j in range(1, w):
+                changes |= ld(step, j)
+        key = c + at.SOUGHT + 8 * w * moving
+        first = write_key(key, images + 8 * span * lane, step, stamp + action, w, span)
+        sto32(c + at.HOMES, moving, line_of(first, key, lines, w))
+        sto32(c + at.MOVERS, moving, i)
+        sto(c + at.TAKINGS, action, ld(c + at.TAKINGS, action) + 1)
+        st8(c + at.ENABLERS, LANES * action + lane, 1)
+        moving += changes != 0
+    return moving
+
+
+def moves(m: int) -> int:
+    """Count all steps. List those that change something as MOVERS, with their keys; how many."""
+    images = imaged(m)
+    if ld(m, at.SPAN) == 1:
+        return moves_of(m, images, 1, 1)
+    if ld(m, at.WORDS) == 1:
+        return moves_of(m, images, 1, ld(m, at.SPAN))
+    return moves_of(m, images, ld(m, at.WORDS), ld(m, at.SPAN))
+
+
+def stuck_lane(m: int, count: int) -> int:
+    """One without a step, or -1. The TAKINGS get the number of ENABLERS as their high halves."""
+    some = scratch(m, at.UNKNOWN)
+    takings = scratch(m, at.TAKINGS)
+    fill(some, 0, LANES >> 2)
+    for action in range(ld(m, at.ACTIONS)):
+        lanes = scratch(m, at.ENABLERS) + LANES * action
+        enabled = 0
+        for i in range(count + 7 >> 3 if ld(takings, action) else 0):
+            enabled += popcount(ld(lanes, i))
+            sto(some, i, ld(some, i) | ld(lanes, i))
+            sto(lanes, i, 0)
+        sto(takings, action, ld(takings, action) | enabled << 32)
+    for lane in range(count if ld(m, at.DEADLOCK) else 0):
+        if not ld8(some, lane):
+            return lane
+    return -1
+
+
+def write_fresh(m: int, new: int) -> None:
+    """The new states, tagged with the lanes of their parents."""
+    c = ld(m, at.SCRATCH)
+    w = ld(m, at.WORDS)
+    for i in range(new):
+        number = ld32(c + at.MOVERS, ld32(c + at.NEWS, i))
+        lane = ld32(c + at.ORIGINS, number)
+        step = ld(m, at.FLIPS) + 8 * ld(m, at.SPAN) * number
+        parent = ld(m, at.SHOWN) + 8 * w * lane
+        sto(c + at.FRESH, w * i, (ld(parent, 0) ^ ld(step, 0)) & ~TAG | lane)
+        for j in range(1, w):
+            sto(c + at.FRESH, w * i + j, ld(parent, j) ^ ld(step, j))
+
+
+def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
+    for i in range(count):
+        state = states + 8 * w * ld32(lanes, i)
+        sto(to, w * i, ld(state, 0))
+        for j in range(1, w):
+            sto(to, w * i + j, ld(state, j))
+
+
+def admit(m: int, first: int, states: int, count: int) -> None:
+    """Judge and store some new states. DOUBT is the address of one that may break an invariant."""
+    c = chief(m)
+    w = ld(m, at.WORDS)
+    every = ld(m, at.EVERY)
+    lanes = scratch(m, at.UNKNOWN)
+    present(m, states, count)
+    if lacking(verdicts(m, ld(m, at.HOLDS_GROUPS)), TRUE, every, count, lanes):
+        sto(m, at.DOUBT, states + 8 * w * ld32(lanes, 0))
+    within = verdicts(m, ld(m, at.WITHIN_GROUPS))
+    inside = having(within, TRUE, every, count, lanes)
+    outside = having(within, at.FALSE, every, count, lanes + 4 * inside)
+    await_turn(m)
+    low = ld(c, at.STATES)
+    high = ld(m, at.PACKED_ROOM) - ld(c, at.OUTSIDE) - outside
+    if inside + outside < count or low + inside > min(high, ld(m, at.MOST_STATES)):
+        sto(m, at.FAILED, 1)
+        sto(m, at.DOUBT, 0)
+        pass_turn(m)
+        return
+    sto(c, at.STATES, low + inside)
+    sto(c, at.OUTSIDE, ld(c, at.OUTSIDE) + outside)
+    sto(ld(m, at.BIRTHS), ld(c, at.BORN), low << 32 | first)
+    sto(c, at.BORN, ld(c, at.BORN) + (inside > 0))
+    pass_turn(m)
+    copy_states(packed_at(m, low), states, lanes, inside, w)
+    if outside:
+        copy_states(packed_at(m, high), states, lanes + 4 * inside, outside, w)
+        present(m, packed_at(m, high), outside)
+        file_away(m)
+
+
+def is_amiss(m: int) -> int:
+    return ld(m, at.FAILED) | ld(m, at.FULL) | ld(m, at.DOUBT) | ld(m, at.STUCK)
+
+
+def advance(m: int) -> None:
+    """Take the steps out of some of the states that are LEFT: so few that all fit the cache."""
+    first = ld(m, at.LEFT)
+    count = min(ld(m, at.LEFT_END) - first, ld(m, at.PACE))
+    present(m, packed_at(m, first), count)
+    fits = stepped(m, ld(m, at.NEXT_GROUPS))
+    pace = div(count * (at.MOST_STEPS >> 2), ld(m, at.STEPS_USED) + 1)
+    sto(m, at.PACE, max(min(pace, LANES), 1))
+    spend(m, 20 * count + 10 * ld(m, at.STEPS_USED))
+    if not fits or is_amiss(m):
+        sto(m, at.FAILED, ld(m, at.FAILED) | (count == 1))
+        return
+    moving = moves(m)
+    stuck = stuck_lane(m, count)
+    sto(m, at.STUCK, 0 if stuck < 0 else first + stuck + 1)
+    new = 0 if is_amiss(m) else sighted(m, moving)
+    write_fresh(m, new)
+    for part in range(batches(new)):
+        states = scratch(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
+        admit(m, first, states, min(new - LANES * part, LANES))
+    if not is_amiss(m):
+        sto(m, at.LEFT, first + count)
+
+
+def dash(m: int, _: int) -> None:
+    """The task of taking the steps out of the states from DEALT to END, until the table is full."""
+    c = chief(m)
+    takings = scratch(m, at.TAKINGS)
+    found = scratch(m, at.CREDITS) + 8 * ld(m, at.STAMP)
+    while True:
+        await_turn(m)
+        for action in range(ld(m, at.ACTIONS)):
+            counts = ld(m, at.COUNTS) + 32 * action
+            sto(counts, 0, ld(counts, 0) + (ld(takings, action) & 0xFFFFFFFF))
+            sto(counts, 1, ld(counts, 1) + (ld(takings, action) >> 32))
+            sto(counts, 2, ld(counts, 2) + ld(found, action))
+            sto(takings, action, 0)
+            sto(found, action, 0)
+        if is_amiss(m):
+            sto(c, at.HALTED, 1)
+        elif ld(m, at.LEFT) == ld(m, at.LEFT_END):
+            sto(m, at.LEFT, ld(c, at.DEALT))
+            count = min(ld(m, at.BATCH), ld(m, at.PACE))
+            sto(m, at.LEFT_END, min(ld(c, at.DEALT) + count, ld(m, at.END)))
+            sto(c, at.DEALT, ld(m, at.LEFT_END))
+        stop = ld(c, at.HALTED) or ld(c, at.STATES) + ld(c, at.OUTSIDE) > ld(m, at.SEEN_ROOM)
+        pass_turn(m)
+        if stop or ld(m, at.LEFT) == ld(m, at.LEFT_END):
+            return
+        advance(m)
+
+
+def file_all(m: int, first: int, end: int) -> None:
+    """Let some states be seen, and count for no action. They are numbered as for ``pack``."""
+    while first < end:
+        states = packed_at(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
+        present(m, states, min(end - first, LANES))
+        file_away(m)
+        first += LANES
+
+
+def index(m: int, first: int, end: int) -> None:
+    """Let states that are restored be KNOWN."""
+    grow(m, at.KNOWN, end - first)
+    table = ld(m, at.KNOWN) >> 6
+    shift = 31 - (ld(m, at.KNOWN) & 63)
+    hashes = ld(m, at.HASHES)
+    most = min(LANES, ld(m, at.STEPS_ROOM))
+    sto(m, at.KNOWN + at.USED, ld(m, at.KNOWN + at.USED) + end - first)
+    while first < end and not ld(m, at.FULL):
+        count = min(end - first, most)
+        number = first + (first < 0) * ld(m, at.STORE_ROOM)
+        for i in range(count):
+            copy(buffered(m, i), stored(m, number + i), ld(m, at.WIDTH))
+            sto32(ld(m, at.ORDER), i, i)
+        if not keyed(m, count):
+            sto(m, at.FULL, 1)
+            return
+        for i in range(count):
+            prefetch(table, ld32(hashes, i + 16) >> shift)
+            for j in range(ld(m, at.WIDTH), ld(m, at.RECORD)):
+                sto32(stored(m, number + i), j, ld32(buffered(m, i), j))
+            place = ld32(hashes, i) >> shift
+            while ld(table, place):
+                place = (place + 1) & (0x7FFFFFFF >> shift)
+            sto(table, place, ld32(hashes, i) << 32 | number + i + 1)
+        spend(m, 20 * count)
+        first += count

@@ -1,0 +1,137 @@
+"""A search of packed states finds what the evaluator finds.
+
+Method: thresholds are lowered until the initial states are packed, by a layout that is guessed from
+very few. ``python -m tests.model_check.tla.test_packing FROM TO`` runs more seeds.
+"""
+
+import random
+import sys
+import tempfile
+from contextlib import contextmanager
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.tla.check import MistakeInState
+from ballotproof.model_check.tla.native import grouping, library, packing, search
+
+from .drawn import of_processes, of_values
+from .test_native import checked, counter, outcome, put
+from .test_threads import AMISS, eager
+
+
+@contextmanager
+def packed(varied=0.0, batch=50, **settings):
+    """With ``varied`` 0, actions and claims are cut as small as they can be."""
+    with (
+        eager(batch),
+        patch.multiple(search, WIDE=1, WORTH_PACKING=0, FEWEST_PACKED=0),
+        patch.multiple(packing, STATES_PER_CODE=0, GROWTH=2, **settings),
+        patch.object(grouping, "VARIED", varied),
+        patch.object(
+            packing.Packed, "searched", autospec=True, side_effect=packing.Packed.searched
+        ) as levels,
+    ):
+        yield levels
+
+
+def agree(seed, folder, depth=3, reference="interpret"):
+    """Whether the module had values throughout, as in ``test_native``."""
+    draw = random.Random(seed)
+    module, given = of_processes(seed) if seed % 4 else of_values(seed)
+    given = given.replace("PROPERTY Steps", "").replace("ACTION_CONSTRAINT Allowed", "")
+    path = put(folder, module, given)
+    settings = {"limits": Limits(depth=depth), "states": "SYMMETRY" not in given}
+    slow = outcome(path, reference, **settings)
+    with packed(
+        draw.choice([0, 0, 0.5]),
+        draw.choice([7, 1024]),
+        FEWEST_WORDS=draw.choice([1, 1, 2, 4]),
+        TRIAL=draw.choice([0, 1 << 16]),
+        MOST_SHARE=draw.choice([50, 1 << 20]),
+    ) as levels:
+        quick = outcome(path, "native", threads=draw.choice([1, 2, 3]), **settings)
+    assert slow == quick or (not seed % 4 and None in (slow, quick)), seed
+    return bool(slow and quick and levels.called)
+
+
+def test_random_modules(tmp_path):
+    assert sum(agree(seed, tmp_path) for seed in range(1, 6)) >= 4
+
+
+@pytest.mark.slow
+def test_many_random_modules(tmp_path):
+    assert sum(agree(seed, tmp_path, 4) for seed in range(6, 106)) >= 70
+
+
+def test_what_is_amiss_goes_to_the_evaluator(tmp_path):
+    path = put(tmp_path, AMISS, "SPECIFICATION Spec CONSTRAINT Within INVARIANT Inv Start")
+    with packed() as levels:
+        assert outcome(path, "native", threads=2) == outcome(path, "interpret")
+    assert levels.call_count > 1
+
+
+def test_a_constant_that_is_changed_is_none(tmp_path):
+    step = r"\E i \in 0..2 : x' = [x EXCEPT ![[<<1>> EXCEPT ![1] = x[<<0>>]]] = i]"
+    path = counter(tmp_path, step, start=r"x \in [{<<0>>, <<1>>, <<2>>} -> {0, 2}]")
+    with packed():
+        assert outcome(path, "native") == outcome(path, "interpret")
+
+
+GRID = r"\E i \in DOMAIN x : x[i] < {} /\ x' = [x EXCEPT ![i] = @ + 1]"
+
+
+@pytest.mark.parametrize("words", [1, 2])
+def test_threads_add_each_state_once_while_the_table_grows(words, tmp_path):
+    path = counter(tmp_path, GRID.format(19), start="x = <<0, 0, 0, 0>>")
+    with packed(FEWEST_WORDS=words, batch=1024):
+        _, done = checked(path, "native", threads=2)
+    assert done.found.discovered == [20**4 - 1]
+    assert (done.found.transitions, done.packer.lessons) == (4 * 19 * 20**3, 0)
+    assert [sum(x) for (x,) in done.found.path(20**4 - 1)] == [*range(77)]
+
+
+def test_a_state_outgrows_its_word(tmp_path):
+    step = r"\E i \in 1..60 : (IF i = 1 THEN TRUE ELSE x[i - 1]) /\ x' = [x EXCEPT ![i] = TRUE]"
+    with packed(varied=1):
+        _, done = checked(counter(tmp_path, step, start=r"x = [i \in 1..60 |-> FALSE]"), "native")
+    assert done.packer.packed.width == 2
+    assert [sum(x) for (x,) in done.found.path(60)] == [*range(61)]
+
+
+@pytest.mark.parametrize("width", [1, 200])
+def test_stamps_are_used_again(width, tmp_path):
+    actions = [rf"A{i} == x' = (x + {i % 3}) % 300 /\ y' = y" for i in range(8)]
+    lines = ["EXTENDS Naturals VARIABLES x, y", *actions, rf"Init == x = 0 /\ y \in 1..{width}"]
+    lines.append("Next == " + r" \/ ".join(f"A{i}" for i in range(8)))
+    with packed(batch=1024):
+        _, done = checked(put(tmp_path, "\n".join(lines), "INIT Init NEXT Next"), "native")
+    assert done.found.discovered == [0, 150 * width, 149 * width, 0, 0, 0, 0, 0]
+
+
+@pytest.mark.parametrize(("limits", "why"), [
+    (Limits(states=5000), Why.STATES), (Limits(seconds=0.05), Why.TIME),
+])  # fmt: skip
+def test_limits(limits, why, tmp_path):
+    path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
+    with packed():
+        found = checked(path, "native", threads=2, limits=limits)[1].found
+    assert found.stopped is why
+    assert why is not Why.STATES or len(found.states) == 5000
+
+
+def test_a_mistake_comes_with_its_behaviour(tmp_path):
+    step = r"x' = x + 100 + 0 \div (x - 277)"
+    with packed(), pytest.raises(MistakeInState) as raised:
+        checked(counter(tmp_path, step, start=r"x \in 1..100"), "native", threads=2)
+    assert [state["x"] for state in raised.value.trace.states] == [77, 177, 277]
+
+
+if __name__ == "__main__":
+    library.optimise()
+    seeds = range(*map(int, sys.argv[1:3]))
+    with tempfile.TemporaryDirectory() as made:
+        compared = sum(agree(seed, Path(made), 4) for seed in seeds)
+    print(f"{len(seeds)} seeds agree; {compared} modules had values throughout")
