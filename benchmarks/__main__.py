@@ -62,6 +62,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         metavar="FOLDER",
         help="a checkout of it, to be measured beside; BALLOTPROOF_MYPYVY names one too",
     )
+    parser.add_argument("--examples", type=Path, metavar="FOLDER", help="of tlaplus/Examples")
     parser.add_argument("--write", action="store_true", help=f"update {TABLE.name} of the docs")
     given = parser.parse_args(arguments)
     unknown = [x for x in given.row if x not in ROWS]
@@ -69,7 +70,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         parser.error(f"there is no row {', '.join(unknown)}; there are {', '.join(ROWS)}")
     try:
         mypyvy = mypyvy_folder(given.mypyvy)
-        settings = Settings(given.repeats, given.tlc, given.seeds, mypyvy)
+        settings = Settings(given.repeats, given.tlc, given.seeds, mypyvy, given.examples)
         for name in given.row or ROWS:
             start_s = time.monotonic()
             rows = ROWS[name](settings)

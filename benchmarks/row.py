@@ -10,7 +10,7 @@ __all__ = ["Row", "Settings"]
 
 @dataclass(frozen=True)
 class Settings:
-    """How much time to take. ``mypyvy`` is where a checkout of it lies, if one does.
+    """How much time to take. ``mypyvy`` and ``examples`` (of tlaplus) are where checkouts lie.
 
     **Units** ``tlc_s`` is what TLC gets for each rate.
     """
@@ -19,6 +19,7 @@ class Settings:
     tlc_s: float = 66.0
     seeds: int = 10
     mypyvy: Path | None = None
+    examples: Path | None = None
 
 
 @dataclass(frozen=True)

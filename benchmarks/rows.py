@@ -10,7 +10,19 @@ import tempfile
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
-from . import cycles, histories, others, programs, proof_rows, reduction, spin, tla, tlc, variants
+from . import (
+    cycles,
+    histories,
+    others,
+    programs,
+    proof_rows,
+    reduction,
+    spin,
+    ten,
+    tla,
+    tlc,
+    variants,
+)
 from .models import SAME, Same
 from .probe import probes
 from .process import Failed, ours
@@ -298,6 +310,8 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "counts": same_counts,
     "tlc": against_tlc,
     "tla": tla.modules,
+    "ten-short": ten.short,
+    "ten-long": ten.long,
     "spin": against_spin,
     "spin-reduced": others.beside_spin,
     "rumur": others.beside_rumur,

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.tla.native.library import optimise
+from ballotproof.model_check.tla.native.library import optimise, packed_engine
 
 from . import tlc
 from .process import BYTECODE, Failed, Took, run
@@ -48,6 +48,7 @@ class Race:
     mine: Took
     theirs: Took | None
     stopped: bool = False
+    note: str = ""
 
     def row(self) -> Row:
         mine, theirs = self.mine, self.theirs
@@ -56,7 +57,8 @@ class Race:
             return Row(what, f"{mine.cpu_s:.2f} CPU s; this release of TLC cannot read it")
         times = f"{'over ' * self.stopped}{theirs.wall_s / mine.wall_s:.0f} times in wall time"
         cpu = f"{theirs.cpu_s / mine.cpu_s:.0f} in CPU time"
-        return Row(what, f"{times}, {cpu}: {mine.wall_s:.2f} s, TLC {theirs.wall_s:.1f} s")
+        figure = f"{times}, {cpu}: {mine.wall_s:.2f} s, TLC {theirs.wall_s:.1f} s"
+        return Row(what, figure, note=self.note)
 
 
 def by_tlc(
@@ -87,6 +89,7 @@ def middle(runs: list[Took]) -> Took:
 def by_ours(module: Path, configuration: Path, repeats: int, threads: int = 1) -> tuple[int, Took]:
     """The distinct states, and the run of median time. The kernel is in the cache."""
     optimise()
+    packed_engine()
     command: list[str | Path] = [
         Path(sys.executable).with_name("ballotproof"),
         "check",

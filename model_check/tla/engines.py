@@ -90,12 +90,12 @@ class Engine:
 
     def native(self, machine: Machine, settings: dict[str, Any]) -> Search:
         from .native.heap import Unfit  # noqa: PLC0415  # as above
-        from .native.search import NativeSearch  # noqa: PLC0415  # as above
+        from .native.packing import PackingSearch  # noqa: PLC0415  # as above
 
         room = self.room
         while True:
             try:
-                return NativeSearch(room, self.threads, machine, **settings)
+                return PackingSearch(room, self.threads, machine, **settings)
             except MemoryError:  # the system does not give so many addresses
                 room //= 4
                 if room < LEAST_BYTES:

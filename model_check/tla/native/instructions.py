@@ -49,6 +49,9 @@ INSTRUCTIONS = dict([
         %empty = icmp eq <8 x i64> %ps, zeroinitializer
         %found = or <8 x i1> %near, %empty
         {_bits(8)}"""),
+    _defined("summon", "p", """
+        call void @llvm.prefetch.p0(ptr %p.at, i32 0, i32 2, i32 1)
+        ret i64 0"""),
     _defined("replaced", "p old new", """
         %both = cmpxchg ptr %p.at, i64 %old, i64 %new acq_rel acquire
         %done = extractvalue {i64, i1} %both, 1

@@ -15,7 +15,7 @@ from typing import Any
 from ...native.machine import objects
 from ...native.machine.cache import Cache, folder, key
 
-__all__ = ["address", "function", "optimise"]
+__all__ = ["address", "function", "optimise", "packed_engine"]
 
 KERNEL = Path(__file__).with_name("kernel")
 FILES = [

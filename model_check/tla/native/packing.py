@@ -7,62 +7,70 @@ packed anew; else :mod:`.search` goes on, and they are when they have become sev
 from __future__ import annotations
 
 from contextlib import suppress
-from ctypes import memmove, memset, string_at
-from random import Random
-from typing import TYPE_CHECKING
+from ctypes import memmove, string_at
+from typing import TYPE_CHECKING, Any
 
-from .grouping import Grouping
 from .heap import Unfit
 from .kernel import layout as at
-from .kernel.words import ld, sto32
-from .library import address, function
-from .parts import Parts, Path
-from .terms import Term
+from .search import WIDE, NativeSearch
 
 if TYPE_CHECKING:
-    from .search import NativeSearch
+    from .packed import Packed
+    from .parts import Path
 
-__all__ = ["Packer"]
+__all__ = ["PackingSearch"]
 
-SAMPLE = 1024
-GROWTH = 6
-"""With so many times the states, groups are formed anew, or packing is tried again."""
-STATES_PER_CODE = 8
-"""With fewer, a leaf is nearly the whole state, and nothing that reads it is worth remembering."""
+WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
+"""The work up to the end of the level, and the states, from which on packing is tried."""
+PAUSE = 4
 MOST_LESSONS, FEWEST_WORDS = 8, 1
-LEAST_ROOM = 1 << 27
-MOST_SHARE, TRIAL = 1 << 23, 1 << 16
-"""The words of a group's table, and the entries beyond which it has to be of use."""
-LOAD = 0.75
 
 
-def some_of(count: int, most: int) -> list[int]:
-    return Random(0).sample(range(count), min(count, most))
+class PackingSearch(NativeSearch):
+    """``whole``, ``growing`` and ``packed_width`` are what earlier layouts have taught."""
 
-
-class Packer:
-    """When states are packed, and what earlier layouts have taught."""
-
-    def __init__(self, search: NativeSearch) -> None:
-        self.search, self.words = search, search.heap.words
+    def __init__(self, *args: Any, **settings: Any) -> None:
+        super().__init__(*args, **settings)
         self.packed: Packed | None = None
-        self.whole, self.growing, self.width = set[Path](), set[Path](), FEWEST_WORDS
-        self.lessons = self.again = 0
-        self.known = 0, 0  # how many states are in the unpacked table: inside, and outside
+        self.whole: set[Path] = set()
+        self.growing: set[Path] = set()
+        self.packed_width, self.lessons, self.again = FEWEST_WORDS, 0, FEWEST_PACKED
+        self.indexed = 0, 0  # how many states are in the unpacked table: inside, and outside
+
+    def row(self, number: int) -> int:
+        if self.packed and number >= self.packed.inside:
+            return self.packed.row(number)
+        return super().row(number)
+
+    def answer(self, what: int, of: int) -> int:
+        if what == at.WIDEN and self.packed:
+            return self.packed.parts.widen(of)
+        return super().answer(what, of)
+
+    def level(self, first: int, end: int) -> None:
+        if not ((self.packed or self.worth_packing(first, end)) and self.searched(first, end)):
+            super().level(first, end)
+
+    def worth_packing(self, first: int, end: int) -> bool:
+        if self.view or self.allowed or self.steps_hold or self.found.edges is not None:
+            return False
+        long = self.runner.work * end >= WORTH_PACKING * (first or end) and end >= self.again
+        return long and end - first >= WIDE and not self.machine.x.asks_level
 
     def searched(self, first: int, end: int) -> bool:
         """Whether a level is done. If not, all is ready for the unpacked search."""
-        search, words = self.search, self.words
+        from .packed import Packed  # noqa: PLC0415  # a short search does without
+
+        self.look()
+        words = self.heap.words
         outside = words[at.OUTSIDE]
         if self.packed is None:
-            if end < self.again:
-                return False
-            self.known = end, outside
+            self.indexed = end, outside
         counts = string_at(words[at.COUNTS], 32 * words[at.ACTIONS])
         while True:
             with suppress(Unfit):
                 if self.packed is None:
-                    self.packed = Packed(self)
+                    self.packed = Packed(self, self.packed_width, self.whole, self.growing)
                     self.packed.fill()
                 if self.packed.searched(first, end):
                     return True
@@ -72,9 +80,9 @@ class Packer:
             memmove(words[at.COUNTS], counts, len(counts))
             if not self.learnt():
                 break
-        self.again = GROWTH * end
-        search.runner.call("index", self.known[0], end)
-        search.runner.call("index", -outside, -self.known[1])
+        self.again = PAUSE * end
+        self.runner.call("index", self.indexed[0], end)
+        self.runner.call("index", -outside, -self.indexed[1])
         return False
 
     def learnt(self) -> bool:
@@ -84,176 +92,8 @@ class Packer:
         whole, growing = packed.parts.misfits(), packed.grouping.outgrown()
         self.whole |= whole
         self.growing |= growing
-        self.width <<= packed.parts.overflown
+        self.packed_width <<= packed.parts.overflown
         self.lessons += 1
         packed.dissolve()
         self.packed = None
         return bool(whole or growing or packed.parts.overflown) and self.lessons < MOST_LESSONS
-
-
-class Packed:
-    """The states in one layout. The first so many ``inside`` and ``outside`` of the constraints are
-    in the unpacked store too. **Errors** Unfit, if it cannot or should not be used."""
-
-    def __init__(self, packer: Packer) -> None:
-        self.search = search = packer.search
-        self.heap, self.words, self.runner = search.heap, packer.words, search.runner
-        words, self.width = self.words, packer.width
-        self.inside, self.outside = words[at.STATES], words[at.OUTSIDE]
-        self.span = self.width * (len(search.group) + 1)
-        if self.width > at.MOST_WORDS or self.span > at.MOST_SPAN or search.ordered():
-            raise Unfit("such states")
-        if words[at.ACTIONS] > at.TAG // 2 or self.heap.room < LEAST_ROOM:
-            raise Unfit("such a search")
-        rows = (string_at(search.row(v), 4 * search.width) for v in some_of(self.inside, SAMPLE))
-        sample = [memoryview(row).cast("i").tolist() for row in rows]
-        self.parts = Parts(search.program, sample, packer.whole, self.width)
-        self.grouping = Grouping(self.parts, packer.growing)
-        self.groups: dict[tuple[Term, bool], int] = {}
-        self.held: list[int] = []
-        self.grouped = 0  # the number of states when that was done
-        self.unstamped = self.inside
-        self.unfolded = search.program.reserved(search.width + 1) + 4
-
-    def allocate(self, words: int) -> int:
-        try:
-            self.held.append(self.heap.allocate(words + at.SLACK))
-        except MemoryError:
-            raise Unfit("so little memory") from None
-        return self.held[-1]
-
-    def fill(self) -> None:
-        search, words = self.search, self.words
-        room = words[at.PACKED_ROOM] = self.heap.room // 4 // (8 * self.width)
-        if self.inside + self.outside >= room:
-            raise Unfit("so little memory")
-        words[at.WORDS], words[at.SPAN], words[at.STAMP] = self.width, self.span, 1
-        words[at.PARTS] = search.program.written([root.address for root in self.parts.roots])
-        words[at.PACKED], words[at.BIRTHS] = self.allocate(room * self.width), self.allocate(room)
-        words[at.CODES] = self.allocate(4 << at.CODE_BITS)
-        words[at.MEANINGS] = words[at.CODES] + (16 << at.CODE_BITS)
-        words[at.CODED] = words[at.BORN] = words[at.LINES] = 0
-        search.crew.hire()
-        for own in self.runner.threads:
-            steps = self.span * at.MOST_STEPS + at.SLACK
-            patterns = self.span + 1 << at.RECENT_BITS
-            own[at.SCRATCH] = self.allocate(at.SCRATCH_BYTES // 8 + steps + patterns)
-            own[at.FLIPS] = own[at.SCRATCH] + at.SCRATCH_BYTES
-            own[at.PATTERNS] = own[at.FLIPS] + 8 * steps
-            own[at.PACE], own[at.FAILED], own[at.STUCK] = at.LANES, 0, 0
-        self.runner.call("pack", -self.outside, self.inside)
-        if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > self.inside + self.outside:
-            raise Unfit("such states")
-        self.grow()
-        self.runner.call("file_all", -self.outside, 0)
-        self.runner.call("file_all", 0, self.inside)
-        words[at.FLIPPING] = address("flips")
-
-    def grow(self) -> None:
-        """The table keeps room for a batch of each thread."""
-        words, threads = self.words, len(self.runner.threads)
-        lines = words[at.LINES] * (4 if words[at.LINES] < 1 << 19 else 2) or 64
-        while True:
-            entries = 8 * lines // self.width
-            room = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
-            if room >= words[at.STATES] + words[at.OUTSIDE]:
-                break
-            lines *= 2
-        if 64 * lines > self.heap.room // 2:
-            raise Unfit("so little memory")
-        table = self.heap.table(8 * lines, touched=False)
-        words[at.FORMER], words[at.FORMER_LINES] = words[at.SEEN], words[at.LINES]
-        words[at.SEEN], words[at.LINES], words[at.SEEN_ROOM] = table, lines, room
-        self.search.crew.run("touch", threads)
-        if words[at.FORMER]:
-            self.search.crew.run("move", threads)
-            self.heap.release(words[at.FORMER])
-
-    def place(self, number: int) -> int:
-        return self.words[at.PACKED] + 8 * self.width * number
-
-    def row(self, number: int) -> int:
-        """A state as the unpacked store has it, until the next call."""
-        function("unfold")(self.heap.m, self.place(number), self.unfolded)
-        sto32(self.unfolded, -1, function("parent_of")(self.heap.m, number))
-        return self.unfolded
-
-    # ------------------------------------------------------------------------------ groups
-    def regroup(self, end: int) -> None:
-        search, words, program = self.search, self.words, self.search.program
-        states = (string_at(self.place(v), 8 * self.width) for v in some_of(end, SAMPLE))
-        self.grouping.look_at([int.from_bytes(state, "little") for state in states])
-        roots = {
-            at.NEXT_GROUPS: search.term(search.machine.successors()[0], labelled=True),
-            at.HOLDS_GROUPS: search.term(search.holds),
-            at.WITHIN_GROUPS: search.term(search.within),
-        }
-        idle = set(self.groups)
-        for register, root in roots.items():
-            acts = register == at.NEXT_GROUPS
-            terms = self.grouping.groups(root, acts=acts)
-            for term, leaves in terms.items():
-                idle.discard((term, acts))
-                if (term, acts) not in self.groups:
-                    node = program.action(term) if acts else program.truth(term)
-                    group = [0] * at.MOST_WORDS + [node, program.own(8 * at.GROUP_BOOKS)]
-                    self.groups[term, acts] = program.written(group)
-                    self.parts.keep(self.groups[term, acts], leaves)
-            words[register] = program.written([*(self.groups[term, acts] for term in terms), 0])
-        for key in idle:
-            self.forget(self.groups.pop(key))
-        share = self.heap.room // 128 // len(self.groups) // len(self.runner.threads)
-        words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
-
-    def forget(self, group: int) -> None:
-        for own in self.runner.threads:
-            for register in (at.TABLE, at.LISTS):
-                self.heap.release(ld(own[at.OWN] + ld(group, at.KEPT), register))
-
-    # ------------------------------------------------------------------------------ search
-    def searched(self, first: int, end: int) -> bool:
-        search, words, crew = self.search, self.words, self.search.crew
-        if end >= GROWTH * self.grouped:
-            self.regroup(end)
-        if words[at.STAMP] + words[at.ACTIONS] > at.TAG:
-            if end - self.unstamped > words[at.LINES]:
-                self.runner.call("unstamp")
-            else:
-                self.runner.call("file_all", self.unstamped, end)
-            words[at.STAMP], self.unstamped = 1, end
-            memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
-        threads = crew.deal(first, end, alone=search.ordered())
-        words[at.DEALT] = first
-        for own in self.runner.threads:
-            own[at.LEFT] = own[at.LEFT_END] = 0
-        while True:
-            crew.run("dash", threads)
-            if words[at.HALTED]:
-                self.judge()
-                return False
-            if not crew.left():
-                words[at.STAMP] += words[at.ACTIONS]
-                return True
-            self.grow()
-
-    def judge(self) -> None:
-        """Show the evaluator what has halted the level, which mostly ends the search."""
-        search = self.search
-        for own in search.crew.busy:
-            if own[at.STUCK]:
-                search.answer(at.DEADLOCK, own[at.STUCK] - 1)
-            elif own[at.DOUBT]:
-                self.runner.call("unfold", own[at.DOUBT], self.unfolded)
-                self.words[at.TARGET] = self.unfolded
-                search.answer(at.HOLDS, own[at.LEFT] + (ld(own[at.DOUBT], 0) & at.TAG))
-
-    def dissolve(self) -> None:
-        words = self.words
-        self.heap.release(words[at.SEEN])
-        words[at.SEEN] = words[at.FLIPPING] = 0
-        for group in self.groups.values():
-            self.forget(group)
-        self.runner.call("restore", self.inside, words[at.STATES])
-        self.runner.call("restore", -words[at.OUTSIDE], -self.outside)
-        for place in self.held:
-            self.heap.release(place)

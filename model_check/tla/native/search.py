@@ -12,7 +12,7 @@ from contextlib import suppress
 from ctypes import memmove
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from ....spec.lang.errors import InternalError
 from ...explore.claims import Kind
@@ -32,9 +32,6 @@ from .library import function
 from .runner import Runner
 from .terms import Term
 
-if TYPE_CHECKING:
-    from .packing import Packer
-
 __all__ = ["NativeSearch"]
 
 T = TypeVar("T")
@@ -45,8 +42,6 @@ LONG_INIT = 1 << 17
 WIDE = 512
 """A level of so many states is for :mod:`.kernel.wide`; but what a VIEW finds depends on the order
 of steps, so there it stays that of TLC."""
-WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
-"""The work up to the end of the level, and the states, from which on packing them is tried."""
 
 
 class Column(Sequence[T]):
@@ -72,7 +67,6 @@ class NativeSearch(Search):
         self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.width, heap = len(self.machine.names), runner.heap
-        self.packer: Packer | None = None
         self.lay_out()
         self.crew = Crew(runner, threads, self.equip)
         self.found.engine = "native"
@@ -155,8 +149,6 @@ class NativeSearch(Search):
 
     def row(self, number: int) -> int:
         """The address of the values of a state; its parent stands before them."""
-        if self.packer and self.packer.packed and number >= self.packer.packed.inside:
-            return self.packer.packed.row(number)
         words = self.heap.words
         return words[at.STORE] + 4 * (number * (words[at.RECORD] + 1) + 1)
 
@@ -205,12 +197,6 @@ class NativeSearch(Search):
 
     def level(self, first: int, end: int) -> None:
         self.look()
-        if self.packer is None and self.worth_packing(first, end):
-            from .packing import Packer  # noqa: PLC0415  # a short search does without
-
-            self.packer = Packer(self)
-        if self.packer and self.packer.searched(first, end):
-            return
         if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
             with suppress(Unfit):  # the terms so far will do
                 self.lay_out_terms()
@@ -227,12 +213,6 @@ class NativeSearch(Search):
                 self.through("expand", *part)
         finally:
             function("credited")(self.heap.m)
-
-    def worth_packing(self, first: int, end: int) -> bool:
-        if self.view or self.allowed or self.steps_hold or self.found.edges is not None:
-            return False
-        long = self.runner.work * end >= WORTH_PACKING * (first or end) and end >= FEWEST_PACKED
-        return long and end - first >= WIDE and not self.machine.x.asks_level
 
     def ordered(self) -> bool:
         """What an unsound SYMMETRY finds depends on the order, which threads change."""
@@ -284,8 +264,6 @@ class NativeSearch(Search):
         heap = self.heap
         REGISTERS["level"] = len(self.found.levels) + (what in (at.WITHIN, at.KEYS, at.HOLDS))
         match what:
-            case at.WIDEN if self.packer and self.packer.packed:
-                return self.packer.packed.parts.widen(of)
             case at.NEXT | at.DEADLOCK:
                 self.place = of, None
                 steps = self.machine.successors()[0](self.found.states[of])

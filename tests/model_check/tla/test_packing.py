@@ -15,7 +15,7 @@ import pytest
 
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.tla.check import MistakeInState
-from ballotproof.model_check.tla.native import grouping, library, packing, search
+from ballotproof.model_check.tla.native import grouping, library, packed, packing
 
 from .drawn import of_processes, of_values
 from .test_native import checked, counter, outcome, put
@@ -23,15 +23,17 @@ from .test_threads import AMISS, eager
 
 
 @contextmanager
-def packed(varied=0.0, batch=50, **settings):
+def packing_at_once(varied=0.0, batch=50, words=1, **settings):
     """With ``varied`` 0, actions and claims are cut as small as they can be."""
     with (
         eager(batch),
-        patch.multiple(search, WIDE=1, WORTH_PACKING=0, FEWEST_PACKED=0),
-        patch.multiple(packing, STATES_PER_CODE=0, GROWTH=2, **settings),
+        patch.multiple(
+            packing, WIDE=1, PAUSE=2, FEWEST_WORDS=words, WORTH_PACKING=0, FEWEST_PACKED=0
+        ),
+        patch.multiple(packed, STATES_PER_CODE=0, GROWTH=2, **settings),
         patch.object(grouping, "VARIED", varied),
         patch.object(
-            packing.Packed, "searched", autospec=True, side_effect=packing.Packed.searched
+            packed.Packed, "searched", autospec=True, side_effect=packed.Packed.searched
         ) as levels,
     ):
         yield levels
@@ -45,10 +47,10 @@ def agree(seed, folder, depth=3, reference="interpret"):
     path = put(folder, module, given)
     settings = {"limits": Limits(depth=depth), "states": "SYMMETRY" not in given}
     slow = outcome(path, reference, **settings)
-    with packed(
+    with packing_at_once(
         draw.choice([0, 0, 0.5]),
         draw.choice([7, 1024]),
-        FEWEST_WORDS=draw.choice([1, 1, 2, 4]),
+        words=draw.choice([1, 1, 2, 4]),
         TRIAL=draw.choice([0, 1 << 16]),
         MOST_SHARE=draw.choice([50, 1 << 20]),
     ) as levels:
@@ -68,7 +70,7 @@ def test_many_random_modules(tmp_path):
 
 def test_what_is_amiss_goes_to_the_evaluator(tmp_path):
     path = put(tmp_path, AMISS, "SPECIFICATION Spec CONSTRAINT Within INVARIANT Inv Start")
-    with packed() as levels:
+    with packing_at_once() as levels:
         assert outcome(path, "native", threads=2) == outcome(path, "interpret")
     assert levels.call_count > 1
 
@@ -76,7 +78,7 @@ def test_what_is_amiss_goes_to_the_evaluator(tmp_path):
 def test_a_constant_that_is_changed_is_none(tmp_path):
     step = r"\E i \in 0..2 : x' = [x EXCEPT ![[<<1>> EXCEPT ![1] = x[<<0>>]]] = i]"
     path = counter(tmp_path, step, start=r"x \in [{<<0>>, <<1>>, <<2>>} -> {0, 2}]")
-    with packed():
+    with packing_at_once():
         assert outcome(path, "native") == outcome(path, "interpret")
 
 
@@ -86,18 +88,18 @@ GRID = r"\E i \in DOMAIN x : x[i] < {} /\ x' = [x EXCEPT ![i] = @ + 1]"
 @pytest.mark.parametrize("words", [1, 2])
 def test_threads_add_each_state_once_while_the_table_grows(words, tmp_path):
     path = counter(tmp_path, GRID.format(19), start="x = <<0, 0, 0, 0>>")
-    with packed(FEWEST_WORDS=words, batch=1024):
+    with packing_at_once(words=words, batch=1024):
         _, done = checked(path, "native", threads=2)
     assert done.found.discovered == [20**4 - 1]
-    assert (done.found.transitions, done.packer.lessons) == (4 * 19 * 20**3, 0)
+    assert (done.found.transitions, done.lessons) == (4 * 19 * 20**3, 0)
     assert [sum(x) for (x,) in done.found.path(20**4 - 1)] == [*range(77)]
 
 
 def test_a_state_outgrows_its_word(tmp_path):
     step = r"\E i \in 1..60 : (IF i = 1 THEN TRUE ELSE x[i - 1]) /\ x' = [x EXCEPT ![i] = TRUE]"
-    with packed(varied=1):
+    with packing_at_once(varied=1):
         _, done = checked(counter(tmp_path, step, start=r"x = [i \in 1..60 |-> FALSE]"), "native")
-    assert done.packer.packed.width == 2
+    assert done.packed.width == 2
     assert [sum(x) for (x,) in done.found.path(60)] == [*range(61)]
 
 
@@ -106,7 +108,7 @@ def test_stamps_are_used_again(width, tmp_path):
     actions = [rf"A{i} == x' = (x + {i % 3}) % 300 /\ y' = y" for i in range(8)]
     lines = ["EXTENDS Naturals VARIABLES x, y", *actions, rf"Init == x = 0 /\ y \in 1..{width}"]
     lines.append("Next == " + r" \/ ".join(f"A{i}" for i in range(8)))
-    with packed(batch=1024):
+    with packing_at_once(batch=1024):
         _, done = checked(put(tmp_path, "\n".join(lines), "INIT Init NEXT Next"), "native")
     assert done.found.discovered == [0, 150 * width, 149 * width, 0, 0, 0, 0, 0]
 
@@ -116,7 +118,7 @@ def test_stamps_are_used_again(width, tmp_path):
 ])  # fmt: skip
 def test_limits(limits, why, tmp_path):
     path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
-    with packed():
+    with packing_at_once():
         found = checked(path, "native", threads=2, limits=limits)[1].found
     assert found.stopped is why
     assert why is not Why.STATES or len(found.states) == 5000
@@ -124,7 +126,7 @@ def test_limits(limits, why, tmp_path):
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x' = x + 100 + 0 \div (x - 277)"
-    with packed(), pytest.raises(MistakeInState) as raised:
+    with packing_at_once(), pytest.raises(MistakeInState) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..100"), "native", threads=2)
     assert [state["x"] for state in raised.value.trace.states] == [77, 177, 277]
 

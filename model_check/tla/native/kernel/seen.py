@@ -27,6 +27,7 @@ from .words import (
     replaced,
     sto,
     sto32,
+    summon,
 )
 
 
@@ -81,7 +82,11 @@ def is_new(m: int, key: int, line: int, w: int) -> int:
     end = table + 64 * ld(m, at.LINES)
     entry = table + 64 * line
     if w == 1:
-        entry += 8 * ctz(open8(entry, first, TAG) | 256)
+        places = open8(entry, first, TAG)
+        while not places:
+            entry = table if entry + 64 == end else entry + 64
+            places = open8(entry, first, TAG)
+        entry += 8 * ctz(places)
     while True:
         entry = table if entry == end else entry
         old = published(entry, 0)
@@ -113,7 +118,7 @@ def news_of(m: int, count: int, w: int) -> int:
     for part in range(count + 127 >> 7):
         unsure = new
         for i in range(128 * part, min(128 * part + 128, count)):
-            prefetch(table, 8 * ld32(lines, i + at.AHEAD))
+            summon(table + 64 * ld32(lines, i + at.AHEAD))
             line = table + 64 * ld32(lines, i)
             first = ld(keys, w * i)
             found = near8(line, first & ~TAG, first & TAG)
@@ -122,6 +127,9 @@ def news_of(m: int, count: int, w: int) -> int:
                 found *= not rest_differs(line + 8 * (ctz(found) & 7), keys + 8 * w * i, w)
             sto32(news, unsure, i)
             unsure += not found
+        for k in range(new, unsure):
+            line = table + 64 * ld32(lines, ld32(news, k))
+            prefetch(line, 8 * (ld(line, 8 - w) != 0))
         for k in range(new, unsure):
             i = ld32(news, k)
             sto32(news, new, i)

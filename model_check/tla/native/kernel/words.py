@@ -13,7 +13,7 @@ __all__ = [
     "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",
     "invoke_node", "ld", "ld32", "lshr", "mod", "popcount", "prefetch", "publish", "published",
     "below16", "sto", "sto32", "wmul", "gather", "scatter", "near8", "open8", "replaced", "st8",
-    "ld8",
+    "ld8", "summon",
 ]  # fmt: skip
 
 BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
@@ -73,6 +73,10 @@ def open8(p: int, x: int, most: int) -> int:
 
 def prefetch(p: int, i: int) -> None:
     """Begin to load a word that is needed soon."""
+
+
+def summon(p: int) -> None:
+    """The same into the second cache, which can wait for more lines at once."""
 
 
 def invoke(function: int, a: int, b: int) -> int:
