@@ -62,8 +62,8 @@ def _blurred(codec: Codec, sort: s.Sort, value: Value, names: Names) -> Hashable
                 return _bag(of(sort.of, x) for x in codec.members(sort)[v])
             case s.RecordSort() | s.UnionSort():
                 return v[0], *map(of, (x for _, x in codec.records[v[0]].fields), v[1:])
-            case s.OptionSort() if v is not None:
-                return of(sort.of, v)
+            case s.OptionSort():
+                return None if v is None else of(sort.of, v)
             case s.TupleSort():
                 return tuple(map(of, sort.items, v))
             case s.SeqSort():

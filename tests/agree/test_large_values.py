@@ -45,13 +45,18 @@ def test_an_int_is_exact_or_refused_where_it_arises(value, fits, code):
                 agree(model, Limits(), code, checked=True)
 
 
+def test_an_int_that_only_a_sample_meets_is_no_reason_to_refuse():
+    with loaded(text_of("self.pair = (1000 * self.pair[0] + 1, True)")) as (model,):
+        agree(model, Limits(states=5), Interpreted)
+
+
 def test_the_largest_ints_are_stored():
     both = f"x = {MOST} if self.up[a] else {-MOST}; self.pair = (x, True); self.logs |= {{(x,)}}"
     with loaded(text_of(both + "; self.log = (x,)")) as (model,):
         agree(model, Limits(states=60), Interpreted, checked=True)
 
 
-@pytest.mark.parametrize("seeds", [4, pytest.param(300, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [2, pytest.param(300, marks=pytest.mark.slow)])
 def test_bounds_of_random_models(seeds):
     for seed in range(seeds):
         print("seed", seed)

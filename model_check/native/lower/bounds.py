@@ -177,9 +177,9 @@ class Bounds:
     def admit(self, place: str, value: int) -> None:
         """An int that occurs. Room is made in whole bits."""
         low, high = self.ints(place)
-        while value < low:
+        while value < low and low > -LARGEST_INT:  # the search may never come to a larger one
             low = 2 * low - 1
-        while value > high:
+        while value > high and high < LARGEST_INT:
             high = 2 * high + 1
         self.low[place], self.high[place] = low, high
 

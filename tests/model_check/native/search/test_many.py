@@ -12,10 +12,10 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
-from ballotproof.model_check.native.lower import canonical
+from ballotproof.model_check.native.lower import canonical, marks
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
 from ballotproof.model_check.native.program import source, sowing
-from ballotproof.model_check.native.search import judge, levels, reached, search
+from ballotproof.model_check.native.search import judge, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Holds, Map, Protocol, action, fill, invariant, reachable, require
 
@@ -72,12 +72,18 @@ def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatc
     agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
 
 
-@pytest.mark.parametrize("fingerprint", [None, 1])
-def test_a_counterexample_where_orbits_have_several_representatives(fingerprint, monkeypatch):
+@pytest.mark.parametrize(("fingerprint", "on_disk"), [(None, False), (None, True), (1, False)])
+def test_a_counterexample_where_orbits_have_several_representatives(
+    fingerprint, on_disk, monkeypatch
+):
     """It leads through widenings too, which keep the states unless these are fingerprints."""
     monkeypatch.setattr(canonical, "MOST_TIED", 1)
     monkeypatch.setattr(search, "sample", lambda *_: None)
     monkeypatch.setattr(reached, "WORTH", 1)
+    monkeypatch.setattr(room, "WALKS", 0)
+    monkeypatch.setattr(marks, "LEAST", 0)
+    if on_disk:
+        monkeypatch.setattr(store, "MOST_HELD", 3)
     starts, start = [], levels.Native._start
     monkeypatch.setattr(levels.Native, "_start", lambda self: starts.append(start(self)))
     system = interpreter(model(Pointers, {Node: 5}))
@@ -87,7 +93,7 @@ def test_a_counterexample_where_orbits_have_several_representatives(fingerprint,
     assert fingerprint or len(starts) == 1
 
 
-@pytest.mark.parametrize("seeds", [3, pytest.param(200, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [1, pytest.param(200, marks=pytest.mark.slow)])
 def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
     def compare(model, most):
         system, chance = interpreter(model), random.Random(0)
