@@ -20,6 +20,8 @@ __all__ = ["Grouping"]
 
 VARIED = 0.85
 """The share of different ones in a sample up to which a table stays in the processor's cache."""
+FEW_BITS = 16
+"""Claims that read no more together are one group, since they need only a bitmap."""
 MOST_ELEMENTS, MOST_PIECES = 12, 600
 
 
@@ -43,6 +45,9 @@ class Grouping:
             self.varieties[leaves] = len({x & mask for x in self.sample}) / len(self.sample)
         return self.varieties[leaves]
 
+    def is_narrow(self, leaves: int) -> bool:
+        return self.parts.mask(leaves).bit_count() <= FEW_BITS
+
     def groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
         """Each with the leaves that it reads. An action is their disjunction. A claim has the least
         of their values, if all have one."""
@@ -52,7 +57,7 @@ class Grouping:
             alike.setdefault(self.reads(piece), []).append(piece)
         joined: list[list[int]] = []
         for leaves in sorted(alike, key=self.variety, reverse=True):
-            hosts = [(self.harm(reduce(or_, some), leaves), i) for i, some in enumerate(joined)]
+            hosts = [(self.harm(reduce(or_, x), leaves, acts), i) for i, x in enumerate(joined)]
             harm, best = min(hosts, default=(1, 0))
             if harm < 1:
                 joined[best].append(leaves)
@@ -61,8 +66,10 @@ class Grouping:
         found = [self.join([x for one in some for x in alike[one]], acts) for some in joined]
         return {group: self.reads(group) for group in found if acts or group is not self.t.true}
 
-    def harm(self, host: int, guest: int) -> float:
+    def harm(self, host: int, guest: int, acts: bool) -> float:
         """How much a table grows by some more leaves; 1 if too much."""
+        if not acts and self.is_narrow(host | guest):
+            return 0.99 * bool(guest & ~host)
         before = self.variety(host)
         if not guest & ~host:
             return float(before > (9 + VARIED) / 10)

@@ -53,14 +53,14 @@ class Heap:
         self.held[memory.address] = memory
         return memory.address
 
-    def table(self, words: int, *, touched: bool = True) -> int:
+    def table(self, words: int) -> int:
         """The same for what will be used all over. That begins with a huge page, and is written to
         first: a page that is read first is faulted in twice."""
         if 8 * words < HUGE_PAGE // 8:
             return self.allocate(words)
         memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8))
         skipped = -memory.address % HUGE_PAGE
-        for word in range(0, words * touched, HUGE_PAGE // 8):
+        for word in range(0, words, HUGE_PAGE // 8):
             memory[skipped // 8 + word] = 0
         self.held[memory.address + skipped] = memory
         return memory.address + skipped

@@ -37,7 +37,7 @@ CALLED = {
 """What Python calls or names, with the number of arguments."""
 CALLED_PACKED = {
     "pack": 3, "restore": 3, "unfold": 3, "parent_of": 2, "meaning": 3, "file_all": 3, "index": 3,
-    "unstamp": 1, "touch": 2, "move": 2, "dash": 2, "flips": 6,
+    "unstamp": 1, "touch": 2, "split": 2, "dash": 2, "flips": 6,
 }  # fmt: skip
 
 _LOADED: dict[bool, Any] = {}

@@ -24,6 +24,7 @@ STATES_PER_CODE = 8
 LEAST_ROOM = 1 << 27
 MOST_SHARE, TRIAL = 1 << 23, 1 << 16
 """The words of a group's table, and the entries beyond which it has to be of use."""
+MOST_IDLE_BITS = 26
 LOAD = 0.75
 
 
@@ -55,6 +56,7 @@ class Packed:
         self.held: list[int] = []
         self.grouped = 0  # the number of states when that was done
         self.unstamped = self.inside
+        self.most_lines = self.heap.room // 2 // 64
         self.unfolded = search.program.reserved(search.width + 1) + 4
 
     def allocate(self, words: int) -> int:
@@ -74,7 +76,8 @@ class Packed:
         words[at.PACKED], words[at.BIRTHS] = self.allocate(room * self.width), self.allocate(room)
         words[at.CODES] = self.allocate(4 << at.CODE_BITS)
         words[at.MEANINGS] = words[at.CODES] + (16 << at.CODE_BITS)
-        words[at.CODED] = words[at.BORN] = words[at.LINES] = 0
+        words[at.CODED] = words[at.BORN] = words[at.SEEN_ROOM] = 0
+        words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
         search.crew.hire()
         for own in self.runner.threads:
             steps = self.span * at.MOST_STEPS + at.SLACK
@@ -92,24 +95,17 @@ class Packed:
         words[at.FLIPPING] = address("flips")
 
     def grow(self) -> None:
-        """The table keeps room for a batch of each thread."""
+        """The table doubles where it is. It keeps room for a batch of each thread."""
         words, threads = self.words, len(self.runner.threads)
-        lines = words[at.LINES] * (4 if words[at.LINES] < 1 << 19 else 2) or 64
-        while True:
-            entries = 8 * lines // self.width
-            room = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
-            if room >= words[at.STATES] + words[at.OUTSIDE]:
-                break
-            lines *= 2
-        if 64 * lines > self.heap.room // 2:
-            raise Unfit("so little memory")
-        table = self.heap.table(8 * lines, touched=False)
-        words[at.FORMER], words[at.FORMER_LINES] = words[at.SEEN], words[at.LINES]
-        words[at.SEEN], words[at.LINES], words[at.SEEN_ROOM] = table, lines, room
-        self.search.crew.run("touch", threads)
-        if words[at.FORMER]:
-            self.search.crew.run("move", threads)
-            self.heap.release(words[at.FORMER])
+        while words[at.SEEN_ROOM] < words[at.STATES] + words[at.OUTSIDE]:
+            if 2 * words[at.LINES] > self.most_lines:
+                raise Unfit("so little memory")
+            words[at.LINES] *= 2
+            entries = 8 * words[at.LINES] // self.width
+            words[at.SEEN_ROOM] = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
+            self.search.crew.run("touch", threads)
+            if words[at.FLIPPING]:
+                self.search.crew.run("split", threads)
 
     def place(self, number: int) -> int:
         return self.words[at.PACKED] + 8 * self.width * number
@@ -139,6 +135,7 @@ class Packed:
                 if (term, acts) not in self.groups:
                     node = program.action(term) if acts else program.truth(term)
                     group = [0] * at.MOST_WORDS + [node, program.own(8 * at.GROUP_BOOKS)]
+                    group += self.bitmap(leaves, self.heap.room // 32 // len(terms))
                     self.groups[term, acts] = program.written(group)
                     self.parts.keep(self.groups[term, acts], leaves)
             words[register] = program.written([*(self.groups[term, acts] for term in terms), 0])
@@ -147,7 +144,17 @@ class Packed:
         share = self.heap.room // 128 // len(self.groups) // len(self.runner.threads)
         words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
 
+    def bitmap(self, leaves: int, room: int) -> tuple[int, int]:
+        """Its address, and how many bits the leaves may come to have."""
+        most = min(MOST_IDLE_BITS, room.bit_length() + 2)
+        needed = self.parts.mask(leaves).bit_count()
+        if needed > most:
+            return 0, -1
+        bits = min(max(needed + 2, 22), most)
+        return self.heap.allocate((1 << bits >> 6) + 1), bits
+
     def forget(self, group: int) -> None:
+        self.heap.release(ld(group, at.IDLE))
         for own in self.runner.threads:
             for register in (at.TABLE, at.LISTS):
                 self.heap.release(ld(own[at.OWN] + ld(group, at.KEPT), register))
@@ -191,7 +198,9 @@ class Packed:
 
     def dissolve(self) -> None:
         words = self.words
-        self.heap.release(words[at.SEEN])
+        if words[at.SEEN]:
+            self.held.remove(words[at.SEEN])
+            self.heap.release(words[at.SEEN])
         words[at.SEEN] = words[at.FLIPPING] = 0
         for group in self.groups.values():
             self.forget(group)

@@ -31,7 +31,7 @@ def packing_at_once(varied=0.0, batch=50, words=1, **settings):
             packing, WIDE=1, PAUSE=2, FEWEST_WORDS=words, WORTH_PACKING=0, FEWEST_PACKED=0
         ),
         patch.multiple(packed, STATES_PER_CODE=0, GROWTH=2, **settings),
-        patch.object(grouping, "VARIED", varied),
+        patch.multiple(grouping, VARIED=varied, FEW_BITS=16 * varied),
         patch.object(
             packed.Packed, "searched", autospec=True, side_effect=packed.Packed.searched
         ) as levels,
@@ -51,6 +51,7 @@ def agree(seed, folder, depth=3, reference="interpret"):
         draw.choice([0, 0, 0.5]),
         draw.choice([7, 1024]),
         words=draw.choice([1, 1, 2, 4]),
+        MOST_IDLE_BITS=draw.choice([4, 22]),
         TRIAL=draw.choice([0, 1 << 16]),
         MOST_SHARE=draw.choice([50, 1 << 20]),
     ) as levels:

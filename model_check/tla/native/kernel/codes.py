@@ -48,6 +48,15 @@ def masked_copy(entry: int, first: int, state: int, mask: int, w: int) -> None:
         sto(entry, j, ld(state, j) & ld(mask, j))
 
 
+def gathered(state: int, mask: int, w: int) -> int:
+    """The bits in a mask, side by side."""
+    bits = gather(ld(state, w - 1), ld(mask, w - 1))
+    if w > 1:
+        for j in range(2, w + 1):
+            bits = bits << popcount(ld(mask, w - j)) | gather(ld(state, w - j), ld(mask, w - j))
+    return bits
+
+
 def flip(to: int, p: int, count: int) -> None:
     for j in range(count):
         sto(to, j, ld(to, j) ^ ld(p, j))
@@ -151,11 +160,7 @@ def decode(m: int, part: int, state: int, to: int) -> int:
         for i in range(ld(part, at.SIZE)):
             sto32(to + ITEMS, i, decoded(m, ld(part, at.CHILDREN + i), state, free, w))
         return made(m, drafted(to, ld(part, at.SHAPE), ld(part, at.SIZE)), to)
-    code = 0
-    while w:
-        w -= 1
-        code = code << popcount(ld(part, w)) | gather(ld(state, w), ld(part, w))
-    return meaning(m, part, code)
+    return meaning(m, part, gathered(state, part, w))
 
 
 def decoded(m: int, part: int, state: int, free: int, w: int) -> int:

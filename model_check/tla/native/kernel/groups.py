@@ -3,16 +3,20 @@
 A **group** is a mask of those bits, a NODE, and the place in OWN of its books. An entry of its
 table is the masked state and a result. That of a claim is its value. That of an action is a place
 in its LISTS above a number of steps. A step is the bits that it flips, tagged with its action.
+
+A group that reads at most IDLE_BITS also has a bitmap, in which they are the index. It says where
+the group is known to be IDLE: a claim is true, an action has no step. Threads share it without a
+lock, since a bit that is lost is only computed again.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .codes import flip, masked_copy, masked_differ, masked_hash, pattern, scratch, unpack, wipe
+from .codes import flip, gathered, masked_copy, masked_differ, masked_hash, pattern, scratch, unpack, wipe
 from .control import computed, operand
 from .layout import COLUMN, PRESENT
-from .values import ask, copy, fill
-from .words import copy8, fill8, ld, ld32, lshr, prefetch, sto, sto32
+from .values import alike, ask, copy, fill, hashed
+from .words import copy8, ctz, fill8, gather, ld, ld32, lshr, popcount, prefetch, publish, published, sto, sto32
 
 
 def flips(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -44,6 +48,55 @@ def worked_out(m: int, group: int, lanes: int, count: int) -> int:
     return computed(m, ld(group, at.NODE), lanes, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
 
 
+# ----------------------------------------------------------------------------------- bitmaps
+def has_bitmap(group: int) -> int:
+    bits = 0
+    for j in range(at.MOST_WORDS):
+        bits += popcount(ld(group, j))
+    return bits <= ld(group, at.IDLE_BITS)
+
+
+def sift_of(m: int, group: int, w: int) -> int:
+    bitmap = ld(group, at.IDLE)
+    states = ld(m, at.SHOWN)
+    lanes = scratch(m, at.SIFTED)
+    count = 0
+    for part in range(ld(m, at.SHOWN_COUNT) + 63 >> 6):
+        busy = 0
+        lane = min(64 * part + 64, ld(m, at.SHOWN_COUNT))
+        while lane > 64 * part:
+            lane -= 1
+            bit = gathered(states + 8 * w * lane, group, w)
+            busy = 2 * busy + (~ld(bitmap, bit >> 6) >> (bit & 63) & 1)
+        while busy:
+            sto32(lanes, count, 64 * part + ctz(busy))
+            count += 1
+            busy &= busy - 1
+    return count
+
+
+def sift(m: int, group: int, books: int) -> int:
+    """List the lanes that are not known to be idle as SIFTED, and count them. If that is nearly
+    all, some batches go UNSIFTED."""
+    lanes = scratch(m, at.SIFTED)
+    count = ld(m, at.SHOWN_COUNT)
+    w = ld(m, at.WORDS)
+    sto(books, at.UNSIFTED, ld(books, at.UNSIFTED) - 1)
+    if ld(books, at.UNSIFTED) > 0 or not has_bitmap(group):
+        copy(lanes, ld(m, at.EVERY), count)
+        return count
+    left = sift_of(m, group, 1) if w == 1 else sift_of(m, group, w)
+    sto(books, at.UNSIFTED, 16 * (8 * left > 7 * count) * (ld(books, at.LISTS) != 0))
+    return left
+
+
+def note_idle(m: int, group: int, lane: int) -> None:
+    w = ld(m, at.WORDS)
+    bit = gathered(ld(m, at.SHOWN) + 8 * w * lane, group, w)
+    word = ld(group, at.IDLE) + 8 * (bit >> 6)
+    publish(word, 0, published(word, 0) | 1 << (bit & 63))
+
+
 # ------------------------------------------------------------------------------------ tables
 def entry_for(group: int, books: int, state: int, w: int) -> int:
     """The address of the result for a state, which is 0 if the entry is new."""
@@ -67,7 +120,7 @@ def rebuild(m: int, group: int, books: int) -> None:
     count = ld(books, at.MASK) + 1 if old else 0
     useless = ld(books, at.ASKED) < 2 * ld(books, at.MISSED) and count > ld(m, at.TRIAL)
     sto(books, at.MISSED, 0)
-    if old and (useless or max(4 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)):
+    if old and (useless or max(2 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)):
         if useless:
             sto(books, at.NAP, min(2 * ld(books, at.NAP) + 4, 256))
             sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
@@ -75,7 +128,7 @@ def rebuild(m: int, group: int, books: int) -> None:
         sto(books, at.LISTED, 0)
         sto(books, at.ASKED, 0)
         return
-    wider = max(4 * count, 2 * at.LANES)
+    wider = max(count << 1 + (count < 1 << 15), 2 * at.LANES)
     new = ask(m, at.ALLOCATE, wider * (w + 1))
     if not new:
         sto(m, at.FULL, 1)
@@ -99,67 +152,83 @@ def is_awake(m: int, group: int, books: int) -> int:
     return 1
 
 
-def unknown_of(m: int, group: int, books: int, w: int) -> int:
+def unknown_of(m: int, group: int, books: int, count: int, w: int) -> int:
     table = ld(books, at.TABLE)
     mask = ld(books, at.MASK)
     read = ld(group, 0)
     states = ld(m, at.SHOWN)
     results = scratch(m, at.RESULTS)
     lanes = scratch(m, at.UNKNOWN)
+    sifted = scratch(m, at.SIFTED)
     missed = 0
-    for lane in range(ld(m, at.SHOWN_COUNT)):
+    new = 0
+    for i in range(count):
+        lane = ld32(sifted, i)
         state = states + 8 * w * lane
         first = ld(state, 0) & read | PRESENT
         entry = table + 8 * (w + 1) * (lshr(masked_hash(first, state, group, w), 40) & mask)
         sto(results, lane, entry + 8 * w)
         prefetch(entry, 0)
-    for lane in range(ld(m, at.SHOWN_COUNT)):
+    for i in range(count):
+        lane = ld32(sifted, i)
         state = states + 8 * w * lane
         entry = ld(results, lane) - 8 * w
         differs = masked_differ(entry, ld(state, 0) & read | PRESENT, state, group, w)
-        sto32(lanes, missed, lane)
-        missed += (differs != 0) | (ld(entry, w) == 0)
-    new = 0
-    for i in range(missed):
-        lane = ld32(lanes, i)
-        result = entry_for(group, books, states + 8 * w * lane, w)
-        sto(results, lane, result)
-        if not ld(result, 0):
-            sto(result, 0, 1 << 32)
-            sto32(lanes, new, lane)
-            new += 1
+        missed |= ((differs != 0) | (ld(entry, w) == 0)) << (i & 63)
+        while (i & 63 == 63 or i + 1 == count) and missed:
+            lane = ld32(sifted, (i & -64) + ctz(missed))
+            result = entry_for(group, books, states + 8 * w * lane, w)
+            sto(results, lane, result)
+            if not ld(result, 0):
+                sto(result, 0, 1 << 32)
+                sto32(lanes, new, lane)
+                new += 1
+            missed &= missed - 1
     return new
 
 
-def unknown_lanes(m: int, group: int, books: int) -> int:
-    """List the addresses of the RESULTS of all lanes, and one lane for each that is UNKNOWN; how
-    many those are."""
-    w = ld(m, at.WORDS)
-    return unknown_of(m, group, books, 1) if w == 1 else unknown_of(m, group, books, w)
+def unknown_lanes(m: int, group: int, books: int, count: int) -> int:
+    """Note the addresses of the RESULTS of the SIFTED lanes, and list one lane for each that is
+    UNKNOWN; how many those are."""
+    if ld(m, at.WORDS) == 1:
+        return unknown_of(m, group, books, count, 1)
+    return unknown_of(m, group, books, count, ld(m, at.WORDS))
 
 
 # ------------------------------------------------------------------------------------ claims
-def verdicts(m: int, groups: int) -> int:
-    """A column with the least value of some claims, whose list ends with 0."""
-    count = ld(m, at.SHOWN_COUNT)
-    out = scratch(m, at.VERDICTS)
+def claimed(m: int, group: int, books: int, count: int) -> int:
+    """A column with the value of a claim in the SIFTED lanes."""
+    sifted = scratch(m, at.SIFTED)
     results = scratch(m, at.RESULTS)
     lanes = scratch(m, at.UNKNOWN)
-    fill(out, at.TRUE, count)
+    few = has_bitmap(group) and 8 * count < ld(m, at.SHOWN_COUNT)
+    if few or not is_awake(m, group, books):
+        return worked_out(m, group, sifted, count)
+    new = unknown_lanes(m, group, books, count)
+    found = worked_out(m, group, lanes, new)
+    for i in range(new):
+        sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
+    for i in range(count):
+        sto32(lanes, ld32(sifted, i), ld(ld(results, ld32(sifted, i)), 0))
+    return lanes
+
+
+def verdicts(m: int, groups: int) -> int:
+    """A column with the least value of some claims, whose list ends with 0."""
+    out = scratch(m, at.VERDICTS)
+    sifted = scratch(m, at.SIFTED)
+    fill(out, at.TRUE, ld(m, at.SHOWN_COUNT))
     while ld(groups, 0):
         group = ld(groups, 0)
         books = ld(m, at.OWN) + ld(group, at.KEPT)
-        if is_awake(m, group, books):
-            new = unknown_lanes(m, group, books)
-            found = worked_out(m, group, lanes, new)
-            for i in range(new):
-                sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
-            for i in range(count):
-                sto32(out, i, min(ld32(out, i), ld(ld(results, i), 0)))
-        else:
-            found = worked_out(m, group, ld(m, at.EVERY), count)
-            for i in range(count):
-                sto32(out, i, min(ld32(out, i), ld32(found, i)))
+        count = sift(m, group, books)
+        found = claimed(m, group, books, count)
+        noting = has_bitmap(group)
+        for i in range(count):
+            lane = ld32(sifted, i)
+            sto32(out, lane, min(ld32(out, lane), ld32(found, lane)))
+            if noting and ld32(found, lane) == at.TRUE:
+                note_idle(m, group, lane)
         groups += 8
     return out
 
@@ -167,7 +236,7 @@ def verdicts(m: int, groups: int) -> int:
 # ----------------------------------------------------------------------------------- actions
 def has_room(m: int, books: int, more: int) -> int:
     """Whether the LISTS can be made to take so many more words."""
-    needed = ld(books, at.LISTED) + more + at.SLACK
+    needed = ld(books, at.LISTED) + more + at.FIRST_LIST + at.SLACK
     if needed > ld(books, at.LISTS_ROOM):
         new = ask(m, at.ALLOCATE, 2 * needed)
         if not new:
@@ -179,6 +248,24 @@ def has_room(m: int, books: int, more: int) -> int:
         sto(books, at.LISTS, new)
         sto(books, at.LISTS_ROOM, 2 * needed)
     return 1
+
+
+def kept_once(books: int, result: int, span: int) -> int:
+    """The same steps among those that are LISTED. Most lists occur again and again; the words
+    before the FIRST_LIST are places of some, by their hashes."""
+    lists = ld(books, at.LISTS)
+    count = result & 0xFFFFFFFF
+    steps = lists + 8 * (result >> 32)
+    hint = hashed(steps, 2 * span * count) & 2 * at.FIRST_LIST - 1
+    place = ld32(lists, hint)
+    within = place > 0 and place + span * count <= ld(books, at.LISTED)
+    if not within or not alike(lists + 8 * place, steps, 2 * span * count):
+        place = ld(books, at.LISTED)
+        for j in range(span * count):
+            sto(lists, place + j, ld(steps, j))
+        sto32(lists, hint, place)
+        sto(books, at.LISTED, place + span * count)
+    return place << 32 | count
 
 
 def listed(m: int, group: int, books: int, new: int) -> int:
@@ -197,33 +284,39 @@ def listed(m: int, group: int, books: int, new: int) -> int:
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
         sto(result, 0, ld(result, 0) + span)
-    used = max(ld(books, at.LISTED), 1)
+    used = max(ld(books, at.LISTED), at.FIRST_LIST)
     for i in range(new):
         result = ld(results, ld32(lanes, i))
         words = ld(result, 0)
-        sto(result, 0, (used if words else 1) << 32)
+        sto(result, 0, used << 32)
         used += words
+        if not words and has_bitmap(group):
+            note_idle(m, group, ld32(lanes, i))
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
         place = (ld(result, 0) >> 32) + span * (ld(result, 0) & 0xFFFFFFFF)
         for j in range(span):
             sto(ld(books, at.LISTS), place + j, ld(ld(m, at.FLIPS), span * i + j))
         sto(result, 0, ld(result, 0) + 1)
-    sto(books, at.LISTED, used)
+    sto(books, at.LISTED, max(ld(books, at.LISTED), at.FIRST_LIST))
+    for i in range(new):
+        result = ld(results, ld32(lanes, i))
+        sto(result, 0, kept_once(books, ld(result, 0), span))
     sto(m, at.STEPS_USED, before)
     return 1
 
 
-def replay(m: int, lists: int) -> None:
+def replay(m: int, lists: int, sifted: int) -> None:
     """Note the steps that the RESULTS name."""
     span = ld(m, at.SPAN)
     results = scratch(m, at.RESULTS)
-    lanes = scratch(m, at.UNKNOWN)
+    lanes = scratch(m, at.SIFTED)
     origins = scratch(m, at.ORIGINS)
     steps = ld(m, at.FLIPS)
     used = ld(m, at.STEPS_USED)
     enabled = 0
-    for lane in range(ld(m, at.SHOWN_COUNT)):
+    for i in range(sifted):
+        lane = ld32(lanes, i)
         result = ld(ld(results, lane), 0)
         prefetch(lists, result >> 32)
         sto(results, enabled, result)
@@ -248,11 +341,12 @@ def stepped(m: int, groups: int) -> int:
     while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
         group = ld(groups, 0)
         books = ld(m, at.OWN) + ld(group, at.KEPT)
+        count = sift(m, group, books)
         if is_awake(m, group, books):
-            new = unknown_lanes(m, group, books)
+            new = unknown_lanes(m, group, books, count)
             if not new or listed(m, group, books, new):
-                replay(m, ld(books, at.LISTS))
+                replay(m, ld(books, at.LISTS), count)
         else:
-            worked_out(m, group, ld(m, at.EVERY), ld(m, at.SHOWN_COUNT))
+            worked_out(m, group, scratch(m, at.SIFTED), count)
         groups += 8
     return ld(m, at.STEPS_USED) <= at.MOST_STEPS

@@ -63,11 +63,12 @@ START, TURN, FINISH, OWN = range(88, 92)
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN = range(43, 45)
-PACKING = range(128, 148)
+PACKING = range(128, 146)
 (
     FLIPPING, WORDS, SPAN, PARTS, CODES, MEANINGS, PACKED, PACKED_ROOM, BIRTHS, STAMP, SHARE, TRIAL,
-    SEEN, LINES, SEEN_ROOM, FORMER, FORMER_LINES, NEXT_GROUPS, HOLDS_GROUPS, WITHIN_GROUPS,
+    SEEN, LINES, SEEN_ROOM, NEXT_GROUPS, HOLDS_GROUPS, WITHIN_GROUPS,
 ) = PACKING  # fmt: skip
+BORDER, BORDER_END = range(146, 148)
 SCRATCH, FLIPS, PATTERNS, SHOWN, SHOWN_COUNT, SEATED, VARIABLES, PACE, STUCK = range(148, 157)
 
 # Slots: the variables, the primed variables, the origin of a lane, the level of the search, bound
@@ -115,15 +116,17 @@ FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
 TAG_BITS = 10
 TAG, PRESENT, BUSY = (1 << TAG_BITS) - 1, 1 << TAG_BITS, 1
 MOST_WORDS, MOST_SPAN, MOST_STEPS = 4, 24, 1 << 15
-CODE_BITS, RECENT_BITS, AHEAD = 18, 16, 32
+CODE_BITS, RECENT_BITS, AHEAD, FIRST_LIST = 18, 16, 32, 1 << 13
 
 # A part and a group begin with their masks. The SHAPE of a leaf is 0, its SIZE the codes it has.
 SHAPE, SIZE, NUMBER, MISFIT, CHILDREN = range(MOST_WORDS, MOST_WORDS + 5)
-NODE, KEPT = range(MOST_WORDS, MOST_WORDS + 2)
-LISTS, LISTED, LISTS_ROOM, GROUP_BOOKS = range(BOOKS, BOOKS + 4)
+NODE, KEPT, IDLE, IDLE_BITS = range(MOST_WORDS, MOST_WORDS + 4)
+LISTS, LISTED, LISTS_ROOM, UNSIFTED, GROUP_BOOKS = range(BOOKS, BOOKS + 5)
 
 # The SCRATCH of a thread: a word for each lane or tag, half a word for each step, then the rest.
-RESULTS, UNKNOWN, VERDICTS, CREDITS, TAKINGS, NO_FLIPS, ORIGINS = range(0, 14 * COLUMN, 2 * COLUMN)
+(
+    RESULTS, SIFTED, UNKNOWN, VERDICTS, CREDITS, TAKINGS, NO_FLIPS, ORIGINS,
+) = range(0, 16 * COLUMN, 2 * COLUMN)  # fmt: skip
 HOMES, NEWS, MOVERS, IMAGES = (ORIGINS + i * (4 * MOST_STEPS + 5 * SLACK) for i in range(1, 5))
 ENABLERS = IMAGES + 8 * MOST_SPAN * LANES
 SOUGHT = ENABLERS + PRESENT * LANES

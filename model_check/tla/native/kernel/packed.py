@@ -11,7 +11,7 @@ from .columns import having, lacking
 from .control import spend
 from .groups import stepped, verdicts
 from .layout import LANES, TAG, TRUE
-from .seen import file_away, line_of, sighted, write_key
+from .seen import copy_key, file_away, line_of, sighted, write_key
 from .states import buffered, stored
 from .threads import await_turn, chief, pass_turn
 from .values import copy, fill, grow
@@ -25,11 +25,15 @@ def moves_of(m: int, images: int, w: int, span: int) -> int:
     stamp = ld(m, at.STAMP)
     lines = ld(m, at.LINES)
     moving = 0
+    next_lane = ld32(c + at.ORIGINS, 0)
+    next_step = ld(steps, 0)
     for i in range(ld(m, at.STEPS_USED)):
         step = steps + 8 * span * i
-        lane = ld32(c + at.ORIGINS, i)
-        action = ld(step, 0) & TAG
-        changes = ld(step, 0) & ~TAG
+        lane = next_lane
+        action = next_step & TAG
+        changes = next_step & ~TAG
+        next_lane = ld32(c + at.ORIGINS, i + 1)  # a load after the stores would wait for them
+        next_step = ld(step, span)
         if w > 1:
             for j in range(1, w):
                 changes |= ld(step, j)
@@ -48,6 +52,8 @@ def moves(m: int) -> int:
     images = imaged(m)
     if ld(m, at.SPAN) == 1:
         return moves_of(m, images, 1, 1)
+    if ld(m, at.WORDS) == 1 and ld(m, at.SPAN) == 2:
+        return moves_of(m, images, 1, 2)
     if ld(m, at.WORDS) == 1:
         return moves_of(m, images, 1, ld(m, at.SPAN))
     return moves_of(m, images, ld(m, at.WORDS), ld(m, at.SPAN))
@@ -88,10 +94,7 @@ def write_fresh(m: int, new: int) -> None:
 
 def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
     for i in range(count):
-        state = states + 8 * w * ld32(lanes, i)
-        sto(to, w * i, ld(state, 0))
-        for j in range(1, w):
-            sto(to, w * i + j, ld(state, j))
+        copy_key(to + 8 * w * i, states + 8 * w * ld32(lanes, i), w)
 
 
 def admit(m: int, first: int, states: int, count: int) -> None:

@@ -12,7 +12,7 @@ from . import layout as at
 from .codes import imaged, scratch
 from .layout import BUSY, PRESENT, TAG
 from .threads import place_of
-from .values import mixed
+from .values import copy, fill, mixed
 from .words import (
     ctz,
     div,
@@ -36,7 +36,7 @@ def line_of(first: int, key: int, lines: int, w: int) -> int:
     if w > 1:
         for j in range(1, w):
             h = mixed(h ^ lshr(h, 32), ld(key, j))
-    return lshr(mixed(0, h ^ lshr(h, 32)), 32) * lines >> 32
+    return lshr(mixed(0, h ^ lshr(h, 32)), 33) & lines - 1
 
 
 def rest_differs(entry: int, key: int, w: int) -> int:
@@ -47,11 +47,20 @@ def rest_differs(entry: int, key: int, w: int) -> int:
     return differs
 
 
+def copy_key(to: int, key: int, w: int) -> None:
+    sto(to, 0, ld(key, 0))
+    if w > 1:
+        for j in range(1, w):
+            sto(to, j, ld(key, j))
+
+
 def write_key(key: int, images: int, step: int, stamp: int, w: int, span: int) -> int:
     """That of the state after a step; its first word."""
     first = ld(images, 0) ^ ld(step, 0) | TAG
     best = 0
-    if span > w:
+    if span == 2 and w == 1:
+        first = min(first, ld(images, 1) ^ ld(step, 1) | TAG)
+    elif span > w:
         k = w
         while k < span:
             other = ld(images, k) ^ ld(step, k) | TAG
@@ -115,9 +124,10 @@ def news_of(m: int, count: int, w: int) -> int:
     news = scratch(m, at.NEWS)
     starts = div(255, (1 << w) - 1)
     new = 0
-    for part in range(count + 127 >> 7):
-        unsure = new
-        for i in range(128 * part, min(128 * part + 128, count)):
+    waiting = 0  # a bit for each key of the last round that needs more than a look
+    for part in range(count + 127 >> 6):
+        unsure = 0
+        for i in range(64 * part, min(64 * part + 64, count)):
             summon(table + 64 * ld32(lines, i + at.AHEAD))
             line = table + 64 * ld32(lines, i)
             first = ld(keys, w * i)
@@ -125,15 +135,23 @@ def news_of(m: int, count: int, w: int) -> int:
             if w > 1:
                 found &= starts
                 found *= not rest_differs(line + 8 * (ctz(found) & 7), keys + 8 * w * i, w)
-            sto32(news, unsure, i)
-            unsure += not found
-        for k in range(new, unsure):
-            line = table + 64 * ld32(lines, ld32(news, k))
+            unsure |= (not found) << (i & 63)
+        some = unsure
+        while some:
+            line = table + 64 * ld32(lines, 64 * part + ctz(some))
             prefetch(line, 8 * (ld(line, 8 - w) != 0))
-        for k in range(new, unsure):
-            i = ld32(news, k)
-            sto32(news, new, i)
-            new += is_new(m, keys + 8 * w * i, ld32(lines, i), w)
+            some &= some - 1
+        soon = lines + 4 * (64 * part + 64 + at.AHEAD)
+        while waiting:
+            summon(table + 64 * ld32(soon, 0))  # memory is kept busy meanwhile
+            summon(table + 64 * ld32(soon, 1))
+            soon += 8
+            i = 64 * part - 64 + ctz(waiting)
+            if is_new(m, keys + 8 * w * i, ld32(lines, i), w):
+                sto32(news, new, i)
+                new += 1
+            waiting &= waiting - 1
+        waiting = unsure
     return new
 
 
@@ -164,41 +182,57 @@ def unstamp(m: int) -> None:
 
 
 def border(m: int, thread: int) -> int:
-    """Where a thread's part of the FORMER table begins: after a line that is not full. So no two
-    threads write to one line of a table that is some times as large."""
-    lines = ld(m, at.FORMER_LINES)
-    line = div(lines * thread, ld(m, at.THREADS))
-    while ld(ld(m, at.FORMER) + 64 * (line - 1 & lines - 1), 8 - ld(m, at.WORDS)):
+    """Where a thread's share of the first half begins: after a line that is not full."""
+    half = ld(m, at.LINES) >> 1
+    line = div(half * thread, ld(m, at.THREADS))
+    while ld(ld(m, at.SEEN) + 64 * (line - 1 & half - 1), 8 - ld(m, at.WORDS)):
         line += 1
     return line
 
 
-def move(m: int, _: int) -> None:
-    """The task of copying the FORMER table."""
-    w = ld(m, at.WORDS)
+def touch(m: int, _: int) -> None:
+    """The task before ``split``. A page that is read before it is written is faulted in twice."""
+    sto(m, at.BORDER, border(m, place_of(m)))
+    sto(m, at.BORDER_END, border(m, place_of(m) + 1))
+    pages = div(ld(m, at.LINES) >> 7, ld(m, at.THREADS))
+    for page in range(pages * place_of(m), pages * (place_of(m) + 1)):
+        sto(ld(m, at.SEEN) + 32 * ld(m, at.LINES), 512 * page, 0)
+
+
+def split_of(m: int, w: int) -> None:
     table = ld(m, at.SEEN)
     lines = ld(m, at.LINES)
-    last = ld(m, at.FORMER_LINES) - 1
-    filled = scratch(m, at.HOMES)  # the next place in some recent lines
-    for i in range(256):
-        sto(filled, i, -1)
-    for old in range(border(m, place_of(m)), border(m, place_of(m) + 1)):
-        key = ld(m, at.FORMER) + 64 * (old & last)
-        end = key + 64
-        while key < end and ld(key, 0):
-            line = line_of(ld(key, 0), key, lines, w)
-            hint = ld(filled, line & 255)
-            place = hint if hint >> 3 == line else 8 * line
+    half = lines >> 1
+    strays = scratch(m, at.RESULTS)
+    for number in range(ld(m, at.BORDER), ld(m, at.BORDER_END)):
+        old = number & half - 1
+        low = table + 64 * old
+        high = low + 64 * half
+        stray = strays
+        copy(strays, low, 16)
+        fill(low, 0, 16)
+        for i in range(div(8, w)):
+            key = strays + 8 * w * i
+            first = ld(key, 0)
+            line = line_of(first, key, lines, w)
+            stays = (line == old) & (first != 0)
+            rises = (line == old + half) & (first != 0)
+            copy_key(stray + (low - stray & -stays) + (high - stray & -rises), key, w)
+            low += 8 * w * stays
+            high += 8 * w * rises
+            stray += 8 * w * ((first != 0) - stays - rises)
+        while stray > strays:
+            stray -= 8 * w
+            place = 8 * line_of(ld(stray, 0), stray, lines, w)
             while ld(table, place):
                 place = place + w & 8 * lines - 1
-            sto(filled, line & 255, place + w)
-            for j in range(w):
-                sto(table, place + j, ld(key, j))
-            key += 8 * w
+            copy_key(table + 8 * place, stray, w)
 
 
-def touch(m: int, _: int) -> None:
-    """The task of getting the pages of a new table: one that is read first is faulted in twice."""
-    pages = div(ld(m, at.LINES) >> 6, ld(m, at.THREADS))
-    for page in range(pages * place_of(m), pages * (place_of(m) + 1)):
-        sto(ld(m, at.SEEN), 512 * page, 0)
+def split(m: int, _: int) -> None:
+    """The task of spreading the first half of the table over both. In its half, no entry ends up
+    before its home or after its old line, so no two threads write to one line."""
+    if ld(m, at.WORDS) == 1:
+        split_of(m, 1)
+    else:
+        split_of(m, ld(m, at.WORDS))
