@@ -25,7 +25,7 @@ FILES = [
         "cycles",
     )
 ]  # fmt: skip
-FOR_PACKED = [KERNEL / f"{name}.py" for name in ("codes", "groups", "seen", "packed")]
+FOR_PACKED = [KERNEL / f"{name}.py" for name in ("codes", "direct", "groups", "seen", "packed")]
 OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
 OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "translation.py"))
 CALLED = {

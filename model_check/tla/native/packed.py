@@ -24,7 +24,7 @@ STATES_PER_CODE = 8
 LEAST_ROOM = 1 << 27
 MOST_SHARE, TRIAL = 1 << 23, 1 << 16
 """The words of a group's table, and the entries beyond which it has to be of use."""
-MOST_IDLE_BITS = 26
+MOST_DIRECT_BITS, MOST_LISTED = 28, 1 << 31 - at.TAG_BITS
 LOAD = 0.75
 
 
@@ -126,6 +126,10 @@ class Packed:
             at.HOLDS_GROUPS: search.term(search.holds),
             at.WITHIN_GROUPS: search.term(search.within),
         }
+        for key, group in list(self.groups.items()):
+            needed = self.parts.mask(self.parts.masks[group]).bit_count()
+            if 0 < ld(group, at.DIRECT_BITS) < needed:
+                self.forget(self.groups.pop(key))
         idle = set(self.groups)
         for register, root in roots.items():
             acts = register == at.NEXT_GROUPS
@@ -133,10 +137,8 @@ class Packed:
             for term, leaves in terms.items():
                 idle.discard((term, acts))
                 if (term, acts) not in self.groups:
-                    node = program.action(term) if acts else program.truth(term)
-                    group = [0] * at.MOST_WORDS + [node, program.own(8 * at.GROUP_BOOKS)]
-                    group += self.bitmap(leaves, self.heap.room // 32 // len(terms))
-                    self.groups[term, acts] = program.written(group)
+                    room = self.heap.room // 256 // len(terms)
+                    self.groups[term, acts] = self.group(term, acts, leaves, room)
                     self.parts.keep(self.groups[term, acts], leaves)
             words[register] = program.written([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
@@ -144,17 +146,23 @@ class Packed:
         share = self.heap.room // 128 // len(self.groups) // len(self.runner.threads)
         words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
 
-    def bitmap(self, leaves: int, room: int) -> tuple[int, int]:
-        """Its address, and how many bits the leaves may come to have."""
-        most = min(MOST_IDLE_BITS, room.bit_length() + 2)
-        needed = self.parts.mask(leaves).bit_count()
-        if needed > most:
-            return 0, -1
-        bits = min(max(needed + 2, 22), most)
-        return self.heap.allocate((1 << bits >> 6) + 1), bits
+    def group(self, term: Term, acts: bool, leaves: int, room: int) -> int:
+        """Its address. What is found directly may take about ``room`` words."""
+        program, made = self.search.program, [0] * at.GROUP
+        made[at.NODE] = program.action(term) if acts else program.truth(term)
+        made[at.KEPT], made[at.DIRECT_BITS] = program.own(8 * at.GROUP_BOOKS), -1
+        most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
+        if (needed := self.parts.mask(leaves).bit_count()) <= most:
+            bits = made[at.DIRECT_BITS] = min(max(needed + 3, 22), most)
+            index, books = (1 << bits >> 6 + acts) + 8, [0] * at.GROUP_BOOKS
+            lists = books[at.LISTS_ROOM] = acts * min(room + at.FIRST_LIST, MOST_LISTED)
+            made[at.DIRECT] = self.heap.allocate(index + lists)
+            books[at.LISTS], books[at.LISTED] = made[at.DIRECT] + 8 * index, at.FIRST_LIST
+            made[at.COMMON] = program.written(books)
+        return program.written(made)
 
     def forget(self, group: int) -> None:
-        self.heap.release(ld(group, at.IDLE))
+        self.heap.release(ld(group, at.DIRECT))
         for own in self.runner.threads:
             for register in (at.TABLE, at.LISTS):
                 self.heap.release(ld(own[at.OWN] + ld(group, at.KEPT), register))

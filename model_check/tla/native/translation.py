@@ -19,7 +19,7 @@ APART = (
     "descend", "shape_for", "acquire", "by_parents", "moving_steps", "keyed", "entered", "added",
     "booked", "lacking", "coded", "encode", "encode_images", "decode", "unpack", "imaged",
     "rebuild", "unknown_lanes", "verdicts", "listed", "replay", "sighted", "file_away", "moves",
-    "worked_out", "admit", "sift",
+    "worked_out", "admit", "unconfirmed", "unlisted", "kept_once",
 )  # fmt: skip
 """Besides these, those called by Python and the nodes, functions are written out where called."""
 

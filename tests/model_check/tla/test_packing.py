@@ -51,7 +51,8 @@ def agree(seed, folder, depth=3, reference="interpret"):
         draw.choice([0, 0, 0.5]),
         draw.choice([7, 1024]),
         words=draw.choice([1, 1, 2, 4]),
-        MOST_IDLE_BITS=draw.choice([4, 22]),
+        MOST_DIRECT_BITS=draw.choice([4, 22, 22]),
+        MOST_LISTED=draw.choice([8600, 1 << 16]),
         TRIAL=draw.choice([0, 1 << 16]),
         MOST_SHARE=draw.choice([50, 1 << 20]),
     ) as levels:
@@ -81,6 +82,17 @@ def test_a_constant_that_is_changed_is_none(tmp_path):
     path = counter(tmp_path, step, start=r"x \in [{<<0>>, <<1>>, <<2>>} -> {0, 2}]")
     with packing_at_once():
         assert outcome(path, "native") == outcome(path, "interpret")
+
+
+def test_nothing_is_learnt_from_a_value_that_does_not_fit(tmp_path):
+    module = r"""EXTENDS Naturals, Sequences VARIABLES x, q
+Init == x \in 1..300 /\ q = <<0>>
+Next == x' = x /\ q' = IF Len(q) < 3 THEN Append(q, 1) ELSE q
+Inv == q[1] = 0"""
+    path = put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv")
+    with packing_at_once(batch=2):
+        _, done = checked(path, "native", threads=3)
+    assert (done.found.levels, done.whole, done.asked) == ([300] * 3, {(1,)}, 0)
 
 
 GRID = r"\E i \in DOMAIN x : x[i] < {} /\ x' = [x EXCEPT ![i] = @ + 1]"

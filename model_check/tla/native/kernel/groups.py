@@ -4,19 +4,34 @@ A **group** is a mask of those bits, a NODE, and the place in OWN of its books. 
 table is the masked state and a result. That of a claim is its value. That of an action is a place
 in its LISTS above a number of steps. A step is the bits that it flips, tagged with its action.
 
-A group that reads at most IDLE_BITS also has a bitmap, in which they are the index. It says where
-the group is known to be IDLE: a claim is true, an action has no step. Threads share it without a
-lock, since a bit that is lost is only computed again.
+Each thread has its own tables. They are asked only for what :mod:`.direct` does not know.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .codes import flip, gathered, masked_copy, masked_differ, masked_hash, pattern, scratch, unpack, wipe
+from .codes import (
+    flip,
+    masked_copy,
+    masked_differ,
+    masked_hash,
+    pattern,
+    scratch,
+    unpack,
+    wipe,
+)
 from .control import computed, operand
+from .direct import confirm, is_direct, kept_once, note_steps, replay, unconfirmed, unlisted
 from .layout import COLUMN, PRESENT
-from .values import alike, ask, copy, fill, hashed
-from .words import copy8, ctz, fill8, gather, ld, ld32, lshr, popcount, prefetch, publish, published, sto, sto32
+from .values import ask, copy, fill
+from .words import (
+    ld,
+    ld32,
+    lshr,
+    prefetch,
+    sto,
+    sto32,
+)
 
 
 def flips(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -48,55 +63,6 @@ def worked_out(m: int, group: int, lanes: int, count: int) -> int:
     return computed(m, ld(group, at.NODE), lanes, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
 
 
-# ----------------------------------------------------------------------------------- bitmaps
-def has_bitmap(group: int) -> int:
-    bits = 0
-    for j in range(at.MOST_WORDS):
-        bits += popcount(ld(group, j))
-    return bits <= ld(group, at.IDLE_BITS)
-
-
-def sift_of(m: int, group: int, w: int) -> int:
-    bitmap = ld(group, at.IDLE)
-    states = ld(m, at.SHOWN)
-    lanes = scratch(m, at.SIFTED)
-    count = 0
-    for part in range(ld(m, at.SHOWN_COUNT) + 63 >> 6):
-        busy = 0
-        lane = min(64 * part + 64, ld(m, at.SHOWN_COUNT))
-        while lane > 64 * part:
-            lane -= 1
-            bit = gathered(states + 8 * w * lane, group, w)
-            busy = 2 * busy + (~ld(bitmap, bit >> 6) >> (bit & 63) & 1)
-        while busy:
-            sto32(lanes, count, 64 * part + ctz(busy))
-            count += 1
-            busy &= busy - 1
-    return count
-
-
-def sift(m: int, group: int, books: int) -> int:
-    """List the lanes that are not known to be idle as SIFTED, and count them. If that is nearly
-    all, some batches go UNSIFTED."""
-    lanes = scratch(m, at.SIFTED)
-    count = ld(m, at.SHOWN_COUNT)
-    w = ld(m, at.WORDS)
-    sto(books, at.UNSIFTED, ld(books, at.UNSIFTED) - 1)
-    if ld(books, at.UNSIFTED) > 0 or not has_bitmap(group):
-        copy(lanes, ld(m, at.EVERY), count)
-        return count
-    left = sift_of(m, group, 1) if w == 1 else sift_of(m, group, w)
-    sto(books, at.UNSIFTED, 16 * (8 * left > 7 * count) * (ld(books, at.LISTS) != 0))
-    return left
-
-
-def note_idle(m: int, group: int, lane: int) -> None:
-    w = ld(m, at.WORDS)
-    bit = gathered(ld(m, at.SHOWN) + 8 * w * lane, group, w)
-    word = ld(group, at.IDLE) + 8 * (bit >> 6)
-    publish(word, 0, published(word, 0) | 1 << (bit & 63))
-
-
 # ------------------------------------------------------------------------------------ tables
 def entry_for(group: int, books: int, state: int, w: int) -> int:
     """The address of the result for a state, which is 0 if the entry is new."""
@@ -114,13 +80,14 @@ def entry_for(group: int, books: int, state: int, w: int) -> int:
 
 def rebuild(m: int, group: int, books: int) -> None:
     """Enlarge a full table. One that is seldom of use is emptied and rests; one that has its SHARE
-    of memory is emptied."""
+    of memory, or whose results are all found directly, is emptied."""
     w = ld(m, at.WORDS)
     old = ld(books, at.TABLE)
     count = ld(books, at.MASK) + 1 if old else 0
     useless = ld(books, at.ASKED) < 2 * ld(books, at.MISSED) and count > ld(m, at.TRIAL)
     sto(books, at.MISSED, 0)
-    if old and (useless or max(2 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)):
+    large = max(2 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)
+    if old and (useless or large or (is_direct(group) and not ld(group, at.CROWDED))):
         if useless:
             sto(books, at.NAP, min(2 * ld(books, at.NAP) + 4, 256))
             sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
@@ -174,16 +141,16 @@ def unknown_of(m: int, group: int, books: int, count: int, w: int) -> int:
         state = states + 8 * w * lane
         entry = ld(results, lane) - 8 * w
         differs = masked_differ(entry, ld(state, 0) & read | PRESENT, state, group, w)
-        missed |= ((differs != 0) | (ld(entry, w) == 0)) << (i & 63)
-        while (i & 63 == 63 or i + 1 == count) and missed:
-            lane = ld32(sifted, (i & -64) + ctz(missed))
-            result = entry_for(group, books, states + 8 * w * lane, w)
-            sto(results, lane, result)
-            if not ld(result, 0):
-                sto(result, 0, 1 << 32)
-                sto32(lanes, new, lane)
-                new += 1
-            missed &= missed - 1
+        sto32(lanes, missed, lane)
+        missed += (differs != 0) | (ld(entry, w) == 0)
+    for i in range(missed):
+        lane = ld32(lanes, i)
+        result = entry_for(group, books, states + 8 * w * lane, w)
+        sto(results, lane, result)
+        if not ld(result, 0):
+            sto(result, 0, 1 << 32)
+            sto32(lanes, new, lane)
+            new += 1
     return new
 
 
@@ -201,8 +168,7 @@ def claimed(m: int, group: int, books: int, count: int) -> int:
     sifted = scratch(m, at.SIFTED)
     results = scratch(m, at.RESULTS)
     lanes = scratch(m, at.UNKNOWN)
-    few = has_bitmap(group) and 8 * count < ld(m, at.SHOWN_COUNT)
-    if few or not is_awake(m, group, books):
+    if not is_awake(m, group, books):
         return worked_out(m, group, sifted, count)
     new = unknown_lanes(m, group, books, count)
     found = worked_out(m, group, lanes, new)
@@ -221,14 +187,16 @@ def verdicts(m: int, groups: int) -> int:
     while ld(groups, 0):
         group = ld(groups, 0)
         books = ld(m, at.OWN) + ld(group, at.KEPT)
-        count = sift(m, group, books)
+        count = unconfirmed(m, group)
         found = claimed(m, group, books, count)
-        noting = has_bitmap(group)
+        noting = is_direct(group)
         for i in range(count):
             lane = ld32(sifted, i)
             sto32(out, lane, min(ld32(out, lane), ld32(found, lane)))
             if noting and ld32(found, lane) == at.TRUE:
-                note_idle(m, group, lane)
+                confirm(m, group, lane)
+            elif not ld(group, at.CROWDED):
+                sto(group, at.CROWDED, 1)
         groups += 8
     return out
 
@@ -250,24 +218,6 @@ def has_room(m: int, books: int, more: int) -> int:
     return 1
 
 
-def kept_once(books: int, result: int, span: int) -> int:
-    """The same steps among those that are LISTED. Most lists occur again and again; the words
-    before the FIRST_LIST are places of some, by their hashes."""
-    lists = ld(books, at.LISTS)
-    count = result & 0xFFFFFFFF
-    steps = lists + 8 * (result >> 32)
-    hint = hashed(steps, 2 * span * count) & 2 * at.FIRST_LIST - 1
-    place = ld32(lists, hint)
-    within = place > 0 and place + span * count <= ld(books, at.LISTED)
-    if not within or not alike(lists + 8 * place, steps, 2 * span * count):
-        place = ld(books, at.LISTED)
-        for j in range(span * count):
-            sto(lists, place + j, ld(steps, j))
-        sto32(lists, hint, place)
-        sto(books, at.LISTED, place + span * count)
-    return place << 32 | count
-
-
 def listed(m: int, group: int, books: int, new: int) -> int:
     """Compute the steps of the UNKNOWN lanes, and move them to the LISTS; whether they fit."""
     span = ld(m, at.SPAN)
@@ -279,7 +229,8 @@ def listed(m: int, group: int, books: int, new: int) -> int:
     end = ld(m, at.STEPS_USED)
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, 0)
-    if end > at.MOST_STEPS or ld(m, at.FULL) or not has_room(m, books, span * (end - before)):
+    failed = ld(m, at.FULL) | ld(m, at.FAILED)
+    if end > at.MOST_STEPS or failed or not has_room(m, books, span * (end - before)):
         return 0
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
@@ -290,8 +241,6 @@ def listed(m: int, group: int, books: int, new: int) -> int:
         words = ld(result, 0)
         sto(result, 0, used << 32)
         used += words
-        if not words and has_bitmap(group):
-            note_idle(m, group, ld32(lanes, i))
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
         place = (ld(result, 0) >> 32) + span * (ld(result, 0) & 0xFFFFFFFF)
@@ -301,52 +250,28 @@ def listed(m: int, group: int, books: int, new: int) -> int:
     sto(books, at.LISTED, max(ld(books, at.LISTED), at.FIRST_LIST))
     for i in range(new):
         result = ld(results, ld32(lanes, i))
-        sto(result, 0, kept_once(books, ld(result, 0), span))
+        sto(result, 0, kept_once(books, ld(books, at.LISTS), ld(result, 0), span))
+    note_steps(m, group, ld(books, at.LISTS), new)
     sto(m, at.STEPS_USED, before)
     return 1
 
 
-def replay(m: int, lists: int, sifted: int) -> None:
-    """Note the steps that the RESULTS name."""
-    span = ld(m, at.SPAN)
-    results = scratch(m, at.RESULTS)
-    lanes = scratch(m, at.SIFTED)
-    origins = scratch(m, at.ORIGINS)
-    steps = ld(m, at.FLIPS)
-    used = ld(m, at.STEPS_USED)
-    enabled = 0
-    for i in range(sifted):
-        lane = ld32(lanes, i)
-        result = ld(ld(results, lane), 0)
-        prefetch(lists, result >> 32)
-        sto(results, enabled, result)
-        sto32(lanes, enabled, lane)
-        enabled += result & 0xFFFFFFFF != 0
-    for i in range(enabled):
-        count = ld(results, i) & 0xFFFFFFFF
-        some = lists + 8 * (ld(results, i) >> 32)
-        if used + count <= at.MOST_STEPS:
-            copy8(steps + 8 * span * used, some)
-            fill8(origins + 4 * used, ld32(lanes, i))
-            if span * count > 4:
-                copy(steps + 8 * span * used + 32, some + 32, 2 * span * count - 8)
-                fill(origins + 4 * used + 32, ld32(lanes, i), count - 8)
-        used += count
-    sto(m, at.STEPS_USED, used)
-
-
 def stepped(m: int, groups: int) -> int:
     """Note the steps out of all lanes; whether they fit."""
+    results = scratch(m, at.RESULTS)
+    sifted = scratch(m, at.SIFTED)
     sto(m, at.STEPS_USED, 0)
     while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
         group = ld(groups, 0)
         books = ld(m, at.OWN) + ld(group, at.KEPT)
-        count = sift(m, group, books)
+        count = unlisted(m, group)
         if is_awake(m, group, books):
             new = unknown_lanes(m, group, books, count)
             if not new or listed(m, group, books, new):
-                replay(m, ld(books, at.LISTS), count)
+                for i in range(count):
+                    sto(results, i, ld(ld(results, ld32(sifted, i)), 0))
+                replay(m, ld(books, at.LISTS), sifted, count)
         else:
-            worked_out(m, group, scratch(m, at.SIFTED), count)
+            worked_out(m, group, sifted, count)
         groups += 8
     return ld(m, at.STEPS_USED) <= at.MOST_STEPS

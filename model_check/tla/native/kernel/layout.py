@@ -120,8 +120,8 @@ CODE_BITS, RECENT_BITS, AHEAD, FIRST_LIST = 18, 16, 32, 1 << 13
 
 # A part and a group begin with their masks. The SHAPE of a leaf is 0, its SIZE the codes it has.
 SHAPE, SIZE, NUMBER, MISFIT, CHILDREN = range(MOST_WORDS, MOST_WORDS + 5)
-NODE, KEPT, IDLE, IDLE_BITS = range(MOST_WORDS, MOST_WORDS + 4)
-LISTS, LISTED, LISTS_ROOM, UNSIFTED, GROUP_BOOKS = range(BOOKS, BOOKS + 5)
+NODE, KEPT, DIRECT, DIRECT_BITS, COMMON, CROWDED, GROUP = range(MOST_WORDS, MOST_WORDS + 7)
+LISTS, LISTED, LISTS_ROOM, GROUP_BOOKS = range(BOOKS, BOOKS + 4)
 
 # The SCRATCH of a thread: a word for each lane or tag, half a word for each step, then the rest.
 (

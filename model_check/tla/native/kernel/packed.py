@@ -25,15 +25,11 @@ def moves_of(m: int, images: int, w: int, span: int) -> int:
     stamp = ld(m, at.STAMP)
     lines = ld(m, at.LINES)
     moving = 0
-    next_lane = ld32(c + at.ORIGINS, 0)
-    next_step = ld(steps, 0)
     for i in range(ld(m, at.STEPS_USED)):
         step = steps + 8 * span * i
-        lane = next_lane
-        action = next_step & TAG
-        changes = next_step & ~TAG
-        next_lane = ld32(c + at.ORIGINS, i + 1)  # a load after the stores would wait for them
-        next_step = ld(step, span)
+        lane = ld32(c + at.ORIGINS, i)
+        action = ld(step, 0) & TAG
+        changes = ld(step, 0) & ~TAG
         if w > 1:
             for j in range(1, w):
                 changes |= ld(step, j)
