@@ -75,12 +75,24 @@ def stuck_lane(m: int, count: int) -> int:
 
 
 def write_fresh(m: int, new: int) -> None:
-    """The new states, tagged with the lanes of their parents."""
+    """The new states, tagged with the lanes of their parents and in that order: relatives that stay
+    together meet the same results and successors while these are in the cache."""
     c = ld(m, at.SCRATCH)
     w = ld(m, at.WORDS)
-    for i in range(new):
-        number = ld32(c + at.MOVERS, ld32(c + at.NEWS, i))
+    places = c + at.UNKNOWN
+    fill(places, 0, ld(m, at.SHOWN_COUNT))
+    for k in range(new):
+        lane = ld32(c + at.ORIGINS, ld32(c + at.MOVERS, ld32(c + at.NEWS, k)))
+        sto32(places, lane, ld32(places, lane) + 1)
+    total = 0
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        total += ld32(places, lane)
+        sto32(places, lane, total - ld32(places, lane))
+    for k in range(new):
+        number = ld32(c + at.MOVERS, ld32(c + at.NEWS, k))
         lane = ld32(c + at.ORIGINS, number)
+        i = ld32(places, lane)
+        sto32(places, lane, i + 1)
         step = ld(m, at.FLIPS) + 8 * ld(m, at.SPAN) * number
         parent = ld(m, at.SHOWN) + 8 * w * lane
         sto(c + at.FRESH, w * i, (ld(parent, 0) ^ ld(step, 0)) & ~TAG | lane)
