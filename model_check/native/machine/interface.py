@@ -15,6 +15,7 @@ __all__ = [
     "SORTED_BITS",
     "FIRST",
     "SWITCHES",
+    "TRAILED",
     "WALKS_EXPORTED",
     "Meta",
     "Status",
@@ -53,6 +54,8 @@ SORTED_BITS = 16
 """By so many bits of its keys a level is sorted."""
 MOST_PARITIES = 6
 """Of bits of a key, each of which halves the shards that it may belong to."""
+TRAILED = 200
+"""So many levels are begun within one call, at most."""
 APART = 16
 """Words between what two threads write, so that their processors share no line of a cache."""
 
@@ -106,4 +109,7 @@ class Meta(IntEnum):
     COMING = 27  # what has stopped a group of states: a status
     FULLEST = 28  # records in the fullest box
     PARITIES = 29  # how many decide the shard of a key
-    WITNESS = 30  # numbers of states in which something pending was seen
+    ONWARD = 30  # so many further levels may be begun, see ..search.thin
+    BEGUN = 31  # and so many were
+    WITNESS = 32  # numbers of states in which something pending was seen
+    TRAIL = 96  # INSIDE at the start of the level; then COUNT and INSIDE at that of each one begun

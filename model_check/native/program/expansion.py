@@ -22,6 +22,8 @@ GROUP = 64
 """States in a group at most: each has a bit of a word."""
 MOST_COLUMNS = 24
 """States of more words are never taken abreast."""
+THIN = 1_000
+"""A level of more states is begun by Python."""
 CROWD = 1 << 10
 """A group has room for so many successors, or for those of one state."""
 
@@ -33,6 +35,7 @@ def constants(
     crowd = min(most, max(CROWD, successors))
     return {
         "GROUP": GROUP,
+        "THIN": THIN,
         "CROWD": crowd,
         "ONE_OF_W": -(-(1 << 32) // words),
         "ONE_OF_R": -(-(1 << 32) // record),
@@ -276,6 +279,22 @@ def copy_counts(cnt, first, to):
         a = a + 1
     return 0
 
+def onward(meta):
+    """Begin the next level, if that is allowed and it is thin; whether that was so."""
+    begun = ld(meta, BEGUN)
+    at = TRAIL + 2 * begun
+    size = ld(meta, COUNT) - ld(meta, FRESH)
+    if begun >= ld(meta, ONWARD) or size > THIN or ld(meta, INSIDE) == ld(meta, at):
+        return 0
+    sto(meta, BEGUN, begun + 1)
+    sto(meta, at + 1, ld(meta, COUNT))
+    sto(meta, at + 2, ld(meta, INSIDE))
+    sto(meta, FROM, ld(meta, FRESH))
+    sto(meta, FRESH, ld(meta, COUNT))
+    sto(meta, END, size)
+    sto(meta, NEXT, 0)
+    return 1
+
 def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
     new goes to st, which may be the same."""
@@ -310,6 +329,9 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
             return r
         i = stop
         sto(meta, NEXT, i)
+        if i == ld(meta, END) and status == IS_EDGE and onward(meta):
+            i = 0
+            end = ld(meta, END)
     return status
 
 def recount(st, par, meta, cnt, tmp, end):

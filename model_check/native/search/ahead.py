@@ -23,28 +23,29 @@ HORIZON = 10
 """So many levels can be foretold from the last three."""
 
 
-def forecast(levels: Sequence[int], most: int | None) -> float:
+def forecast(levels: Sequence[int], found: int, most: int | None) -> float:
     """How many times the states that were expanded are soon to be, if there may be so many in all.
 
-    >>> forecast([10] * 23, None), forecast([10] * 23, 242)
+    >>> forecast([10] * 23, 230, None), forecast([10] * 23, 230, 242)
     (0.5, 0.1)
     """
     *_, first, second, third = 0, 0, 0, *levels[-3:]
-    done, coming = sum(levels) - third, to_come(first, second, third, HORIZON)
+    done, coming = found - third, to_come(first, second, third, HORIZON)
     return (coming if most is None else min(coming, most - done)) / max(1, done)
 
 
-def is_large(levels: Sequence[int], most: int | None, states: int) -> bool:
+def is_large(levels: Sequence[int], found: int, most: int | None, states: int) -> bool:
     """Whether a search has so many states: twice as many if levels get smaller, and a quarter if it
-    is about to have several times as many.
+    is about to have several times as many. Never while its levels are too thin to share.
 
-    >>> [is_large(x, None, 100) for x in ([2, 8, 32], [14, 14, 14], [50, 50, 50], [60, 50, 40])]
+    >>> [is_large(x, sum(x), None, 100) for x in ([2, 8, 32], [14] * 3, [50] * 3, [60, 50, 40])]
     [True, False, True, False]
     """
-    found = sum(levels)
-    if 4 * found >= states and found * forecast(levels, most) >= 8 * states:
+    if not levels or 100 * levels[-1] < states:
+        return False
+    if 4 * found >= states and found * forecast(levels, found, most) >= 8 * states:
         return True
-    return found >= states * (2 if max(levels, default=0) > sum(levels[-1:]) else 1)
+    return found >= states * (2 if max(levels[-HORIZON:]) > levels[-1] else 1)
 
 
 def _worth_renumbering(shards: Sequence[Shard]) -> bool:
@@ -52,7 +53,7 @@ def _worth_renumbering(shards: Sequence[Shard]) -> bool:
     source = shards[0].source
     if source.stride > SHORT_KEY or any(s.base or s.past for s in shards):
         return False
-    steps = sum(s.counts[i] for s in shards for i in range(source.actions))
+    steps: int = sum(s.counts[i] for s in shards for i in range(source.actions))
     return steps >= (RENUMBERED + source.stride / 2) * sum(s.first for s in shards)
 
 

@@ -30,7 +30,7 @@ from ..machine.interface import Meta, Status
 from ..machine.machine import Code
 from ..program.programs import Programs
 from ..program.source import Source
-from . import room, rounds
+from . import room, rounds, thin
 from .ahead import Ahead, forecast, is_large
 from .deal import dealt
 from .disk import Disk
@@ -54,6 +54,8 @@ BOX = 1 << 16
 """How much each of several shards does before they exchange what they have found."""
 SHED_BYTES = 16 << 20
 """When states take so much, the compiler gives back what it can."""
+FROZEN_ANYWAY = 1_000_000
+"""From so many states on they are frozen, even if they may yet be dealt anew."""
 STATES_TO_DIVIDE = 300_000
 """From so many states on several threads are worth it, see :func:`.ahead.is_large`."""
 
@@ -147,12 +149,12 @@ class Native(Search):
     def _begin_level(self) -> None:
         result = self.result
         self.stored.remember_some()
-        self.code.expect(forecast(result.levels, self.limits.states))
+        self.code.expect(forecast(result.levels, result.states, self.limits.states))
         self._divide()
         self._inside = sum(s.inside for s in self.shards)
         for shard, start in zip(self.shards, self.starts[-1], strict=True):
             shard.level(start)
-            shard.freezes = self.marks is None and self._divided
+            shard.freezes = self.marks is None and (self._divided or self._inside > FROZEN_ANYWAY)
         self.starts.append([s.count for s in self.shards])
         result.depth = len(result.levels)
         self._look_ahead()
@@ -162,7 +164,8 @@ class Native(Search):
 
     def _look_ahead(self) -> None:
         self._note_reached()
-        if (number := room.outgrown(self.source.bounds, self.result.levels)) is not None:
+        number = room.outgrown(self.source.bounds, self.result.levels, self.result.states)
+        if number is not None:
             raise TooNarrow(number)
         spare = self.budget.left(rounds.used(self.shards))
         self._ahead.level(self.shards, self.team, spare, self.archive)
@@ -170,7 +173,6 @@ class Native(Search):
     def _level(self) -> bool:
         """Expand one level; whether there is another."""
         result = self.result
-        inside = self._inside
         depth_limit = self.limits.depth
         deeper = int(depth_limit is None or result.depth < depth_limit)
         for shard in self.shards:
@@ -193,10 +195,14 @@ class Native(Search):
         self._settle()
         rounds.account(self.result, self.shards, self._inside)
         result.depth = len(result.levels)
-        return sum(s.inside for s in self.shards) > inside
+        return sum(s.inside for s in self.shards) > self._inside
 
     def _together(self) -> tuple[Shard, Status] | None:
-        return rounds.expand(self.shards, self.team, self.limits.states)
+        if self.archive is None:
+            thin.allow(self.stored, self.result.depth, self.limits.depth, self._inside)
+        ended = rounds.expand(self.shards, self.team, self.limits.states)
+        self._inside = thin.caught_up(self.stored, self.result, self._inside)
+        return ended
 
     def _start(self) -> None:
         (shard,) = self.shards
@@ -311,7 +317,8 @@ class Native(Search):
     def _divide(self) -> None:
         """Give every thread a shard: at once if their number is given, and for good when there
         is enough to do, which shows how states are best dealt."""
-        enough = is_large(self.result.levels, self.limits.states, STATES_TO_DIVIDE)
+        result = self.result
+        enough = is_large(result.levels, result.states, self.limits.states, STATES_TO_DIVIDE)
         threads = self.resources.threads or (processors() if enough else 1)
         if self._divided or self.shards[0].base:
             return

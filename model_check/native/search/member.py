@@ -125,7 +125,7 @@ class Member:
 
     def figures(self, status: Status = Status.EDGE) -> bytes:
         shard = self.shard
-        meta = (int(shard.meta[i]) for i in range(len(shard.meta)))
+        meta = (int(shard.meta[i]) for i in range(Meta.WITNESS + 64))
         counts = (int(shard.counts[i]) for i in range(3 * self.plan.actions))
         return array("q", [status, *meta, *counts]).tobytes()
 

@@ -30,11 +30,15 @@ WINDOW = 1 << 13
 
 @dataclass(frozen=True)
 class Reached:
-    """A search as it was when its last level began, or was taken up."""
+    """A search as it was when a level began, or was taken up."""
 
     stored: States
     disk: Disk
-    levels: list[int]
+    sizes: list[int]
+    """Of the levels, as the search goes on to find them; it had ``begun`` so many, and found
+    the ``next`` one so far, if at all."""
+    begun: int
+    next: list[int]
     ends: list[int]
     """For each shard, how many states it had; and how many of the level were ``done``."""
     done: list[int]
@@ -57,13 +61,19 @@ class Reached:
         return cls(
             stored,
             disk,
-            list(levels),
+            levels,
+            len(stored.starts) - 1,
+            levels[len(stored.starts) - 1 :],
             [s.count for s in shards],
             [int(s.meta[Meta.NEXT]) for s in shards],
             [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
             [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
             list(seen),
         )
+
+    @property
+    def levels(self) -> list[int]:
+        return self.sizes[: self.begun] + self.next
 
     def used(self) -> int:
         """Bytes that it holds."""
@@ -90,7 +100,7 @@ class Reached:
 
         dealer = Dealer(old, new, team, rewriter.parts, tidy)
         with self.disk.refusals():
-            to.starts = dealer.deal([*self.stored.starts, self.ends], self.done)
+            to.starts = dealer.deal([*self.stored.starts[: self.begun + 1], self.ends], self.done)
         if any(s.base for s in new):
             disk.put(new)
         for i, count in enumerate(self.counts):

@@ -53,10 +53,10 @@ class TooNarrow(Exception):
         self.number = number
 
 
-def outgrown(bounds: Bounds, levels: list[int]) -> int | None:
+def outgrown(bounds: Bounds, levels: list[int], states: int) -> int | None:
     """The bound to widen, if the search has become too long for a program that is brief."""
     number = bounds.brevity()
-    lasts = number is not None and sum(levels) >= LONG and levels[-1] >= max(levels)
+    lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
     return number if lasts else None
 
 

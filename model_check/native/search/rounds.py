@@ -14,9 +14,14 @@ from .team import Team
 
 __all__ = ["account", "expand", "fits", "settle", "used"]
 
+FEW = 500
+"""Fewer states are not worth waking other threads for."""
+
 
 def expand(shards: Sequence[Shard], team: Team, limit: int | None) -> tuple[Shard, Status] | None:
     """One round, storing no more states than the limit; the first shard that has met something."""
+    if sum(s.left for s in shards) < FEW:
+        team = Team(1)
     return _together(shards, team) if _far_from_limit(shards, limit) else _one_by_one(shards, limit)
 
 

@@ -19,7 +19,7 @@ from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
 from ..lower.marks import Marks
-from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, Meta, Status
+from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.machine import Code
 from ..program.source import Source
 from .freezer import Freezer
@@ -109,7 +109,7 @@ class Shard:
         self.freezes = False
         self.acts = memory(self.room // 8 + 1)
         self.table = memory(self._table_words())
-        self.meta = memory(Meta.WITNESS + 64)
+        self.meta = memory(Meta.TRAIL + 1 + 2 * TRAILED)
         self.counts = memory(5 * source.actions)
         self.boxes = memory(max(1, self.shards * self.box * source.record))
         self.sent = memory(shards)

@@ -23,6 +23,7 @@ HOME = 8198
 HASHES = 8205
 NUMBERS = 8237
 GROUP = 64
+THIN = 1000
 CROWD = 384
 ONE_OF_W = 4294967296
 ONE_OF_R = 1431655766
@@ -78,7 +79,10 @@ RANK = 26
 COMING = 27
 FULLEST = 28
 PARITIES = 29
-WITNESS = 30
+ONWARD = 30
+BEGUN = 31
+WITNESS = 32
+TRAIL = 96
 IS_EDGE = 0
 IS_GROW = 1
 IS_STATES = 2
@@ -1195,6 +1199,22 @@ def copy_counts(cnt, first, to):
         a = a + 1
     return 0
 
+def onward(meta):
+    """Begin the next level, if that is allowed and it is thin; whether that was so."""
+    begun = ld(meta, BEGUN)
+    at = TRAIL + 2 * begun
+    size = ld(meta, COUNT) - ld(meta, FRESH)
+    if begun >= ld(meta, ONWARD) or size > THIN or ld(meta, INSIDE) == ld(meta, at):
+        return 0
+    sto(meta, BEGUN, begun + 1)
+    sto(meta, at + 1, ld(meta, COUNT))
+    sto(meta, at + 2, ld(meta, INSIDE))
+    sto(meta, FROM, ld(meta, FRESH))
+    sto(meta, FRESH, ld(meta, COUNT))
+    sto(meta, END, size)
+    sto(meta, NEXT, 0)
+    return 1
+
 def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
     new goes to st, which may be the same."""
@@ -1229,6 +1249,9 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
             return r
         i = stop
         sto(meta, NEXT, i)
+        if i == ld(meta, END) and status == IS_EDGE and onward(meta):
+            i = 0
+            end = ld(meta, END)
     return status
 
 def recount(st, par, meta, cnt, tmp, end):
