@@ -131,8 +131,8 @@ def remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | 
     as they did over the last levels; at the high end ``r`` falls half as fast. An estimate is
     ventured from just before the peak on.
     """
-    sizes = [float(size) for size in levels]
-    if len(sizes) < 6:
+    sizes = [float(size) for size in levels[-6:]]
+    if len(sizes) < 6 or frontier < len(levels) / 10:  # deep and thin: no bell
         return None
     # The last level is still being filled while the one before it is being expanded.
     unexpanded = frontier - sizes[-1]

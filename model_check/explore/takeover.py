@@ -39,6 +39,7 @@ FIRST_LOOK_STEPS = 1_000
 """After so many steps the first look; then after twice as many, and so on."""
 
 FORESEE_STEPS = 2_500
+FORESEE_DEPTH = 1_000
 CAUTION = 2 / 3
 
 Other = Callable[[Limits], Exploration]
@@ -51,7 +52,7 @@ def steps_left(found: Exploration, expected_states: int | None = None) -> float:
     With a number of states to go by, those that are missing take as many steps each as the others
     did. Without one, or when there are more than that already, the states that wait do; each of
     them brings one more; and where levels still grow, as much again as was done is to come, since
-    they must shrink as well.
+    they must shrink as well. Else a third of it: thin levels can go on for long.
     """
     expanded = found.states - found.frontier
     if expanded <= 0:
@@ -59,9 +60,9 @@ def steps_left(found: Exploration, expected_states: int | None = None) -> float:
     each = found.transitions / expanded
     if expected_states is not None and found.states <= expected_states:
         return each * max(0, expected_states - expanded)
-    levels = found.levels[:-1]  # the last one is not complete
+    levels = found.levels[-3:-1]  # the last one is not complete
     grows = len(levels) < 2 or levels[-1] >= levels[-2]
-    return 2 * each * found.frontier + (found.transitions if grows else 0)
+    return 2 * each * found.frontier + found.transitions / (1 if grows else 3)
 
 
 def steps_foreseen(found: Exploration) -> float:
@@ -70,9 +71,9 @@ def steps_foreseen(found: Exploration) -> float:
     The sizes of levels mostly follow a bell. It is taken that growth ends after half as many levels
     again. On the shipped models that tends to be too much while they are small, hence ``CAUTION``.
     """
-    levels, expanded = found.levels[:-1], found.states - found.frontier
-    depth = len(levels)
-    if depth < 5 or found.transitions < FORESEE_STEPS:
+    levels, expanded = found.levels[-4:-1], found.states - found.frontier
+    depth = len(found.levels) - 1
+    if not 5 <= depth <= FORESEE_DEPTH or found.transitions < FORESEE_STEPS:
         return 0.0
     growth = math.log(levels[-1] / levels[-3]) / 2
     ahead = min(depth, 30)
@@ -152,7 +153,7 @@ class _Beginning(BreadthFirst):
             self._depth = len(self.result.levels)
             if steps_foreseen(self.result) >= WORTH_STEPS:
                 self._hand_over()
-        elif self.result.transitions >= self._next_look_steps:
+        if self.result.transitions >= self._next_look_steps:
             self._next_look_steps = 2 * self.result.transitions
             self._look(self.worth_steps)
         elif (used_s := time.process_time() - self._start_cpu_s) >= self._next_look_cpu_s:
@@ -169,6 +170,8 @@ class _Beginning(BreadthFirst):
 
     def _hand_over(self) -> None:
         """**Errors** TakenOver."""
+        if self.refused is not None:
+            return
         elapsed = self.elapsed_s()
         limits = self.limits
         if limits.seconds is not None:

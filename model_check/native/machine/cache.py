@@ -32,6 +32,10 @@ VARIABLE = "BALLOTPROOF_CACHE"
 MOST_BYTES = 256 << 20
 """When entries take more, those that were not used for longest are removed."""
 
+LOOKS = 200
+"""About so many times the folder is listed while that much is written: listing thousands of entries
+takes longer than to compile one."""
+
 ABANDONED_S = 3600.0
 """A temporary file this old belongs to a writer that was killed."""
 
@@ -115,15 +119,17 @@ class Cache:
             handle, temporary = tempfile.mkstemp(prefix=TEMPORARY, dir=self.folder)
         except OSError:
             return
+        digest = hashlib.sha256(code).digest()
         try:
             with os.fdopen(handle, "wb") as file:
-                file.write(hashlib.sha256(code).digest() + code)
+                file.write(digest + code)
             os.replace(temporary, self.folder / f"{name}{self.kind}")
         except OSError:
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
             return
-        self._keep_small()
+        if int.from_bytes(digest) % self.most_bytes < LOOKS * len(code):
+            self._keep_small()
 
     def _keep_small(self) -> None:
         """Remove what was not used for longest, and what killed writers have left behind."""

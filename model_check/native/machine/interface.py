@@ -9,7 +9,6 @@ __all__ = [
     "BUCKET",
     "EXPORTED",
     "LOOPS",
-    "MOST_PARITIES",
     "NEVER",
     "SHARED",
     "SORTED_BITS",
@@ -52,8 +51,6 @@ BUCKET = 12
 """States in eight words of the table."""
 SORTED_BITS = 16
 """By so many bits of its keys a level is sorted."""
-MOST_PARITIES = 6
-"""Of bits of a key, each of which halves the shards that it may belong to."""
 TRAILED = 200
 """So many levels are begun within one call, at most."""
 APART = 16
@@ -108,7 +105,7 @@ class Meta(IntEnum):
     RANK = 26  # that of all successors, see .rank; 0 if it may be any; -1 once one had another
     COMING = 27  # what has stopped a group of states: a status
     FULLEST = 28  # records in the fullest box
-    PARITIES = 29  # how many decide the shard of a key
+    HALVED = 29  # whether there are two shards, and a parity decides
     ONWARD = 30  # so many further levels may be begun, see ..search.thin
     BEGUN = 31  # and so many were
     WITNESS = 32  # numbers of states in which something pending was seen

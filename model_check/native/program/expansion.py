@@ -159,7 +159,6 @@ def recorded(a, moves, m, tab, meta, tmp):
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
     shards = ld(meta, SHARDS)
-    halved = TUNED and shards == 2 and ld(meta, PARITIES)
     if SYMMETRIC:
         presort(moves, tmp)
     y = 0
@@ -191,10 +190,7 @@ def recorded(a, moves, m, tab, meta, tmp):
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
         y = y + 1
         if shards > 1:
-            if halved:
-                owner = parity(tmp, k, HOME + HASH, tmp)
-            else:
-                owner = owner_of(tmp, k, h, shards, meta, tmp)
+            owner = owner_of(tmp, k, h, shards, meta, tmp)
             if owner != ld(meta, SHARD):
                 x = ld(tmp, LEAVING)
                 send(tmp, k, tmp, AWAY + x * R)

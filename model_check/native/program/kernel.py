@@ -29,7 +29,7 @@ from ..lower.lower import Lowering
 from ..lower.packing import Packing
 from ..lower.write import Program, Written
 from ..machine.aside import ASIDE
-from ..machine.interface import APART, BUCKET, MOST_PARITIES, NEVER, Meta, Status
+from ..machine.interface import APART, BUCKET, NEVER, Meta, Status
 from . import expansion, frozen, memo
 from .expansion import EXPANSION
 from .external import EXTERNAL
@@ -178,7 +178,7 @@ class _Builder:
             "OLD": self.out.scratch(words),
             "NEW": self.out.scratch(words),
             "KEY": self.out.scratch(packing.words),
-            "HOME": self.out.scratch(packing.words * (1 + MOST_PARITIES)),
+            "HOME": self.out.scratch(2 * packing.words),
             "HASHES": self.out.scratch(AHEAD),
             "NUMBERS": self.out.scratch(AHEAD),
             **({} if self.walks else expansion.constants(self.out.scratch, *sizes)),
@@ -386,7 +386,9 @@ class _Builder:
             f"        h = mixed(h ^ ld(q, j + {k}) & ld(tmp, HOME + {k}))"
             for k in range(packing.words)
         )
-        odd = " ^ ".join(f"ld(q, j + {k}) & ld(tmp, at + {k})" for k in range(packing.words))
+        odd = " ^ ".join(
+            f"ld(q, j + {k}) & ld(tmp, HOME + HASH + {k})" for k in range(packing.words)
+        )
         search = BASICS + TABLE + JUDGING
         if self.walks:
             search += WHOLE + WALKING
@@ -418,21 +420,15 @@ def copy(p, i, q, j):
 def send(p, i, q, j):
     return transfer(p, i, q, j, R)
 
-def parity(q, j, at, tmp):
-    return popcount(@ODD@) & 1
-
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
-    low = 0
-    i = 0
-    while i < ld(meta, PARITIES):
-        i = i + 1
-        low = 2 * low + parity(q, j, HOME + i * HASH, tmp)
+    if ld(meta, HALVED):
+        return popcount(@ODD@) & 1
     if ld(meta, HOMED):
         h = 0
 @HOME@
         h = lshr(mixed(h), 32)
-    return (lshr(h, 8) & 16777215) * (shards >> i) >> 24 << i | low
+    return (lshr(h, 8) & 16777215) * shards >> 24
 
 def home(tmp, k, bits):
     """Say which bits of a word of a key decide."""

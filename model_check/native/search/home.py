@@ -4,12 +4,12 @@ If all bits decide, neighbours are torn apart anew on each level, and a processo
 its caches what it has just used. With these, most successors stay where their parents are. Any bits
 are correct; they are chosen from a sample of states and of their steps.
 
-While the number of shards is even, the *parity* of some bits halves it. That takes far fewer bits
-than a hash to come out even, since the biases of independent bits multiply. Those by which claims
-are remembered (:mod:`..program.memo`) are tried first: then no two shards ask the same question.
-A hash of some bits chooses among the shards that are left.
+Between two shards the *parity* of some bits decides. That takes far fewer bits than a hash to come
+out even, since the biases of independent bits multiply. Those by which claims are remembered
+(:mod:`..program.memo`) are tried first: then the two never ask the same question. Among more shards
+a hash of some bits decides; several parities would save work, but deal it less evenly.
 
-A *home* is these masks in one number, each as wide as the words of a key, that of the hash lowest.
+A *home* is both masks in one number, each as wide as the words of a key, that of the hash lower.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from ..machine.interface import MOST_PARITIES, NEVER, Meta
+from ..machine.interface import NEVER, Meta
 from .states import States
 from .store import Shard
 
@@ -94,7 +94,7 @@ def _steps(states: States, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
 
 
 def deciding(keys: Sequence[int], changes: Sequence[int], shards: int, first: int = 0) -> list[int]:
-    """The mask of the hash, 0 for all bits, and those of parities. ``changes`` has the bits that
+    """The mask of the hash, 0 for all bits, and that of the parity, if any. ``changes`` has the bits that
     each step changes; those in ``first`` are preferred.
 
     >>> changes = [0b001] * 7 + [0b010] * 2 + [0b100]
@@ -102,22 +102,14 @@ def deciding(keys: Sequence[int], changes: Sequence[int], shards: int, first: in
     ['0b0', '0b110']
     """
     bits = _slowest(keys, changes)
-    unused, halves, masks = bits, [0], list[int]()
-    while shards % 2 == 0 and len(masks) < MOST_PARITIES:
-        pools = [b for b in unused if b.mask & first], unused
-        found = next((p for x in pools for p in _even(x, halves, len(keys), len(changes))), None)
-        if found is None:
-            break
-        masks.append(found.mask)
-        halves += [found.states ^ x for x in halves]
-        unused = [b for b in unused if not b.mask & found.mask]
-        shards //= 2
-    all_shards = shards << len(masks)
-    return [_hashed(bits, keys, len(changes), all_shards) if shards > 1 else 0, *masks]
+    for some in ([b for b in bits if b.mask & first], bits) if shards == 2 else ():
+        if mask := _parity(some, len(keys), len(changes)):
+            return [0, mask]
+    return [_hashed(bits, keys, len(changes), shards)]
 
 
-def _even(bits: Iterable[Bit], halves: list[int], states: int, steps: int) -> Iterator[Bit]:
-    """Parities of the first bits that cut the sample in two, and each of its halves so far."""
+def _parity(bits: Iterable[Bit], states: int, steps: int) -> int:
+    """Of the first bits, enough for their parity to cut the sample in two; 0 if none do."""
     parity, before, basis = Bit(0, 0, 0), 1.0, list[int]()
     for bit in bits:
         news = bit.states
@@ -128,13 +120,13 @@ def _even(bits: Iterable[Bit], halves: list[int], states: int, steps: int) -> It
         basis.append(news)
         parity = Bit(*(x ^ y for x, y in zip(parity, bit, strict=True)))
         if parity.steps.bit_count() > MOST_MIXING * steps:
-            return
-        biases = [abs(2 * (parity.states ^ x).bit_count() / states - 1) for x in halves]
-        bias = sum(biases) / len(biases)
+            break
+        bias = abs(2 * parity.states.bit_count() / states - 1)
         # One that is even all of a sudden is so by chance, and not on other levels.
         if parity.steps.bit_count() >= MIXING * steps and max(bias, before / 2) < BIASED:
-            yield parity
+            return parity.mask
         before = bias
+    return 0
 
 
 def _hashed(bits: Sequence[Bit], keys: Sequence[int], steps: int, shards: int) -> int:

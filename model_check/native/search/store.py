@@ -647,12 +647,11 @@ def shards_of(
     boxes = code.memory(number * len(made[0].boxes))
     sent = code.memory(number * (number + APART))
     width = 64 * source.packing.words
-    parities = max(0, home.bit_length() - 1) // width
-    data = home.to_bytes((1 + parities) * width // 8, "little")
+    data = home.to_bytes(2 * width // 8, "little")
     for shard in made:
         shard.boxes, shard.sent, shard.meta[Meta.ROW] = boxes, sent, shard.number
         shard.meta[Meta.HOMED] = int(home % (1 << width) != 0)
-        shard.meta[Meta.PARITIES] = min(parities, (number & -number).bit_length() - 1)
+        shard.meta[Meta.HALVED] = int(number == 2 and home >> width != 0)
         for k, bits in enumerate(array("q", data)):
             code.function("home")(shard.scratch, k, bits)
     return made

@@ -20,35 +20,35 @@ OLD = 8195
 NEW = 8196
 KEY = 8197
 HOME = 8198
-HASHES = 8205
-NUMBERS = 8237
+HASHES = 8200
+NUMBERS = 8232
 GROUP = 64
 THIN = 1000
 CROWD = 384
 ONE_OF_W = 4294967296
 ONE_OF_R = 1431655766
 ACCEPTED = 256
-TAKEN = 8269
-DOUBTFUL = 9037
-TURNS = 9422
-AGAIN = 9807
-OLDS = 10577
-PLACES = 10641
-STEPS = 10705
-THOROUGH = 10770
-BEGINS = 10834
-ENABLED = 11219
-TALLY = 11220
+TAKEN = 8264
+DOUBTFUL = 9032
+TURNS = 9417
+AGAIN = 9802
+OLDS = 10572
+PLACES = 10636
+STEPS = 10700
+THOROUGH = 10765
+BEGINS = 10829
+ENABLED = 11214
+TALLY = 11215
 ABREAST = 0
-OLD_COLUMNS = 11223
-NEW_COLUMNS = 11287
-MOVES = 12071
-ORDER = 12455
-MADE = 12839
-AWAY = 13991
-OWNERS = 15143
-LEAVING = 15527
-OUT = 15528
+OLD_COLUMNS = 11218
+NEW_COLUMNS = 11282
+MOVES = 12066
+ORDER = 12450
+MADE = 12834
+AWAY = 13986
+OWNERS = 15138
+LEAVING = 15522
+OUT = 15523
 NEXT = 0
 END = 1
 FROM = 2
@@ -78,7 +78,7 @@ HOMED = 25
 RANK = 26
 COMING = 27
 FULLEST = 28
-PARITIES = 29
+HALVED = 29
 ONWARD = 30
 BEGUN = 31
 WITNESS = 32
@@ -477,21 +477,15 @@ def copy(p, i, q, j):
 def send(p, i, q, j):
     return transfer(p, i, q, j, R)
 
-def parity(q, j, at, tmp):
-    return popcount(ld(q, j + 0) & ld(tmp, at + 0)) & 1
-
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
-    low = 0
-    i = 0
-    while i < ld(meta, PARITIES):
-        i = i + 1
-        low = 2 * low + parity(q, j, HOME + i * HASH, tmp)
+    if ld(meta, HALVED):
+        return popcount(ld(q, j + 0) & ld(tmp, HOME + HASH + 0)) & 1
     if ld(meta, HOMED):
         h = 0
         h = mixed(h ^ ld(q, j + 0) & ld(tmp, HOME + 0))
         h = lshr(mixed(h), 32)
-    return (lshr(h, 8) & 16777215) * (shards >> i) >> 24 << i | low
+    return (lshr(h, 8) & 16777215) * shards >> 24
 
 def home(tmp, k, bits):
     """Say which bits of a word of a key decide."""
@@ -1079,7 +1073,6 @@ def recorded(a, moves, m, tab, meta, tmp):
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
     shards = ld(meta, SHARDS)
-    halved = TUNED and shards == 2 and ld(meta, PARITIES)
     if SYMMETRIC:
         presort(moves, tmp)
     y = 0
@@ -1111,10 +1104,7 @@ def recorded(a, moves, m, tab, meta, tmp):
         sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
         y = y + 1
         if shards > 1:
-            if halved:
-                owner = parity(tmp, k, HOME + HASH, tmp)
-            else:
-                owner = owner_of(tmp, k, h, shards, meta, tmp)
+            owner = owner_of(tmp, k, h, shards, meta, tmp)
             if owner != ld(meta, SHARD):
                 x = ld(tmp, LEAVING)
                 send(tmp, k, tmp, AWAY + x * R)

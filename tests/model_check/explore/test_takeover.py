@@ -185,7 +185,7 @@ def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
     ("levels", "frontier", "expected", "low", "high"),
     [
         ([1, 3, 9, 20], 20, None, 4_000, 10_000),  # it grows
-        ([1, 9, 9, 4, 2], 2, None, 1, 600),  # it ends
+        ([1, 9, 9, 4, 2], 2, None, 1, 1_200),  # it ends
         ([1, 3, 9, 20], 20, 33, 2_000, 2_000),  # it is known
         ([1, 3, 9, 20], 20, 1, 4_000, 10_000),  # what was expected is wrong: once nothing was left
         ([1], 1, None, 0, 0),  # nothing is known yet
@@ -203,6 +203,16 @@ def test_what_is_left_is_estimated(
         actions={"a": ActionCount()},
     )
     assert low <= steps_left(found, expected) <= high
+
+
+def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
+    def other(_):
+        return Exploration(actions={})
+
+    monkeypatch.setattr(takeover, "WORTH_STEPS", 500)
+    model = Model(name="m", protocol=Counters, sizes={Node: 1}, constants={"most": 5_000})
+    system = system_of(model, Engine.INTERPRET)
+    assert with_takeover(system, Claims(system, ()), other, to_the_end=True).taken_over
 
 
 # ----------------------------------------------------------------------- with the real engine

@@ -186,7 +186,8 @@ def test_files_of_killed_writers_are_removed_in_time(tmp_path: Path) -> None:
     for file in (old, new):
         file.write_bytes(b"half")
     os.utime(old, (1_000, 1_000))
-    Cache(tmp_path).put("x", b"code")
+    for i in range(50):  # a twentieth of what it may hold
+        Cache(tmp_path, 1_000_000).put("x", bytes([i]) * 1_000)
     assert not old.exists()
     assert new.exists()
 

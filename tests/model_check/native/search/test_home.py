@@ -30,7 +30,7 @@ def searched(most=None, **resources):
     return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
 
 
-@pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1), (4, 6), (2, 3)])
+@pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1), (2, 3)])
 def test_a_checkpoint_keeps_them(before, after, tmp_path):
     searched(4_000, threads=before, checkpoint=tmp_path)
     assert read_header(tmp_path).home != "0"
@@ -38,9 +38,7 @@ def test_a_checkpoint_keeps_them(before, after, tmp_path):
     assert figures(resumed) == figures(searched(threads=1))
 
 
-@pytest.mark.parametrize(
-    ("share", "parities", "threads"), [(0.02, 0, 3), (0.5, 1, 2), (0.2, 3, 4), (1, 2, 6)]
-)
+@pytest.mark.parametrize(("share", "parities", "threads"), [(0.02, 0, 3), (0.5, 1, 2), (1, 1, 4)])
 def test_any_bits_will_do(share, parities, threads, monkeypatch):
     def drawn(keys, *_):
         bits, chance = range(max(keys).bit_length()), random.Random(0)
@@ -58,15 +56,15 @@ def test_all_decide_where_every_step_changes_everything():
     assert home.deciding([], [], 2) == [0]
 
 
-def test_parities_cut_evenly_and_by_the_preferred_bits():
+def test_a_parity_cuts_evenly_and_by_the_preferred_bits():
     chance = random.Random(0)
     keys = [chance.getrandbits(40) & chance.getrandbits(40) for _ in range(5_000)]
     changes = [1 << i % 40 for i in range(1_000)]
-    hashed, *masks = home.deciding(keys[:1_000], changes, 4, first=(1 << 20) - 1)
+    hashed, *masks = home.deciding(keys[:1_000], changes, 2, first=(1 << 20) - 1)
     assert hashed == 0
     assert max(masks) < 1 << 20
     shards = Counter(tuple((key & m).bit_count() % 2 for m in masks) for key in keys[1_000:])
-    assert max(shards.values()) < 1_150
+    assert max(shards.values()) < 2_150
 
 
 def test_the_sampled_steps_are_those_of_the_interpreter(monkeypatch):
