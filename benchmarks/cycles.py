@@ -19,6 +19,8 @@ from typing import Any
 from unittest.mock import patch
 
 from ballotproof.model_check.native.machine import objects
+from ballotproof.model_check.native.search import rounds
+from ballotproof.model_check.native.search.store import Shard
 from ballotproof.model_check.native.search.team import Team
 
 from .models import MODELS
@@ -32,7 +34,7 @@ PARTS = {
     "actions": r"act_.*|taken|listed",
     "packing and hashing": r"run|expanded|grouped|moving|recorded|pack|unpack|kept",
     "looking up and storing": r"insert|probed|doubtful|recognise|frozen_as|entered|passed|ordered",
-    "renewing the table": r"rehash|thaw|empty|sort",
+    "renewing the table": r"rehash|thaw|empty|sort|renumber.*",
     "compressing": r"freeze",
     "claims": r".*",
 }
@@ -52,7 +54,7 @@ def by_function(settings: Settings) -> list[Row]:
         Path(told.output.splitlines()[-1]).unlink()
         shares = Counter(
             next(part for part, names in PARTS.items() if re.fullmatch(names, function))
-            for function in re.findall(r"(\w+) \(/tmp/perf-\d+\.map\)", samples)
+            for function in re.findall(r"([\w.]+) \(/tmp/perf-\d+\.map\)", samples)
         )
         said = ", ".join(f"{x} {100 * shares[x] / shares.total():.0f} %" for x in PARTS)
         rows.append(Row(f"{name}: where the cycles of the machine code go", said))
@@ -75,18 +77,22 @@ def by_thread(settings: Settings) -> list[Row]:
             phases[-1].append(time.thread_time() - start_s)
         return results
 
+    def each_its_own(shards: Sequence[Shard], team: Team) -> object:
+        """Taking turns, the first would be done first, and freeze for all."""
+        return team.each(Shard.expand, shards)
+
     rows = []
-    alone_s = measured(MODELS["paxos-4"], 1, False, "all").search_s
+    alone_s = measured(MODELS["paxos-4x4"], 1, False, "all").search_s
     for threads in (2, 8, 64):
         phases.clear()
-        with patch.object(Team, "each", timed):
-            all_s = measured(MODELS["paxos-4"], threads, False, "all").search_s
+        with patch.object(Team, "each", timed), patch.object(rounds, "_expanded", each_its_own):
+            all_s = measured(MODELS["paxos-4x4"], threads, False, "all").search_s
         serial_s = all_s - sum(map(sum, phases))
         gain = alone_s / (serial_s + sum(map(max, phases)))
         said = (
             f"work {all_s / alone_s:.2f} times that of one, {100 * serial_s / all_s:.1f} % serial"
         )
-        what = f"Paxos (paxos-4), {threads} threads over one, computed from CPU times"
+        what = f"Paxos (paxos-4x4), {threads} threads over one, computed from CPU times"
         rows.append(Row(what, f"{gain:.2f} times; {said}, {len(phases)} phases"))
     return rows
 
@@ -99,7 +105,7 @@ def main() -> None:
         engine = load(code)
         with tempfile.NamedTemporaryFile() as file:
             Path(file.name).write_bytes(code)
-            found = re.findall(r"(\w+) (\w+) [tT] (\w+)", run(["nm", "-S", file.name]).output)
+            found = re.findall(r"(\w+) (\w+) [tT] ([\w.]+)", run(["nm", "-S", file.name]).output)
         shift = engine.get_function_address("run") - next(
             int(x[0], 16) for x in found if x[2] == "run"
         )

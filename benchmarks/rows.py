@@ -5,7 +5,6 @@ A row says what was measured, the figures, and a bar: what the project has set i
 
 from __future__ import annotations
 
-import os
 import tempfile
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -134,29 +133,19 @@ def one_thread(settings: Settings) -> list[Row]:
 
 def two_threads(settings: Settings) -> list[Row]:
     """One and two threads in turns, so that whatever else the machine does meets both."""
-    one: list[float] = []
-    two: list[float] = []
-    apart: list[float] = []
-    for _ in range(settings.repeats):
-        one.append(search("paxos-4", threads=1).wall_s)
-        two.append(search("paxos-4", threads=2).wall_s)
-        with ThreadPoolExecutor(2) as pool:
-            apart.append(2 * one[-1] / max(x.wall_s for x in pool.map(search, ["paxos-4"] * 2)))
-    times = Spread(tuple(a / b for a, b in zip(one, two, strict=True)))
-    load = os.getloadavg()[0]
-    return [
-        Row(
-            "Paxos (paxos-4), two threads over one, wall time",
-            times.shown(2, "times"),
-            "1.75",
-            "1.9",
-            f"load of the machine {load:.1f}, {os.cpu_count()} processors",
-        ),
-        Row(
-            "two such searches in processes of their own over one: what the machine allows",
-            Spread(tuple(apart)).shown(2, "times"),
-        ),
-    ]
+    rows, apart = [], []
+    for name in ("paxos-4", "paxos-4x4", "two-phase-9", "raft-3x3", "raft-3x4"):
+        times = []
+        for _ in range(settings.repeats):
+            one_s = search(name, threads=1).wall_s
+            times.append(one_s / search(name, threads=2).wall_s)
+            if not rows:
+                with ThreadPoolExecutor(2) as pool:
+                    apart.append(2 * one_s / max(x.wall_s for x in pool.map(search, [name] * 2)))
+        figure = Spread(tuple(times)).shown(2, "times")
+        rows.append(Row(f"{name}, two threads over one, wall time", figure, "1.75", "1.9"))
+    what = "two searches of paxos-4 in processes of their own over one: what the machine allows"
+    return [*rows, Row(what, Spread(tuple(apart)).shown(2, "times"))]
 
 
 def memory(settings: Settings) -> list[Row]:

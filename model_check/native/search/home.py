@@ -94,8 +94,8 @@ def _steps(states: States, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
 
 
 def deciding(keys: Sequence[int], changes: Sequence[int], shards: int, first: int = 0) -> list[int]:
-    """The mask of the hash, 0 for all bits, and that of the parity, if any. ``changes`` has the bits that
-    each step changes; those in ``first`` are preferred.
+    """The mask of the hash, 0 for all bits, and that of the parity, if any. ``changes`` has the
+    bits that each step changes; those in ``first`` are preferred.
 
     >>> changes = [0b001] * 7 + [0b010] * 2 + [0b100]
     >>> [bin(mask) for mask in deciding(range(8), changes, 2)]
