@@ -98,11 +98,11 @@ def _spin_rate(ballots: int) -> float:
     return found.transitions / found.cpu_s / 1e6
 
 
-def _rate(name: str, settings: Settings, claims: str = "all") -> Spread:
+def _rate(name: str, settings: Settings, claims: str = "all", *, forget: bool = False) -> Spread:
     """Millions generated per CPU second of a search by one thread."""
 
     def once() -> float:
-        found = search(name, claims=claims)
+        found = search(name, claims=claims, forget=forget)
         return found.transitions / found.search_s / 1e6
 
     return repeated(once, settings.repeats)
@@ -125,6 +125,12 @@ def one_thread(settings: Settings) -> list[Row]:
         Row(
             "Raft (raft-3x3: 3 servers, 2 terms after the first), the same",
             _rate("raft-3x3", settings).shown(1, "M"),
+            "22 M",
+            "30 M",
+        ),
+        Row(
+            "raft-3x3 with --forget-outside, the same",
+            _rate("raft-3x3", settings, forget=True).shown(1, "M"),
             "22 M",
             "30 M",
         ),
@@ -152,7 +158,7 @@ def memory(settings: Settings) -> list[Row]:
     """Python and LLVM take the same whatever the model, so the larger ones say more. Raft also
     keeps the states just beyond its constraint, which are not counted."""
     del settings
-    return [
+    rows = [
         Row(
             f"{name}, {found.states:,} states, bytes each, the whole process at its peak",
             f"{found.peak_bytes / found.states:.1f}",
@@ -165,6 +171,9 @@ def memory(settings: Settings) -> list[Row]:
         for found in [search(name)]
         for kept in [found.states + found.outside]
     ]
+    lean = search("raft-3x4", forget=True)
+    figure = f"{lean.peak_bytes / lean.states:.1f}"
+    return [*rows, Row("raft-3x4 with --forget-outside, the same", figure, "20", "10")]
 
 
 def widening(settings: Settings) -> list[Row]:

@@ -61,16 +61,25 @@ def claims_of(model: Model, kinds: str) -> list[str] | None:
     return wanted
 
 
-def search(name: str, *, threads: int = 1, symmetry: bool = False, claims: str = "all") -> Searched:
+def search(
+    name: str,
+    *,
+    threads: int = 1,
+    symmetry: bool = False,
+    claims: str = "all",
+    forget: bool = False,
+) -> Searched:
     """Search a model of :data:`.models.MODELS` in a new process, compiling it anew."""
     command = [sys.executable, "-m", "benchmarks.search", name, "--claims", claims]
     command += ["--threads", str(threads), *(["--symmetry"] if symmetry else [])]
-    took = run(command)
+    took = run(command + ["--forget-outside"] * forget)
     said = json.loads(took.output.splitlines()[-1])
     return Searched(**said, whole_cpu_s=took.cpu_s, peak_bytes=took.peak_bytes)
 
 
-def measured(model: Model, threads: int, symmetry: bool, claims: str) -> Searched:
+def measured(
+    model: Model, threads: int, symmetry: bool, claims: str, forget: bool = False
+) -> Searched:
     """Search in this process."""
     selected = claims_of(model, claims)
     start_s = time.process_time()
@@ -94,7 +103,7 @@ def measured(model: Model, threads: int, symmetry: bool, claims: str) -> Searche
             Claims(system, selected),
             code=code,
             symmetry=system.symmetry() if symmetry else None,
-            resources=Resources(threads=threads),
+            resources=Resources(threads=threads, forget_outside=forget),
         )
     finally:
         reached.WORTH = worth
@@ -121,8 +130,11 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser.add_argument("--threads", type=int, default=1)
     parser.add_argument("--symmetry", action="store_true")
     parser.add_argument("--claims", default="all")
+    parser.add_argument("--forget-outside", action="store_true")
     given = parser.parse_args(arguments)
-    found = measured(MODELS[given.model], given.threads, given.symmetry, given.claims)
+    found = measured(
+        MODELS[given.model], given.threads, given.symmetry, given.claims, given.forget_outside
+    )
     said = {k: v for k, v in vars(found).items() if k not in ("whole_cpu_s", "peak_bytes")}
     print(json.dumps(said))
 

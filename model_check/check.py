@@ -154,7 +154,7 @@ def check(
     if long_run and model.symmetry:
         raise Diagnostic.LIVENESS_SYMMETRY.error(model.at("symmetry"), name=long_run[0])
 
-    if resources != NO_RESOURCES and engine is not Engine.NATIVE:
+    if replace(resources, forget_outside=False) != NO_RESOURCES and engine is not Engine.NATIVE:
         raise UsageError(
             "--threads, --memory, --disk, --checkpoint, --cluster and --fingerprint are for the "
             "engine native; add --engine native"
@@ -165,6 +165,8 @@ def check(
         raise UsageError("--workers is for --cluster")
     if resources.cluster is not None and (resources.checkpoint or resources.threads):
         raise UsageError("--threads and --checkpoint are for one machine; leave out --cluster")
+    if resources.cluster is not None and resources.forget_outside:
+        raise UsageError("the workers of a cluster keep all states; leave out --forget-outside")
     if resources.checkpoint is not None and keep_going:
         raise UsageError("--checkpoint keeps one search; leave out --keep-going")
     if resources.checkpoint is not None and resources.disk is not None:

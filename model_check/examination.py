@@ -266,6 +266,7 @@ class Examination:
             outside=found.outside,
             walks=found.walks,
             at_least=found.at_least,
+            outside_at_least=found.outside_at_least,
             found_by_walk=(
                 self.walks.first + found.walks
                 if self.walks is not None and found.halted and found.again

@@ -72,6 +72,7 @@ class Evidence:
     the system said when it refused to go on. ``fingerprint`` says how states were told apart, if
     fingerprints were asked for: then a state may be omitted.
     ``engine`` names the engines that have done the work, ``engine_note`` says why another has not.
+    ``outside_at_least``: not all states beyond the constraint were kept and counted.
     ``at_least``: walks met more states than were kept; counts of states are lower bounds.
     ``found_by_walk`` is the number of the random walk that broke a claim. ``gates`` is the size of
     the formula of a bounded check, which visits no states. ``unjudged`` are claims that were not
@@ -104,6 +105,7 @@ class Evidence:
     stopped_by: str = ""
     fingerprint: Fingerprint | None = None
     at_least: bool = False
+    outside_at_least: bool = False
     complete: bool = False
     levels: tuple[int, ...] = ()
     properties: tuple[Property, ...] = ()

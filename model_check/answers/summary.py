@@ -99,7 +99,8 @@ def figures(evidence: Evidence) -> str:
     if evidence.walks:
         said.append(count(evidence.walks, "walk"))
     if evidence.outside:
-        said.append(f"{evidence.outside:,} checked beyond the constraint")
+        least = "at least " * evidence.outside_at_least
+        said.append(f"{least}{evidence.outside:,} checked beyond the constraint")
     if evidence.seed is not None and evidence.seconds > 0:
         rate = f"{evidence.transitions / evidence.seconds:,.0f} steps/s"
     else:

@@ -49,6 +49,7 @@ class Options:
     workers: int | None = None
     resume: bool = False
     fingerprint: bool = False
+    forget_outside: bool = False
     hash_only: int | None = None
     fingerprint_seed: str | None = None
     # random walks

@@ -119,6 +119,7 @@ def resources(options: Options) -> Resources:
         workers=options.workers,
         fingerprint=fingerprint_seed(options),
         fingerprint_bits=options.hash_only or 128,
+        forget_outside=options.forget_outside,
         options={} if options.checkpoint is None else asdict(options),
     )
 

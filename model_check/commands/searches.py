@@ -81,6 +81,12 @@ from .shell import EXIT_CODES, main
     help="With --cluster: how many processes. [default: one for each processor]",
 )
 @click.option(
+    "--forget-outside",
+    is_flag=True,
+    help="Let machine code check the states beyond a constraint without keeping them, as TLC does. "
+    "Saves time and memory; only their number is then not known.",
+)
+@click.option(
     "--fingerprint",
     is_flag=True,
     help="With --engine native: keep 128 bits of a hash of each state in the place of longer "

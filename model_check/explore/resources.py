@@ -27,6 +27,9 @@ class Resources:
     With ``fingerprint``, fingerprints are kept in the place of states that are longer, of the
     function that this seed of 128 bits draws; then nothing goes to disk. ``fingerprint_bits`` is 64
     or 128.
+
+    With ``forget_outside``, states beyond the constraint are checked whenever they are met, but
+    only the first are kept and counted.
     """
 
     threads: int | None = None
@@ -39,6 +42,7 @@ class Resources:
     workers: int | None = None
     fingerprint: int | None = None
     fingerprint_bits: int = 128
+    forget_outside: bool = False
     options: dict[str, Any] = field(default_factory=dict, compare=False)
 
 

@@ -141,6 +141,7 @@ class Exploration:
     0 when it was not measured, ``disk_bytes`` the size of the states on disk where they do not fit;
     ``checkpoint`` is the directory from which it can be taken up again. ``fingerprint`` says how
     states were told apart, if fingerprints of them were asked for.
+    ``outside_at_least``: not all states beyond the constraint were kept and counted.
     ``at_least``: random walks met more states than could be kept, so that ``states``, ``outside``
     and the states of actions are lower bounds. ``again``: the walk that broke a claim can be taken
     again by its number alone. ``waiting`` says for what, while nothing is explored; ``growing`` in
@@ -171,6 +172,7 @@ class Exploration:
     checkpoint: str | None = None
     fingerprint: Fingerprint | None = None
     at_least: bool = False
+    outside_at_least: bool = False
     again: bool = True
     waiting: str = ""
     growing: tuple[str, ...] = ()

@@ -108,5 +108,6 @@ class Meta(IntEnum):
     HALVED = 29  # whether there are two shards, and a parity decides
     ONWARD = 30  # so many further levels may be begun, see ..search.thin
     BEGUN = 31  # and so many were
-    WITNESS = 32  # numbers of states in which something pending was seen
-    TRAIL = 96  # INSIDE at the start of the level; then COUNT and INSIDE at that of each one begun
+    FORGETS = 32  # whether successors beyond the constraint are only checked
+    WITNESS = 33  # numbers of states in which something pending was seen
+    TRAIL = 97  # INSIDE at the start of the level; then COUNT and INSIDE at that of each one begun

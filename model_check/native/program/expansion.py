@@ -153,6 +153,13 @@ def presort(moves, tmp):
 def represented(t, y, tmp):
     return canonical(tmp, t, tmp)
 
+def forgotten(t, a, meta, tmp):
+    """Whether a successor lies beyond the constraint, and nothing is to be said of it."""
+    if within(tmp, t, tmp) != 0 or kept(tmp, t) != 0 or check(tmp, t, a, tmp) != 1:
+        return 0
+    left = ld(meta, PENDING)
+    return left <= 0 or reached(tmp, t, left, tmp) == left
+
 def recorded(a, moves, m, tab, meta, tmp):
     """Judge the steps that are listed, and make records of them from number m on; their end.
     Those of other shards go to AWAY, and never touch the table of this one."""
@@ -174,6 +181,9 @@ def recorded(a, moves, m, tab, meta, tmp):
                 copy(tmp, t, tmp, SAVED)
                 stopped(meta, IS_BROKEN_STEP, r, 1)
                 break
+        if CONSTRAINED and ld(meta, FORGETS) and forgotten(t, a, meta, tmp):
+            y = y + 1
+            continue
         if SYMMETRIC:
             represented(t, y, tmp)
         if NARROWED:

@@ -93,6 +93,8 @@ class Ahead:
             written = archive is not None and archive.written(shard.number) > shard.first
             fits = 2 * shard.size * (shard.source.stride + 4) <= share
             if worth and fits and not written and shard.marks is None:
+                if not proven:
+                    shard.freezing()()  # gives back what sorting needs
                 shard.sort()
             shard.grown(shard.used() + share // 2, early=True)
 

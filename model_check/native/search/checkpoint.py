@@ -88,6 +88,8 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     witnesses: list[list[int]]
     """The words of states in which something was seen for the first time."""
     deadlock: bool
+    forgets: bool = False
+    """Whether states beyond the constraint are missing."""
     home: str = "0"
     """The bits of a key that decide its shard, in hexadecimal (:mod:`.home`)."""
 

@@ -13,6 +13,8 @@ __all__ = ["Freezer"]
 
 FROM_BYTES = 48 << 20 if sys.platform == "linux" else sys.maxsize
 """States are frozen once all together take so much. Only Linux takes back a part of a memory."""
+BESIDES = 12
+"""Bytes of a state besides its key: its parent, and its share of the table."""
 FROM_STATES = 1 << 18
 """And once a shard has so many."""
 AT_ONCE = 1 << 14
@@ -33,7 +35,7 @@ class Freezer:
 
     def prepared(self, end: int, shards: int) -> bool:
         """Whether the states before this one are worth freezing; there is then room for them."""
-        if end < FROM_STATES or shards * end * (self._size + 4) < FROM_BYTES:
+        if end < FROM_STATES or shards * end * (self._size + BESIDES) < FROM_BYTES:
             return False
         if not self.count:
             self.memory[1] = frozen.FIRST_BLOCK

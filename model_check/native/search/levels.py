@@ -175,8 +175,12 @@ class Native(Search):
         result = self.result
         depth_limit = self.limits.depth
         deeper = int(depth_limit is None or result.depth < depth_limit)
+        if self.resources.forget_outside and not self.claims.liveness:
+            # The first are kept: whether there are any is part of the verdict.
+            result.outside_at_least |= any(s.count > s.inside for s in self.shards)
         for shard in self.shards:
             shard.meta[Meta.DEEPER] = deeper
+            shard.meta[Meta.FORGETS] = int(result.outside_at_least)
         while any(s.left for s in self.shards):
             if self.archive is not None and not any(s.candidates for s in self.shards):
                 self.sitting.mark()
@@ -225,6 +229,7 @@ class Native(Search):
         rewriter = Rewriter.of(reached.stored, stored, self._compile)
         if rewriter is not None:
             threads = len(reached.ends)
+            self.result.outside_at_least = any(s.meta[Meta.FORGETS] for s in reached.stored.shards)
             self.result.states, self.result.levels = sum(reached.levels), list(reached.levels)
             self._divided = threads > 1 and self.result.states >= STATES_TO_DIVIDE
             if self._divided:  # new keys belong to other shards

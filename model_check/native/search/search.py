@@ -39,6 +39,7 @@ __all__ = ["native"]
 
 FIGURES = (
     "states", "transitions", "depth", "initial", "outside", "levels", "frontier", "actions",
+    "outside_at_least",
     "unreached", "vacuous",
 )  # fmt: skip
 """What stays true of an attempt when the next one is stopped before it has come as far."""

@@ -88,6 +88,7 @@ class Sitting:
                 seconds=self._search.elapsed_s(),
                 witnesses=self.judge.seen,
                 deadlock=self.claims.deadlock,
+                forgets=result.outside_at_least,
                 home=f"{home:x}",
             )
             archive.commit(header)
@@ -118,5 +119,6 @@ class Sitting:
             for i, count in enumerate(kept.counts):
                 shard.counts[i] = count
         self._due_s = time.monotonic() + self.resources.every_s
+        self._search.result.outside_at_least = header.forgets
         self._search.result.checkpoint = str(archive.folder)
         return into_memory
