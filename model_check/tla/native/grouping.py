@@ -22,7 +22,7 @@ VARIED = 0.85
 """The share of different ones in a sample up to which a table stays in the processor's cache."""
 FEW_BITS = 16
 """Claims that read no more together are one group, since they need only a bitmap."""
-MOST_ELEMENTS, MOST_PIECES = 12, 600
+MOST_ELEMENTS, MOST_PIECES, MOST_HOSTS = 12, 300, 16
 
 
 class Grouping:
@@ -45,8 +45,8 @@ class Grouping:
             self.varieties[leaves] = len({x & mask for x in self.sample}) / len(self.sample)
         return self.varieties[leaves]
 
-    def is_narrow(self, leaves: int) -> bool:
-        return self.parts.mask(leaves).bit_count() <= FEW_BITS
+    def bits(self, leaves: int) -> int:
+        return self.parts.mask(leaves).bit_count()
 
     def groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
         """Each with the leaves that it reads. An action is their disjunction. A claim has the least
@@ -57,7 +57,8 @@ class Grouping:
             alike.setdefault(self.reads(piece), []).append(piece)
         joined: list[list[int]] = []
         for leaves in sorted(alike, key=self.variety, reverse=True):
-            hosts = [(self.harm(reduce(or_, x), leaves, acts), i) for i, x in enumerate(joined)]
+            recent = range(len(joined))[-MOST_HOSTS:]
+            hosts = [(self.harm(reduce(or_, joined[i]), leaves, acts), i) for i in recent]
             harm, best = min(hosts, default=(1, 0))
             if harm < 1:
                 joined[best].append(leaves)
@@ -68,11 +69,12 @@ class Grouping:
 
     def harm(self, host: int, guest: int, acts: bool) -> float:
         """How much a table grows by some more leaves; 1 if too much."""
-        if not acts and self.is_narrow(host | guest):
+        if not acts and self.bits(host | guest) <= FEW_BITS:
             return 0.99 * bool(guest & ~host)
         before = self.variety(host)
         if not guest & ~host:
-            return float(before > (9 + VARIED) / 10)
+            local = 3 * self.bits(host) < 2 * self.bits(-1) and self.bits(host) < 2 * FEW_BITS
+            return before / 2 if local or before <= (9 + VARIED) / 10 else 1
         if before > VARIED or self.variety(host | guest) > VARIED:
             return 1
         return 1 - before / self.variety(host | guest)

@@ -51,6 +51,10 @@ class Packed:
         rows = (string_at(search.row(v), 4 * search.width) for v in some_of(self.inside, SAMPLE))
         sample = [memoryview(row).cast("i").tolist() for row in rows]
         self.parts = Parts(search.program, sample, whole, self.width)
+        twins = max(len(sample) - self.parts.most_values, 1)
+        codes = self.parts.most_values**2 // (2 * twins) * (len(search.group) + 1)  # by birthdays
+        if codes * STATES_PER_CODE > self.inside:
+            raise Unfit("such states")
         self.grouping = Grouping(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
         self.held: list[int] = []
@@ -68,7 +72,7 @@ class Packed:
 
     def fill(self) -> None:
         search, words = self.search, self.words
-        room = words[at.PACKED_ROOM] = self.heap.room // 4 // (8 * self.width)
+        room = words[at.PACKED_ROOM] = self.heap.room // 6 // (8 * self.width)
         if self.inside + self.outside >= room:
             raise Unfit("so little memory")
         words[at.WORDS], words[at.SPAN], words[at.STAMP] = self.width, self.span, 1
@@ -81,10 +85,11 @@ class Packed:
         search.crew.hire()
         for own in self.runner.threads:
             steps = self.span * at.MOST_STEPS + at.SLACK
-            patterns = self.span + 1 << at.RECENT_BITS
-            own[at.SCRATCH] = self.allocate(at.SCRATCH_BYTES // 8 + steps + patterns)
+            patterns = self.span + self.width << at.RECENT_BITS
+            own[at.SCRATCH] = self.allocate(at.SCRATCH_BYTES // 8 + steps + 2 * patterns)
             own[at.FLIPS] = own[at.SCRATCH] + at.SCRATCH_BYTES
             own[at.PATTERNS] = own[at.FLIPS] + 8 * steps
+            own[at.MIRRORS] = own[at.PATTERNS] + 8 * patterns
             own[at.PACE], own[at.FAILED], own[at.STUCK] = at.LANES, 0, 0
         self.runner.call("pack", -self.outside, self.inside)
         if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > self.inside + self.outside:

@@ -21,7 +21,8 @@ if TYPE_CHECKING:
 __all__ = ["PackingSearch"]
 
 WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
-"""The work up to the end of the level, and the states, from which on packing is tried."""
+"""The work up to the end of the level, and the states, from which on packing is tried. If
+levels have ceased to grow, the end may be near: then it takes PAUSE times that work."""
 PAUSE = 4
 MOST_LESSONS, FEWEST_WORDS = 8, 1
 
@@ -54,7 +55,10 @@ class PackingSearch(NativeSearch):
     def worth_packing(self, first: int, end: int) -> bool:
         if self.view or self.allowed or self.steps_hold or self.found.edges is not None:
             return False
-        long = self.runner.work * end >= WORTH_PACKING * (first or end) and end >= self.again
+        levels = self.found.levels[-2:]
+        worth = WORTH_PACKING * (1 if levels[-1] > 1.1 * levels[0] else PAUSE)
+        worth *= self.packed_width**2
+        long = self.runner.work * end >= worth * (first or end) and end >= self.again
         return long and end - first >= WIDE and not self.machine.x.asks_level
 
     def searched(self, first: int, end: int) -> bool:
@@ -62,6 +66,7 @@ class PackingSearch(NativeSearch):
         from .packed import Packed  # noqa: PLC0415  # a short search does without
 
         self.look()
+        self.set_levels(len(self.found.levels), len(self.found.levels) + 1)
         words = self.heap.words
         outside = words[at.OUTSIDE]
         if self.packed is None:
@@ -78,7 +83,7 @@ class PackingSearch(NativeSearch):
                 raise MemoryError
             words[at.STATES], words[at.OUTSIDE] = end, outside
             memmove(words[at.COUNTS], counts, len(counts))
-            if not self.learnt():
+            if not self.learnt() or not self.worth_packing(first, end):
                 break
         self.again = PAUSE * end
         self.runner.call("index", self.indexed[0], end)

@@ -44,6 +44,7 @@ class Parts:
         columns = [set(column) for column in zip(*sample, strict=True)]
         for depth in range(DEEPEST, -1, -1):
             self.all: list[Part] = []
+            self.most_values = 0  # of a leaf, in the sample
             with suppress(Unfit):
                 self.roots = [self.part((i,), some, depth) for i, some in enumerate(columns)]
                 self.masks = {part.address: part.leaves for part in self.all}
@@ -65,6 +66,8 @@ class Parts:
             else:  # SYMMETRY may exchange them, and must take each leaf to a leaf
                 pooled = set[int]().union(*items)
                 children = {key: self.part((*path, 0), pooled, depth - 1) for key in keys}
+        if not children:
+            self.most_values = max(self.most_values, len(values))
         number = len(self.all) + 1
         if number > at.TAG:
             raise Unfit("so many parts")

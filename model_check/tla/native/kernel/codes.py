@@ -10,10 +10,10 @@ the compiler writes the function out for the usual case of 1.
 from __future__ import annotations
 
 from . import layout as at
-from .layout import BAD, COLUMN, ITEMS, PRESENT, TAG
+from .layout import BAD, ITEMS, PRESENT, TAG
 from .states import framed, stored
 from .threads import acquire, chief, release
-from .values import ask, derived, drafted, item, made, mixed, shape, size
+from .values import ask, derived, drafted, fill, item, made, mixed, shape, size
 from .words import gather, ld, ld32, lshr, popcount, publish, published, scatter, sto, sto32
 
 
@@ -58,8 +58,12 @@ def gathered(state: int, mask: int, w: int) -> int:
 
 
 def flip(to: int, p: int, count: int) -> None:
-    for j in range(count):
-        sto(to, j, ld(to, j) ^ ld(p, j))
+    sto(to, 0, ld(to, 0) ^ ld(p, 0))
+    if count > 1:
+        sto(to, 1, ld(to, 1) ^ ld(p, 1))
+    if count > 2:
+        for j in range(2, count):
+            sto(to, j, ld(to, j) ^ ld(p, j))
 
 
 def wipe(to: int, count: int) -> None:
@@ -201,20 +205,35 @@ def unpack(m: int, lanes: int, count: int) -> None:
     framed(m, lanes, count)
 
 
+def images_of(m: int, w: int, span: int) -> None:
+    """MIRRORS has the recent patterns again, by the bits of their variables."""
+    images = scratch(m, at.IMAGES)
+    mirrors = ld(m, at.MIRRORS)
+    states = ld(m, at.SHOWN)
+    free = ld(m, at.STACK)
+    fill(images, 0, 2 * span * ld(m, at.SHOWN_COUNT))
+    for j in range(ld(m, at.WIDTH)):
+        part = ld(ld(m, at.PARTS), j)
+        for lane in range(ld(m, at.SHOWN_COUNT)):
+            state = states + 8 * w * lane
+            first = ld(state, 0) & ld(part, 0) | j + 1
+            place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
+            entry = mirrors + 8 * (w + span) * place
+            if masked_differ(entry, first, state, part, w):
+                encode_images(m, j, decode(m, part, state, free), entry + 8 * w, free)
+                masked_copy(entry, first, state, part, w)
+            flip(images + 8 * span * lane, entry + 8 * w, span)
+
+
 def imaged(m: int) -> int:
     """The address of the images of all lanes."""
-    span = ld(m, at.SPAN)
-    count = ld(m, at.SHOWN_COUNT)
-    if span == ld(m, at.WORDS):
+    if ld(m, at.SPAN) == ld(m, at.WORDS):
         return ld(m, at.SHOWN)
-    images = scratch(m, at.IMAGES)
-    unpack(m, ld(m, at.EVERY), count)
-    wipe(images, span * count)
-    for j in range(ld(m, at.WIDTH)):
-        column = ld(m, at.VARIABLES) + j * COLUMN
-        for lane in range(count):
-            flip(images + 8 * span * lane, pattern(m, j, ld32(column, lane), ld(m, at.STACK)), span)
-    return images
+    if ld(m, at.SPAN) == 2:
+        images_of(m, 1, 2)
+    else:
+        images_of(m, ld(m, at.WORDS), ld(m, at.SPAN))
+    return scratch(m, at.IMAGES)
 
 
 def unfold(m: int, state: int, row: int) -> None:

@@ -106,7 +106,11 @@ def unlisted_of(m: int, group: int, w: int) -> int:
     c = ld(m, at.SCRATCH)
     for lane in range(ld(m, at.SHOWN_COUNT)):
         i = gathered(states + 8 * w * lane, group, w)
-        sto32(c + at.VERDICTS, lane, ld32(lists, ld32(blocks, i >> 6) + (i & 63)))
+        place = ld32(blocks, i >> 6) + (i & 63)
+        prefetch(lists + 4 * place, 0)
+        sto32(c + at.VERDICTS, lane, place)
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        sto32(c + at.VERDICTS, lane, ld32(lists, ld32(c + at.VERDICTS, lane)))
     unknown = 0
     enabled = 0
     for part in range(ld(m, at.SHOWN_COUNT) + 63 >> 6):
