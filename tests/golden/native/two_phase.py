@@ -97,24 +97,22 @@ IS_FAILED = 7
 def act_0(st, s, out, o, tmp):
     w0 = ld(st, s)
     if w0 & 3 == 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFFC) | 0x101)
+        sto(out, o, (w0 & 0x7ffffffffffffffc) | 0x101)
         o = o + 1
     if w0 & 12 == 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFF3) | 0x204)
+        sto(out, o, (w0 & 0x7ffffffffffffff3) | 0x204)
         o = o + 1
     return o
-
 
 def act_1(st, s, out, o, tmp):
     w0 = ld(st, s)
     if w0 & 3 == 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFFC) | 3)
+        sto(out, o, (w0 & 0x7ffffffffffffffc) | 3)
         o = o + 1
     if w0 & 12 == 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFF3) | 12)
+        sto(out, o, (w0 & 0x7ffffffffffffff3) | 12)
         o = o + 1
     return o
-
 
 def act_2(st, s, out, o, tmp):
     w0 = ld(st, s)
@@ -127,132 +125,113 @@ def act_2(st, s, out, o, tmp):
             o = o + 1
     return o
 
-
 def act_3(st, s, out, o, tmp):
     w0 = ld(st, s)
     if not ((w0 >> 4) & 1):
-        if w0 & 0xC0 == 0xC0:
-            sto(out, o, (w0 & 0x7FFFFFFFFFFFFFCF) | 0x410)
+        if w0 & 0xc0 == 0xc0:
+            sto(out, o, (w0 & 0x7fffffffffffffcf) | 0x410)
             o = o + 1
     return o
-
 
 def act_4(st, s, out, o, tmp):
     w0 = ld(st, s)
     if not ((w0 >> 4) & 1):
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFCF) | 0x830)
+        sto(out, o, (w0 & 0x7fffffffffffffcf) | 0x830)
         o = o + 1
     return o
-
 
 def act_5(st, s, out, o, tmp):
     w0 = ld(st, s)
     if w0 & 0x400 != 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFFC) | 2)
+        sto(out, o, (w0 & 0x7ffffffffffffffc) | 2)
         o = o + 1
     if w0 & 0x800 != 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFFC) | 3)
+        sto(out, o, (w0 & 0x7ffffffffffffffc) | 3)
         o = o + 1
     if w0 & 0x400 != 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFF3) | 8)
+        sto(out, o, (w0 & 0x7ffffffffffffff3) | 8)
         o = o + 1
     if w0 & 0x800 != 0:
-        sto(out, o, (w0 & 0x7FFFFFFFFFFFFFF3) | 12)
+        sto(out, o, (w0 & 0x7ffffffffffffff3) | 12)
         o = o + 1
     return o
-
 
 def inv_agreement_0(st, s, tmp):
     w0 = ld(st, s)
     return (not (w0 & 15 == 14)) and (not (w0 & 15 == 11))
 
-
 def inv_commit_validity_0(st, s, tmp):
     w0 = ld(st, s)
     return (w0 & 0x400 == 0) or (w0 & 0x300 == 0x300)
 
-
 def inv_one_decision_0(st, s, tmp):
     w0 = ld(st, s)
-    return ((w0 & 0x400 == 0) or ((w0 & 32 == 0) and ((w0 >> 4) & 1))) and (
-        (w0 & 0x800 == 0) or ((w0 & 32 != 0) and ((w0 >> 4) & 1))
-    )
-
+    return ((w0 & 0x400 == 0) or ((w0 & 32 == 0) and ((w0 >> 4) & 1))) and ((w0 & 0x800 == 0) or ((w0 & 32 != 0) and ((w0 >> 4) & 1)))
 
 def see_0_all_committed(st, s, tmp):
     w0 = ld(st, s)
     return w0 & 15 == 10
 
-
 def see_1_all_aborted(st, s, tmp):
     w0 = ld(st, s)
     return w0 & 15 == 15
 
-
 def see_2_one_decision(st, s, tmp):
     w0 = ld(st, s)
-    return not (w0 & 0xC00 == 0)
-
+    return not (w0 & 0xc00 == 0)
 
 def step_irrevocability_0(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
     return (not ((w0 >> 4) & 1)) or (((v0 >> 4) & 1) and (((v0 >> 5) & 1) == ((w0 >> 5) & 1)))
 
-
 def step_irrevocability_1(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
-    return (((not (w0 & 3 == 2)) and (not (w0 & 3 == 3))) or ((v0 & 3) == (w0 & 3))) and (
-        ((not (w0 & 12 == 8)) and (not (w0 & 12 == 12))) or (((v0 >> 2) & 3) == ((w0 >> 2) & 3))
-    )
-
+    return (((not (w0 & 3 == 2)) and (not (w0 & 3 == 3))) or ((v0 & 3) == (w0 & 3))) and (((not (w0 & 12 == 8)) and (not (w0 & 12 == 12))) or (((v0 >> 2) & 3) == ((w0 >> 2) & 3)))
 
 def transaction_commit_arrives_0(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
-    if (v0 & 3 == 1) and ((w0 & 0x7FFFFFFFFFFFFFFC) == (v0 & 0x7FFFFFFFFFFFFFFC)):
+    if (v0 & 3 == 1) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
         if w0 & 3 == 0:
-            if ((w0 & 0x7FFFFFFFFFFFFFFC) | 1) == v0:
+            if ((w0 & 0x7ffffffffffffffc) | 1) == v0:
                 return 1
-    if (v0 & 12 == 4) and ((w0 & 0x7FFFFFFFFFFFFFF3) == (v0 & 0x7FFFFFFFFFFFFFF3)):
+    if (v0 & 12 == 4) and ((w0 & 0x7ffffffffffffff3) == (v0 & 0x7ffffffffffffff3)):
         if w0 & 12 == 0:
-            if ((w0 & 0x7FFFFFFFFFFFFFF3) | 4) == v0:
+            if ((w0 & 0x7ffffffffffffff3) | 4) == v0:
                 return 1
     return 0
-
 
 def transaction_commit_arrives_1(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
-    if (v0 & 3 == 2) and ((w0 & 0x7FFFFFFFFFFFFFFC) == (v0 & 0x7FFFFFFFFFFFFFFC)):
+    if (v0 & 3 == 2) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
         if w0 & 3 == 1:
             if ((w0 & 3 == 1) or (w0 & 3 == 2)) and ((w0 & 12 == 4) or (w0 & 12 == 8)):
-                if ((w0 & 0x7FFFFFFFFFFFFFFC) | 2) == v0:
+                if ((w0 & 0x7ffffffffffffffc) | 2) == v0:
                     return 1
-    if (v0 & 12 == 8) and ((w0 & 0x7FFFFFFFFFFFFFF3) == (v0 & 0x7FFFFFFFFFFFFFF3)):
+    if (v0 & 12 == 8) and ((w0 & 0x7ffffffffffffff3) == (v0 & 0x7ffffffffffffff3)):
         if w0 & 12 == 4:
             if ((w0 & 3 == 1) or (w0 & 3 == 2)) and ((w0 & 12 == 4) or (w0 & 12 == 8)):
-                if ((w0 & 0x7FFFFFFFFFFFFFF3) | 8) == v0:
+                if ((w0 & 0x7ffffffffffffff3) | 8) == v0:
                     return 1
     return 0
-
 
 def transaction_commit_arrives_2(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
-    if (v0 & 3 == 3) and ((w0 & 0x7FFFFFFFFFFFFFFC) == (v0 & 0x7FFFFFFFFFFFFFFC)):
+    if (v0 & 3 == 3) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
         if (w0 & 3 == 0) or (w0 & 3 == 1):
             if (not (w0 & 3 == 2)) and (not (w0 & 12 == 8)):
-                if ((w0 & 0x7FFFFFFFFFFFFFFC) | 3) == v0:
+                if ((w0 & 0x7ffffffffffffffc) | 3) == v0:
                     return 1
-    if (v0 & 12 == 12) and ((w0 & 0x7FFFFFFFFFFFFFF3) == (v0 & 0x7FFFFFFFFFFFFFF3)):
+    if (v0 & 12 == 12) and ((w0 & 0x7ffffffffffffff3) == (v0 & 0x7ffffffffffffff3)):
         if (w0 & 12 == 0) or (w0 & 12 == 4):
             if (not (w0 & 3 == 2)) and (not (w0 & 12 == 8)):
-                if ((w0 & 0x7FFFFFFFFFFFFFF3) | 12) == v0:
+                if ((w0 & 0x7ffffffffffffff3) | 12) == v0:
                     return 1
     return 0
-
 
 def refine_transaction_commit(st, s, out, t, tmp):
     w0 = ld(st, s)
@@ -274,7 +253,6 @@ def refine_transaction_commit(st, s, out, t, tmp):
         return r
     return 0
 
-
 def perform(a, st, s, out, o, tmp):
     if a == 0:
         return act_0(st, s, out, o, tmp)
@@ -289,8 +267,6 @@ def perform(a, st, s, out, o, tmp):
     if a == 5:
         return act_5(st, s, out, o, tmp)
     return o
-
-
 def check(st, s, a, tmp):
     if a == 0:
         r = inv_agreement_0(st, s, tmp)
@@ -306,7 +282,7 @@ def check(st, s, a, tmp):
             return r
         return 1
     if a == 3 or a == 4:
-        k0 = ~(gather(ld(st, s), 0xF30) << 0)
+        k0 = ~(gather(ld(st, s), 0xf30) << 0)
         p = 0 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
         if ld(tmp, p + 0) ^ k0:
             r = inv_commit_validity_0(st, s, tmp)
@@ -318,16 +294,10 @@ def check(st, s, a, tmp):
             sto(tmp, p + 0, k0)
         return 1
     return 1
-
-
 def within(st, s, tmp):
     return 1
-
-
 def terminal(st, s, tmp):
     return 0
-
-
 def reached(st, s, left, tmp):
     if left & 1:
         r = see_0_all_committed(st, s, tmp)
@@ -348,11 +318,9 @@ def reached(st, s, left, tmp):
         if r == 1:
             left = left - 4
     return left
-
-
 def steps(st, s, out, t, a, tmp):
     if a == 0 or a == 1 or a == 5:
-        k0 = ~(gather(ld(out, t), 0xF) << 0 | gather(ld(st, s), 0xF) << 4)
+        k0 = ~(gather(ld(out, t), 0xf) << 0 | gather(ld(st, s), 0xf) << 4)
         p = 4098 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
         if ld(tmp, p + 0) ^ k0:
             r = step_irrevocability_1(st, s, out, t, tmp)
@@ -369,12 +337,8 @@ def steps(st, s, out, t, a, tmp):
             return r
         return 1
     return 1
-
-
 def still(st, s, tmp):
     return 1
-
-
 def all_steps(st, s, out, t, tmp):
     r = step_irrevocability_0(st, s, out, t, tmp)
     if r != 1:
@@ -386,18 +350,13 @@ def all_steps(st, s, out, t, tmp):
     if r != 1:
         return r
     return 1
-
-
 def canonical(st, s, tmp):
     return 0
 
-
 DIGITS = 2048
 
-
 def digit(st, n):
-    return gather(ldu(st, n * STRIDE + 0), 0xFDF) << 0
-
+    return gather(ldu(st, n * STRIDE + 0), 0xfdf) << 0
 
 def brought_back(p, first, end):
     """Replace these bytes by those that follow them."""
@@ -406,7 +365,6 @@ def brought_back(p, first, end):
         stu(p, b, ldu(p, b + end - first))
         b = b + 8
     return 0
-
 
 def renumbered(st, numbers, first, end, tab, size, tmp):
     x = first
@@ -420,7 +378,6 @@ def renumbered(st, numbers, first, end, tab, size, tmp):
         x = x + 1
     return 0
 
-
 def renumber(tab, size, h, old, new):
     """It may come upon a state with the same eight bits that has just got the old number. The two
     then change places, and both are still found: all buckets between them are full."""
@@ -433,7 +390,6 @@ def renumber(tab, size, h, old, new):
             m = m & m - 1
         b = b + 1 if b + 1 < size else 0
     return 0
-
 
 def sort(st, par, first, end, bins, tab, size, tmp):
     """Sort the last states, by way of the room behind them. bins has a 0 for each digit. The size
@@ -472,57 +428,43 @@ def sort(st, par, first, end, bins, tab, size, tmp):
     brought_back(st, first * STRIDE, end * STRIDE)
     return brought_back(par, 4 * first, 4 * end)
 
-
 def in_columns(p, i, j):
     sto(p, j + 0 * GROUP, ld(p, i + 0))
     return 0
-
-
 NARROWED = 0
-
 
 def kept(p, i):
     return 0
-
 
 def pack(p, i, q, j):
     w0 = ld(p, i + 0)
     sto(q, j + 0, w0)
     return 0
 
-
 def unpack(q, j, p, i):
     sto(p, i + 0, (ld(q, j + 0)) & 4095)
     return 0
-
 
 def put(q, j, st, b):
     stu(st, b + 0, ld(q, j + 0))
     return 0
 
-
 def move(q, j, st, b):
     stu(st, b + 0, ld(q, j + 0) | ldu(st, b + 0) & -65536)
     return 0
-
 
 def fetch(st, b, q, j):
     sto(q, j + 0, ldu(st, b + 0) & 65535)
     return 0
 
-
 def agree(st, b, q, j):
     d = 0
     d = d | ldu(st, b + 0) & 65535 ^ ld(q, j + 0)
     return d == 0
-
-
 RANKED = 0
-
 
 def rank(p, i):
     return 0
-
 
 TUNED = 1
 STEPPING = 1
@@ -530,14 +472,11 @@ STILL = 0
 CONSTRAINED = 0
 SYMMETRIC = 0
 
-
 def copy(p, i, q, j):
     return transfer(p, i, q, j, W)
 
-
 def send(p, i, q, j):
     return transfer(p, i, q, j, R)
-
 
 def owner_of(q, j, h, shards, meta, tmp):
     """The shard of a key with this hash: by the hash, unless only some bits decide."""
@@ -549,16 +488,13 @@ def owner_of(q, j, h, shards, meta, tmp):
         h = lshr(mixed(h), 32)
     return (lshr(h, 8) & 16777215) * shards >> 24
 
-
 def home(tmp, k, bits):
     """Say which bits of a word of a key decide."""
     return sto(tmp, HOME + k, bits)
 
-
 def mixed(h):
     h = wmul(h, -6962139563870052059)
     return h ^ lshr(h, 35)
-
 
 def hashed(q, j):
     """The murmur finalizer over all words of a key."""
@@ -568,16 +504,13 @@ def hashed(q, j):
     h = wmul(h ^ lshr(h, 32), -2961627143540010093)
     return h ^ lshr(h, 32)
 
-
 def place(h, size):
     """In which of so many buckets to look first."""
     return lshr(lshr(h, 32) * size, 32)
 
-
 def alike(tab, b, h):
     """A bit for each state of a bucket that may have this hash."""
     return matches(tab, 64 * b, h & 255) & (1 << ld8(tab, 64 * b + 12)) - 1
-
 
 def find(st, par, more, tab, size, rec, k, h):
     """The number of the state with this key and hash; -1 if it is not there."""
@@ -594,7 +527,6 @@ def find(st, par, more, tab, size, rec, k, h):
         b = b + 1 if b + 1 < size else 0
     return -1
 
-
 def enter(tab, size, h, n):
     """Put the number of a state that is not there."""
     b = place(h, size)
@@ -606,14 +538,12 @@ def enter(tab, size, h, n):
     sto32(tab, 16 * b + 4 + i, n)
     return 0
 
-
 def empty(tab, size):
     b = 0
     while b < size:
         st8(tab, 64 * b + 12, 0)
         b = b + 1
     return 0
-
 
 def rehash(st, tab, first, end, shift, size, tmp):
     """Put the states from first to end into the table; their numbers are so much higher."""
@@ -629,7 +559,6 @@ def rehash(st, tab, first, end, shift, size, tmp):
         x = x + 1
     return 0
 
-
 def admitted(meta, inside, tmp):
     """Whether the new state lies within the constraint: 1 or 0; 2 and a status to stop."""
     counted = 1
@@ -644,7 +573,6 @@ def admitted(meta, inside, tmp):
         if inside >= ld(meta, LIMIT):
             return 2 + IS_STATES
     return counted
-
 
 def judged(meta, number, a, tmp):
     """A status: whether the new state, which got this number, breaks an invariant."""
@@ -665,27 +593,21 @@ def judged(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
-
 def hash_record(q, j, tmp):
     return hashed(q, j)
-
 
 def hash_stored(st, n, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
     return hashed(tmp, KEY)
 
-
 def frozen_states(more):
     return ld(more, 0)
-
 
 def stored_as(st, n, rec, k):
     return agree(st, n * STRIDE, rec, k)
 
-
 def store(rec, k, st, n, more, fresh):
     return put(rec, k, st, n * STRIDE)
-
 
 def adopt(p, states, st, tmp):
     """Store so many states, given as words; 0, or why one has no room."""
@@ -700,11 +622,9 @@ def adopt(p, states, st, tmp):
         n = n + 1
     return 0
 
-
 def carry(st, n, to, m, tmp):
     fetch(st, n * STRIDE, tmp, KEY)
     return put(tmp, KEY, to, m * STRIDE)
-
 
 def freeze(st, par, more, end):
     """Freeze the blocks before this state."""
@@ -754,21 +674,17 @@ def freeze(st, par, more, end):
     sto(more, 1, at)
     return 0
 
-
 def block_of(par, n):
     return ldu(par, n >> 6 << 3)
-
 
 def row_of(par, n):
     """The bit at which the row of a state begins."""
     rows = block_of(par, n) + HEAD
     return 64 * rows + (n & 63) * (block_of(par, n + 64) - rows)
 
-
 def cell(more, at, bit):
     """What a row has from this bit on for the column whose two words are here."""
     return scatter(ldu(more, bit >> 3) >> (bit & 7), ld(more, at)) | ld(more, at + 1)
-
 
 def thaw(par, more, first, end, to, to_par):
     """The keys and parents of some frozen states, as they were."""
@@ -787,7 +703,6 @@ def thaw(par, more, first, end, to, to_par):
             n = n + 1
     return 0
 
-
 def frozen_as(par, more, n, rec, k):
     at = block_of(par, n)
     bit = row_of(par, n)
@@ -800,13 +715,11 @@ def frozen_as(par, more, n, rec, k):
         c = c + 1
     return differs == 0
 
-
 def known(st, par, more, n, rec, k):
     """Whether the state with this number has the key of a record."""
     if n >= ld(more, 0):
         return agree(st, n * STRIDE, rec, k)
     return frozen_as(par, more, n, rec, k)
-
 
 def recognise(par, more, cold, rec, first, tmp):
     """Compare the records that TURNS lists with the frozen states that DOUBTFUL names for them;
@@ -826,7 +739,6 @@ def recognise(par, more, cold, rec, first, tmp):
         sto(tmp, DOUBTFUL + x, -1 - same)
         y = y + 1
     return 0
-
 
 def probed(st, act, tab, meta, rec, first, records, more, tmp):
     """For each record, the first state that the table names, or -1; its memory is asked for.
@@ -850,7 +762,6 @@ def probed(st, act, tab, meta, rec, first, records, more, tmp):
         cold = cold + (n & NUMBER < warm)
         x = x + 1
     return cold
-
 
 def doubtful(st, par, act, tab, meta, rec, first, records, more, tmp):
     """List those of the records from a word on that may tell something new; how many. Most are of
@@ -877,7 +788,6 @@ def doubtful(st, par, act, tab, meta, rec, first, records, more, tmp):
         left = left + 1 - (met | (n == -2))
         x = x + 1
     return left
-
 
 def entered(st, par, act, tab, meta, rec, left, more, tmp):
     """Store the new states among the records in TURNS, which then lists only these; how many.
@@ -913,7 +823,6 @@ def entered(st, par, act, tab, meta, rec, left, more, tmp):
     sto(tmp, again + 1, NEVER)
     return count - first
 
-
 def screened(rec, news, meta, tmp):
     """Whether nothing is to be said of the new states whose records DOUBTFUL lists, in the order of
     their actions. In the place of its hash each gets whether it lies within the constraint."""
@@ -933,7 +842,6 @@ def screened(rec, news, meta, tmp):
             return 0
         x = x + 1
     return 1
-
 
 def passed(par, meta, cnt, rec, news, tmp):
     """Count all new states at once, if none of them stops the search; whether that was so."""
@@ -958,7 +866,6 @@ def passed(par, meta, cnt, rec, news, tmp):
     sto(meta, INSIDE, inside)
     return 1
 
-
 def tallied(par, cnt, n, rec, k):
     """Note whether a new state lies within the constraint, as its record says; 1 if it does."""
     w = ld(rec, k + HASH + 1)
@@ -968,7 +875,6 @@ def tallied(par, cnt, n, rec, k):
         sto32(par, n, (w & NUMBER) + (inside - 1 << 31))
     sto(cnt, 2 * NA + (w >> 32), ld(cnt, 2 * NA + (w >> 32)) + inside)
     return inside
-
 
 def one_by_one(par, meta, cnt, rec, news, tmp):
     """Judge and count the new states in turn; a status. After one that stops, none is counted."""
@@ -991,7 +897,6 @@ def one_by_one(par, meta, cnt, rec, news, tmp):
             return status
         x = x + 1
     return IS_EDGE
-
 
 def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
     """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
@@ -1017,7 +922,6 @@ def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
         x = x + 2
     return status
 
-
 def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
     """Insert what another shard has sent."""
     size = ld(meta, SIZE)
@@ -1039,7 +943,6 @@ def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
         first = first + records
     return status
 
-
 def collect(st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Insert what all others have left for this shard in the boxes that they share."""
     shards = ld(meta, SHARDS)
@@ -1051,7 +954,6 @@ def collect(st, par, act, tab, meta, cnt, box, sent, more, tmp):
         status = accept(st, par, act, tab, meta, cnt, box, first, end, more, tmp)
         other = other + 1
     return status
-
 
 def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts, last, meta, tmp):
     """Give a shard those of another's states, from first to end, that belong to it under another
@@ -1079,14 +981,12 @@ def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts,
     sto(meta, INSIDE, inside)
     return 0
 
-
 def group_end(src_par, start, i, end, group):
     """The position after so many more states that lie within the constraint."""
     while CONSTRAINED and group and i < end:
         group = group - (ld32(src_par, start + i) >= 0)
         i = i + 1
     return min(i + group, end)
-
 
 def grouped(src, src_par, meta, i, stop, tmp):
     """Unpack the states at these positions that lie within the constraint; how many."""
@@ -1106,7 +1006,6 @@ def grouped(src, src_par, meta, i, stop, tmp):
         n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
         i = i + 1
     return n
-
 
 def taken(a, n, cnt, tmp):
     """Take an action in all n states; how many steps there are, more than CROWD if too many, or
@@ -1131,18 +1030,15 @@ def taken(a, n, cnt, tmp):
     count_steps(a, x, wmul(enabled, 1), cnt, tmp)
     return x
 
-
 def count_steps(a, x, enabled, cnt, tmp):
     sto(cnt, a, ld(cnt, a) + x)
     sto(cnt, NA + a, ld(cnt, NA + a) + popcount(enabled))
     return sto(tmp, ENABLED, ld(tmp, ENABLED) | enabled)
 
-
 def listed(a, n, cnt, tmp):
     """The same, but the answer is how many of the steps are listed in MOVES."""
     e = taken(a, n, cnt, tmp)
     return e if e < 0 or e > CROWD else moving(e, tmp)
-
 
 def moving(end, tmp):
     """List those of so many steps that change their state, each with that state; how many."""
@@ -1159,22 +1055,18 @@ def moving(end, tmp):
         x = x + 1
     return moves
 
-
 def stopped(meta, status, code, target):
     sto(meta, CODE, code)
     sto(meta, TARGET, target)
     sto(meta, COMING, IS_FAILED if code < 0 else status)
     return 0
 
-
 def presort(moves, tmp):
     """Where there are vectors, they find most representatives here."""
     return 0
 
-
 def represented(t, y, tmp):
     return canonical(tmp, t, tmp)
-
 
 def forgotten(t, a, meta, tmp):
     """Whether a successor lies beyond the constraint, and nothing is to be said of it."""
@@ -1182,7 +1074,6 @@ def forgotten(t, a, meta, tmp):
         return 0
     left = ld(meta, PENDING)
     return left <= 0 or reached(tmp, t, left, tmp) == left
-
 
 def recorded(a, moves, m, tab, meta, tmp):
     """Judge the steps that are listed, and make records of them from number m on; their end.
@@ -1236,7 +1127,6 @@ def recorded(a, moves, m, tab, meta, tmp):
         m = m + 1
     return m
 
-
 def expanded(n, tab, meta, cnt, tmp):
     """Make the records of a group; how many. COMING says what has stopped it."""
     sto(meta, COMING, IS_EDGE)
@@ -1259,7 +1149,6 @@ def expanded(n, tab, meta, cnt, tmp):
                 return stopped(meta, IS_STUCK, r, 0)
         j = j + 1
     return m
-
 
 def ordered(n, left, tmp):
     """List in TURNS the doubtful records of n states, in the order of these."""
@@ -1287,7 +1176,6 @@ def ordered(n, left, tmp):
         x = x + 1
     return 0
 
-
 def routed(box, sent, meta, tmp):
     """Move the records that belong to other shards into their boxes."""
     shards = ld(meta, SHARDS)
@@ -1305,14 +1193,12 @@ def routed(box, sent, meta, tmp):
         x = x + 1
     return sto(meta, FULLEST, fullest)
 
-
 def copy_counts(cnt, first, to):
     a = 0
     while a < 2 * NA:
         sto(cnt, to + a, ld(cnt, first + a))
         a = a + 1
     return 0
-
 
 def onward(meta):
     """Begin the next level, if that is allowed and it is thin; whether that was so."""
@@ -1329,7 +1215,6 @@ def onward(meta):
     sto(meta, END, size)
     sto(meta, NEXT, 0)
     return 1
-
 
 def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
     """Expand states of src until something is to be done in Python; a number of Status. What is
@@ -1370,7 +1255,6 @@ def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
             end = ld(meta, END)
     return status
 
-
 def recount(st, par, meta, cnt, tmp, end):
     """Count the steps from NEXT up to this position again."""
     i = ld(meta, NEXT)
@@ -1382,7 +1266,6 @@ def recount(st, par, meta, cnt, tmp, end):
         i = i + 1
     return 0
 
-
 def mark(st, bits, of, meta, tmp):
     """Set, among so many bits, one for each candidate."""
     n = ld(meta, SETTLED)
@@ -1392,7 +1275,6 @@ def mark(st, bits, of, meta, tmp):
         st8(bits, b >> 3, ld8(bits, b >> 3) | 1 << (b & 7))
         n = n + 1
     return 0
-
 
 def sift(src, src_par, place_of, end, st, par, act, tab, bits, of, meta, cnt, more, tmp):
     """Strike out the candidates that are among so many states. place_of the first one is its place
@@ -1438,7 +1320,6 @@ def sift(src, src_par, place_of, end, st, par, act, tab, bits, of, meta, cnt, mo
             x = x + 1
     return total
 
-
 def settle(st, par, act, meta, cnt, tmp):
     """Judge the candidates that are left; a status. Those that come after one at which it stopped
     are forgotten."""
@@ -1476,7 +1357,6 @@ def settle(st, par, act, meta, cnt, tmp):
     sto(meta, SETTLED, n)
     sto(meta, INSIDE, inside)
     return status
-
 
 def summed(st, first, end, tmp):
     """The sum of the keys of some states."""
