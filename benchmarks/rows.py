@@ -139,7 +139,7 @@ def one_thread(settings: Settings) -> list[Row]:
 
 def two_threads(settings: Settings) -> list[Row]:
     """One and two threads in turns, so that whatever else the machine does meets both."""
-    rows, apart = [], []
+    rows, apart = list[Row](), list[float]()
     for name in ("paxos-4", "paxos-4x4", "two-phase-9", "raft-3x3", "raft-3x4"):
         times = []
         for _ in range(settings.repeats):

@@ -290,6 +290,8 @@ class Native(Search):
         self.budget.note(used)
         if used > SHED_BYTES and self.code.shed():
             self.budget.measure(used)
+        if len(self.shards) > 1 and self.resources.memory_bytes is None:
+            rounds.pace(self.shards, self._round, self.budget.left(used))
         if rounds.fits(self.shards, self.team, self.budget):
             return
         if self.marks is None and any(s.held for s in self.shards):

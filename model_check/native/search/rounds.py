@@ -12,10 +12,27 @@ from .memory import Budget
 from .store import Shard
 from .team import Team
 
-__all__ = ["account", "expand", "fits", "settle", "used"]
+__all__ = ["account", "expand", "fits", "pace", "settle", "used"]
 
 FEW = 500
 """Fewer states are not worth waking other threads for."""
+FULL = 0.99
+MOST_SENT = 1 << 20
+"""Records that a shard sends in one round."""
+
+
+def pace(shards: Sequence[Shard], most: int, spare: int) -> None:
+    """Let the next round end for all at about the same time: each expands the same part of what it
+    has left, so many states at most. Boxes that were full are doubled, if bytes are to spare."""
+    first, rounds = shards[0], max(s.left for s in shards) // most + 1
+    for shard in shards:
+        shard.meta[Meta.BUDGET] = shard.left // rounds + 1
+    box, words = 2 * first.box, 2 * len(first.boxes)
+    full = any(s.meta[Meta.FULLEST] > FULL * s.box for s in shards)
+    if full and box * (len(shards) - 1) <= MOST_SENT and 8 * words < min(spare, used(shards)) / 2:
+        boxes = first.code.memory(words)
+        for shard in shards:
+            shard.share(boxes, box)
 
 
 def expand(shards: Sequence[Shard], team: Team, limit: int | None) -> tuple[Shard, Status] | None:

@@ -551,6 +551,11 @@ class Shard:
         """The frozen states; or where a program that keeps marks puts the keys."""
         return self.freezer.memory if self.marks is None else self.reached
 
+    def share(self, boxes: Any, box: int) -> None:
+        """Use other boxes, of so many records; it may then be :attr:`tight`."""
+        self.boxes, self.box, self.meta[Meta.BOX] = boxes, box, box
+        self._settle_room()
+
     def empty_boxes(self) -> None:
         row = self.meta[Meta.ROW] * (self.shards + APART)
         with self.code.view(self.sent, 8 * row, 8 * self.shards) as view:

@@ -10,7 +10,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.machine.machine import Compiled
-from ballotproof.model_check.native.search import home, levels
+from ballotproof.model_check.native.search import home, levels, rounds, store
 from ballotproof.model_check.native.search.checkpoint import read_header
 
 from ....agree.test_native import agree
@@ -49,6 +49,18 @@ def test_any_bits_will_do(share, parities, threads, monkeypatch):
     assert figures(searched(threads=threads)) == figures(searched(threads=1))
     (broken,) = find("broken.paxos_own_value/3-acceptors-2-ballots")
     agree(broken.model, Limits(), Compiled, None, Resources(threads=2))
+
+
+def test_boxes_grow_between_two_rounds(monkeypatch):
+    sizes, share = [], store.Shard.share
+    monkeypatch.setattr(store.Shard, "share", lambda *x: sizes.append(x[2]) or share(*x))
+    monkeypatch.setattr(store, "STATES", 64)
+    monkeypatch.setattr(rounds, "FULL", 0.02)
+    monkeypatch.setattr(rounds, "used", lambda _: 1 << 23)
+    monkeypatch.setattr(levels, "BOX", 1)
+    monkeypatch.setattr(levels, "SHARED_BUDGET", 200)
+    assert figures(searched(threads=2)) == figures(searched(threads=1))
+    assert sizes
 
 
 def test_all_decide_where_every_step_changes_everything():
