@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from random import Random
 from unittest.mock import patch
 
 from ballotproof.model_check.backends import steps
@@ -17,11 +18,21 @@ from ballotproof.model_check.native.lower import (
     shapes,
     write,
 )
-from ballotproof.model_check.native.program import sowing
-from ballotproof.model_check.native.search import room
+from ballotproof.model_check.native.program import expansion, kernel, sowing
+from ballotproof.model_check.native.search import (
+    ahead,
+    freezer,
+    home,
+    levels,
+    reached,
+    room,
+    rounds,
+    store,
+    thin,
+)
 from ballotproof.model_check.passes import inline
 
-__all__ = ["quickly"]
+__all__ = ["as_if_large", "quickly"]
 
 LINES = (150, 150, 0)
 """By seed: longer functions are written compact. So both ways are met often, and none is dear."""
@@ -54,4 +65,40 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.object(write, "FLAT", 1 + seed % 19))
         if seed % 17 == 3:
             stack.enter_context(patch.object(room, "LONG", 10))
+        yield
+
+
+@contextmanager
+def as_if_large(chance: Random) -> Iterator[None]:
+    """A search of some hundred states is sorted, divided, frozen and widened as one of millions is.
+    Any bits may decide the shard, and tables are so small that they fill to the brim."""
+    pick = chance.choice
+    processors = pick((1, 2, 2, 3))
+
+    def any_bits(keys, changes, shards, first):
+        mask = chance.getrandbits(max(keys, default=0).bit_length())
+        return [0, mask] if shards == 2 else [mask]
+
+    settings = {
+        ahead: {"WIDE": pick((1, 8)), "SORTED": pick((1, 20)), "RENUMBERED": -100},
+        expansion: {"CROWD": pick((1, 64)), "THIN": pick((3, 10, 40))},
+        freezer: {"FROM_BYTES": 0, "FROM_STATES": 0, "AT_ONCE": 64},
+        home: {"SAMPLE": 40, "deciding": pick((home.deciding, any_bits))},
+        kernel: {"MOST_BATCHED": pick((1, 2))},
+        levels: {
+            "STATES_TO_DIVIDE": pick((4, 30, 100)),
+            "FROZEN_ANYWAY": 0,
+            "BUDGET": pick((7, 100)),
+            "SHARED_BUDGET": pick((7, 100)),
+            "BOX": pick((1, 30)),
+            "processors": lambda: processors,
+        },
+        reached: {"WORTH": 0},
+        rounds: {"FEW": 0},
+        store: {"STATES": 8, "SMALL": 0, "GROWTH": store.SLOW_GROWTH},
+        thin: {"DEEP": pick((1, 3))},
+    }
+    with ExitStack() as stack:
+        for module, values in settings.items():
+            stack.enter_context(patch.multiple(module, **values))
         yield

@@ -6,6 +6,7 @@ engine searches it, run by CPython or, now and then, by the machine, with every 
 tested; and of some it is asked by formulas after how many steps claims fall. It prints the count;
 a disagreement or a refusal is printed with its seed, and the comparison goes on. The exit code is 1
 if there was one. With ``--resume FILE`` it notes how far it is, and goes on from there.
+One in five is also searched as if it were :mod:`.large`; with ``--large`` every one.
 With ``--expanded`` the specifications are those of :mod:`.random_expanded`.
 """
 
@@ -25,6 +26,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
+from random import Random
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
@@ -33,7 +35,7 @@ from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
-from . import random_expanded
+from . import large, random_expanded
 from .formulas import by_formulas
 from .random_specs import from_seed
 from .settings import quickly
@@ -49,6 +51,7 @@ BY_MACHINE = 47
 """Every so many-th program is run by the machine."""
 BY_FORMULAS = 13
 """Every so many-th specification is asked about by formulas."""
+AS_IF_LARGE = 0.2
 FOR_A_PROCESS = 1_000
 LONGEST_S = 60
 """Processor time after which one specification is given up, and counted as that."""
@@ -64,7 +67,13 @@ class Compared:
 
 
 def compare(
-    seed: int, *, states: int = 100, python: int = 0, formulas: bool = False, expanded: bool = False
+    seed: int,
+    *,
+    states: int = 100,
+    python: int = 0,
+    formulas: bool = False,
+    expanded: bool = False,
+    as_if_large: bool = False,
 ) -> Compared:
     """Compare the engines on one specification.
 
@@ -88,6 +97,8 @@ def compare(
             if formulas:
                 made.lengths = by_formulas(spec, model, system, also_native=seed % 11 == 0)
             agree(model, Limits(states=states), code, None if seed % 2 else (), system=system)
+            if as_if_large:
+                large.agree(system, seed, 4 * states, code)
         except Unsupported as reason:
             raise Unsupported(f"seed {seed}: {reason}") from None
         except Exception as error:
@@ -116,12 +127,17 @@ def _in_time(seed: int) -> Iterator[None]:
         signal.signal(signal.SIGVTALRM, before)
 
 
-def _outcome(seed: int, states: int, expanded: bool) -> tuple[str, str]:
+def _outcome(seed: int, states: int, expanded: bool, share: float) -> tuple[str, str]:
     """How the comparison has ended, and what there is to say."""
     try:
         with _in_time(seed):
             compare(
-                seed, states=states, python=20, formulas=seed % BY_FORMULAS == 0, expanded=expanded
+                seed,
+                states=states,
+                python=20,
+                formulas=seed % BY_FORMULAS == 0,
+                expanded=expanded,
+                as_if_large=Random(f"large {seed}").random() < share,
             )
     except (AssertionError, Unsupported, _GivenUp) as error:
         ends = {Unsupported: "refused", _GivenUp: "given up"}
@@ -129,9 +145,11 @@ def _outcome(seed: int, states: int, expanded: bool) -> tuple[str, str]:
     return "agree", ""
 
 
-def _outcomes(seeds: range, states: int, jobs: int, expanded: bool) -> Iterator[tuple[str, str]]:
+def _outcomes(
+    seeds: range, states: int, jobs: int, expanded: bool, share: float
+) -> Iterator[tuple[str, str]]:
     """In the order of the seeds. Processes are replaced now and then: they keep machine code."""
-    one = partial(_outcome, states=states, expanded=expanded)
+    one = partial(_outcome, states=states, expanded=expanded, share=share)
     if jobs == 1:
         yield from map(one, seeds)
         return
@@ -148,6 +166,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--resume", type=Path, help="the file that says how far it is")
     parser.add_argument("--jobs", type=int, nargs="?", default=1, const=os.cpu_count())
     parser.add_argument("--expanded", action="store_true", help="with recursion, subsets, ...")
+    parser.add_argument("--large", action="store_true", help="all by the ways of large searches")
     start_s = time.monotonic()
     given = parser.parse_args(arguments)
     ends = Counter(start=given.start)
@@ -157,8 +176,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
             ends = noted
     seeds = range(given.start + ends["done"], given.start + given.count)
     print(f"seeds from {seeds.start} to {seeds.stop - 1}", flush=True)
-    command = parser.prog + " --expanded" * given.expanded
-    outcomes = _outcomes(seeds, given.states, given.jobs, given.expanded)
+    command = parser.prog + " --expanded" * given.expanded + " --large" * given.large
+    share = 1.0 if given.large else AS_IF_LARGE
+    outcomes = _outcomes(seeds, given.states, given.jobs, given.expanded, share)
     for seed, (end, message) in zip(seeds, outcomes, strict=True):
         ends[end] += 1
         if message:

@@ -1,0 +1,78 @@
+"""A small search that takes the ways of a large one, against the interpreter.
+
+A seed draws the thresholds, the threads, symmetry, and whether the search is put down and resumed.
+It is cut off by depth, since near a limit on states the shards take turns. Counts would not show a
+wrong parent, so the paths to some of the last states are taken again.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from random import Random
+from tempfile import TemporaryDirectory
+from unittest.mock import patch
+
+from ballotproof.model_check.explore.breadth_first import breadth_first
+from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.explore.search import Limits, Why, path_of
+from ballotproof.model_check.native.search import search
+from ballotproof.model_check.native.search.levels import Native
+
+from .settings import as_if_large
+from .test_native import counted, outcome, shortest
+
+__all__ = ["agree"]
+
+
+class Audited(Native):
+    def finish(self):
+        if not self.resources.checkpoint and self.starts and not self.shards[0].marks:
+            for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
+                for i in range(0, end - start, (end - start) // 3 + 1):
+                    place = i * len(self.shards) + shard.number
+                    path_of(self.system, self.stored.behaviour_to(len(self.starts) - 2, place))
+        super().finish()
+
+
+def agree(system, seed, states, code):
+    """**Errors** AssertionError where the engines differ; Unsupported."""
+    chance = Random(seed)
+    selected = chance.choice(((), (), None))
+    symmetry = system.symmetry() if chance.random() < 0.25 else None
+    symmetry = symmetry if symmetry and 1 < symmetry.order <= 24 else None
+
+    def interpreted(limits):
+        orbit = symmetry and symmetry.orbit
+        return outcome(lambda: breadth_first(system, Claims(system, selected), limits, orbit=orbit))
+
+    def natively(limits, **given):
+        resources = Resources(threads=chance.choice((None, None, 1, 2, 3)), **given)
+        given = {"code": code, "symmetry": symmetry, "resources": resources}
+        return outcome(lambda: search.native(system, Claims(system, selected), limits, **given))
+
+    limits, theirs = Limits(), interpreted(Limits(states=states))
+    if not isinstance(theirs, str) and theirs.stopped:
+        theirs = interpreted(limits := Limits(depth=max(1, theirs.depth - 1)))
+    if isinstance(theirs, str) or theirs.depth < 3:
+        return
+    with as_if_large(chance), patch.object(search, "Native", Audited), TemporaryDirectory() as at:
+        if chance.random() < 0.3:
+            early = replace(limits, states=chance.randint(theirs.initial, theirs.states))
+            mine = natively(early, checkpoint=Path(at))
+            if not isinstance(mine, str) and mine.stopped is Why.STATES:
+                mine = natively(limits, checkpoint=Path(at), resume=bool(mine.checkpoint))
+        else:
+            mine = natively(limits, fingerprint=seed if chance.random() < 0.1 else None)
+    if isinstance(mine, str):  # within the last level, either may come first
+        assert not theirs.complete
+    elif theirs.complete:
+        assert mine.complete
+        assert counted(mine) == counted(theirs)
+    elif theirs.halted:
+        assert shortest(mine) == shortest(theirs)
+    elif mine.halted:
+        assert shortest(mine) >= theirs.depth
+    else:
+        assert (mine.stopped, mine.levels) == (Why.DEPTH, theirs.levels)
