@@ -6,7 +6,6 @@ This is what the command line calls, and what a test of a user's own protocol ca
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import replace
@@ -63,9 +62,8 @@ WORTH_WALKING = 500_000
 WORTH_SIFTING = 10_000
 """From so many steps on, machine code that has made a search judges the long run too."""
 
-COUNTED = 2_000_000
-"""Unless told otherwise, so many states are counted exactly; a larger model is explored by orbits.
-Below that, symmetry saves hardly more than it takes to compile."""
+MOST_EXCHANGED = 200
+"""With more elements of a sort, the default engine keeps to states: sorting them costs too much."""
 
 
 class Order(Enum):
@@ -238,23 +236,21 @@ def check(
             wanted = model.expect if isinstance(model.expect, ExpectHolds) else ExpectHolds()
             exact = (wanted.states, wanted.depth, rest.states) != (None, None, None)
             if exact or model.symmetry is not None or long_run:
-                return compiled(rest, symmetry)
-            orbits, start_s = symmetry_of(system), time.monotonic()
-            found = compiled(replace(rest, states=COUNTED) if orbits.order > 1 else rest, None)
-            if found.stopped is not Why.STATES:
-                return found
-            del found  # with its states
-            used_s = time.monotonic() - start_s
-            if rest.seconds is not None:
-                rest = replace(rest, seconds=max(0.0, rest.seconds - used_s))
-            try:
-                found = compiled(rest, orbits)
-                examination.permutations = orbits.order
-            except Unsupported:
-                found = compiled(rest, None)
-            return replace(found, seconds=found.seconds + used_s)
+                return compiled(symmetry, rest, report)
+            from .explore.outgrowing import by_states_or_orbits  # noqa: PLC0415  # if taken over
 
-        def compiled(rest: Limits, symmetry: Symmetry | None) -> Exploration:
+            orbits = symmetry_of(system)
+            found, reduced = by_states_or_orbits(
+                partial(compiled, None),
+                partial(compiled, orbits),
+                lambda: orbits.most_elements <= MOST_EXCHANGED and orbits.order > 1,
+                rest,
+                report,
+            )
+            examination.permutations = orbits.order if reduced else None
+            return found
+
+        def compiled(symmetry: Symmetry | None, rest: Limits, report: Report | None) -> Exploration:
             return natively(
                 system,
                 claims.anew(),
@@ -286,6 +282,8 @@ def check(
             examination.engines = "interpret, then native"
         elif outcome.refused is not None:
             examination.note = f"native cannot run it: {outcome.refused}"
+        if symmetry is None and not outcome.taken_over:  # the interpreter has counted states
+            examination.permutations = None
         return outcome.result
 
     examination = Examination(model, engine, order.value)

@@ -6,6 +6,7 @@ evidence and its behaviour.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -145,7 +146,9 @@ class Examination:
         """How the search makes do with fewer states."""
         if self.permutations is None:
             return ""
-        return f", one state of each orbit of {self.permutations:,} permutations"
+        digits = int(math.log10(self.permutations))
+        many = f"{self.permutations:,}" if digits < 24 else f"over 10^{digits}"
+        return f", one state of each orbit of {many} permutations"
 
     def violation(self, system: System, finding: Finding) -> Violation:
         behaviour = None

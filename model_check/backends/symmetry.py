@@ -104,6 +104,11 @@ class Symmetry:
         """The identity first, then every other permutation."""
         return tuple(self.permutations(self._free))
 
+    @property
+    def most_elements(self) -> int:
+        """The size of the largest sort whose elements have no order."""
+        return max(map(self._codec.size, self._free), default=0)
+
     @cached_property
     def order(self) -> int:
         """How many permutations :attr:`factors` stand for."""
@@ -118,7 +123,10 @@ class Symmetry:
         rest = [s for s in self._free if len(blocks[s]) > 1]
         made = [_exchanges(s, blocks[s]) for s in whole]
         apart = [_exchanges(s, blocks[s]) for s in rest]
-        if math.prod(math.factorial(self._codec.size(s)) for s in rest) <= LARGEST_LISTED:
+        listed = math.prod(math.factorial(self._codec.size(s)) for s in rest)
+        # Any further permutation takes a block to another one of its size.
+        alike = any(len(set(map(len, blocks[s]))) < len(blocks[s]) for s in rest)
+        if alike and listed <= LARGEST_LISTED:
             members = tuple(self.permutations(rest))
             if len(members) > math.prod(f.order for f in apart):
                 apart = [Factor(tuple(rest), len(members), members=members)]

@@ -10,13 +10,19 @@ without, so that all states are seen. None may be refused. ``make test`` searche
 
 from __future__ import annotations
 
+from itertools import cycle
 from pathlib import Path
 
 import pytest
 
+from ballotproof.model_check.backends.interpret import Interpreter
+from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import lower, write
+from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
+from . import large
 from .soak import compare, main
 
 SPECIFICATIONS = 2_000
@@ -29,6 +35,16 @@ FIRST = 20_000
 def test_random_specifications_agree(first: int) -> None:
     for seed in range(first, first + CHUNK):
         compare(seed)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("module", ["paxos.single_decree", "commit.two_phase", "raft.election"])
+def test_shipped_models_as_if_they_were_large(module: str) -> None:
+    """Random specifications seldom have levels that leave the table, as Paxos does."""
+    models = [f.model for f in shipped() if f.module == module and not f.model.slow]
+    for seed, model in zip(range(15), cycle(models)):
+        print("seed", seed)
+        large.agree(Interpreter(read(model.protocol, model), model), seed, 600, Interpreted)
 
 
 def test_the_soak_counts_and_goes_on(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -29,8 +29,8 @@ from .store import Shard
 
 __all__ = ["Archive", "Header", "Piece", "has_checkpoint", "read_header"]
 
-VERSION = 3
-"""Version 2 has no ``home``, and is read too."""
+VERSION = 4
+"""Version 2 has no ``home``, and 3 no parity in it. Both are read too."""
 HEADER = "search.json"
 CHUNK = 1 << 24
 
@@ -122,7 +122,7 @@ def read_header(folder: Path) -> Header:
         header = msgspec.json.decode(signed.header, type=Header)
     except msgspec.MsgspecError:
         raise damaged(folder / HEADER) from None
-    if header.version not in (2, VERSION):
+    if header.version not in (2, 3, VERSION):
         raise CheckpointError(
             f"{folder}: the checkpoint is of version {header.version}, and this is a program for "
             f"version {VERSION}; start the search anew in another directory"

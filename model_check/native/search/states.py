@@ -118,9 +118,9 @@ class States:
             return state == stored
         from ..lower.canonical import is_exact  # noqa: PLC0415  # only for a counterexample
 
-        if is_exact(self._symmetry):
-            return self._key(state) == self._key(stored)
-        return self._symmetry.alike(state, stored)
+        if self._key(state) == self._key(stored):
+            return True
+        return not is_exact(self._symmetry) and self._symmetry.alike(state, stored)
 
     def behaviour_to(self, level: int, place: int) -> list[State]:
         """The states of a behaviour that ends in a state of the orbit that is stored so."""

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check import check as checking
-from ballotproof.model_check.explore import takeover
+from ballotproof.model_check.explore import outgrowing, takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
@@ -17,7 +17,17 @@ from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
 from ballotproof.model_check.native.program import source, sowing
 from ballotproof.model_check.native.search import judge, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
-from ballotproof.spec.lang import Holds, Map, Protocol, action, fill, invariant, reachable, require
+from ballotproof.spec.lang import (
+    Const,
+    Holds,
+    Map,
+    Protocol,
+    action,
+    fill,
+    invariant,
+    reachable,
+    require,
+)
 
 from ....agree.assorted import MODELS, Node, model
 from ....agree.random_specs import from_seed
@@ -62,6 +72,31 @@ class Pointers(Protocol):
     @reachable
     def alone(self) -> bool:
         return any(self.to[a] == a for a in Node)
+
+
+class Flags(Protocol):
+    up: Map[Node, bool]
+
+    def init(self) -> None:
+        self.up = fill(Node, False)
+
+    @action
+    def hoist(self, a: Node) -> None:
+        self.up[a] = True
+
+    @invariant
+    def some_down(self) -> bool:
+        return not all(self.up[a] for a in Node)
+
+
+class Led(Flags):
+    leader = Const[Node]()
+
+
+def test_a_leader_is_no_reason_to_try_all_permutations(monkeypatch):
+    symmetry = interpreter(model(Led, {Node: 8}, constants={"leader": 1})).symmetry()
+    monkeypatch.setattr(symmetry, "permutations", None)
+    assert symmetry.order == 5_040
 
 
 def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
@@ -127,11 +162,23 @@ def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
     monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
     three = model(Pointers, {Node: 3}, properties=["few"])
     states = checking.check(three).states
-    monkeypatch.setattr(checking, "COUNTED", states - 1)
+    monkeypatch.setattr(outgrowing, "COUNTED", states - 1)
     assert checking.check(replace(three, expect=Holds(states=states))).states == states
     evidence = checking.check(three).evidence
     assert (evidence.states, evidence.permutations) == (7, 6)
     assert "one state of each orbit" in evidence.search
+    monkeypatch.setattr(checking, "MOST_EXCHANGED", 2)
+    assert checking.check(three).states == states
+
+
+def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
+    """With 70 elements that took seconds for each step of a counterexample."""
+    monkeypatch.setattr(canonical, "MOST_TIED", 1)
+    system = interpreter(model(Flags, {Node: 4}))
+    symmetry = system.symmetry()
+    monkeypatch.setattr(symmetry, "alike", lambda *_: False)
+    (finding,) = native(system, Claims(system), code=Interpreted, symmetry=symmetry).findings
+    assert len(finding.path.steps) == 4
 
 
 @pytest.mark.slow

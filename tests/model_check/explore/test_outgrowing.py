@@ -1,0 +1,40 @@
+"""Whether states or orbits are counted, with searches whose answers are given."""
+
+import pytest
+
+from ballotproof.model_check.explore.outgrowing import COUNTED, by_states_or_orbits
+from ballotproof.model_check.explore.search import Exploration, Limits, Stopped, Why
+
+
+def giving(**figures):
+    def explore(limits, report):
+        assert limits.states is None
+        found = Exploration(**figures)
+        try:
+            report(found)
+        except Stopped as stop:
+            found.stopped = stop.why
+        return found
+
+    return explore
+
+
+def explored(first, second, symmetric):
+    found, orbits = by_states_or_orbits(first, second, symmetric, Limits(), lambda _: None)
+    return found.states, found.stopped, found.findings, orbits
+
+
+def test_the_symmetry_of_a_smaller_model_is_not_worked_out():
+    assert explored(giving(states=COUNTED), None, None) == (COUNTED, None, [], False)
+
+
+def test_without_symmetry_the_search_goes_on():
+    assert explored(giving(states=COUNTED + 1), None, lambda: False)[1:] == (None, [], False)
+
+
+@pytest.mark.parametrize("why", [Why.TIME, Why.INTERRUPTED])
+def test_a_counterexample_outlives_a_new_start_that_is_cut_short(why):
+    first = giving(states=COUNTED + 1, findings=["broken"])
+    assert explored(first, giving(stopped=why), lambda: True)[1:] == (why, ["broken"], False)
+    again = giving(states=9, stopped=why, findings=["broken"])
+    assert explored(first, again, lambda: True) == (9, why, ["broken"], True)
