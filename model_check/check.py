@@ -131,8 +131,8 @@ def check(
     """Explore every state of a model, within the limits, and judge all that is claimed of it.
 
     ``cache`` says whether machine code is kept between runs, ``checked`` whether it tests every
-    index and bound; ``resources`` are for the engine native. With ``coverage``, lines that are
-    never reached are among the warnings.
+    index and bound; ``resources`` are for the engine native, and make AUTO choose it. With
+    ``coverage``, lines that are never reached are among the warnings.
 
     **Errors** SpecError when the specification cannot be read, or makes a mistake at run time.
     """
@@ -146,6 +146,8 @@ def check(
     if model.symmetry and order is not Order.BREADTH_FIRST:
         raise UsageError("symmetry is for breadth-first search; leave out --search dfs")
 
+    if engine is Engine.AUTO and resources.need_machine_code:
+        engine = Engine.NATIVE
     if engine is Engine.NATIVE and order is not Order.BREADTH_FIRST:
         raise UsageError("the engine native searches breadth first; leave out --search dfs")
     long_run = claims_of_long_run(model)
@@ -154,8 +156,8 @@ def check(
 
     if replace(resources, forget_outside=False) != NO_RESOURCES and engine is not Engine.NATIVE:
         raise UsageError(
-            "--threads, --memory, --disk, --checkpoint, --cluster and --fingerprint are for the "
-            "engine native; add --engine native"
+            "--threads, --memory, --disk, --checkpoint, --every, --cluster and --fingerprint are "
+            "for the engine native; add --engine native"
         )
     if checked and engine is not Engine.NATIVE:
         raise UsageError("--checked is for the engine native; add --engine native")
@@ -177,15 +179,24 @@ def check(
         report = examination.watched(system, report)
         found = visit(system, claims)
         if claims.liveness and found.complete and (keep_going or not found.findings):
-            return in_the_long_run(system, claims, found)
+            found = in_the_long_run(system, claims, found)
+        if resources.checkpoint and found.checkpoint and found.stopped in (None, Why.CONSTRAINT):
+            from .native.search.checkpoint import discard  # noqa: PLC0415  # loaded by the search
+
+            discard(resources.checkpoint)
+            found.checkpoint = None
         return found
 
     def in_the_long_run(system: System, claims: Claims, found: Exploration) -> Exploration:
         from .explore.fairness import demands_of  # noqa: PLC0415  # for the long run
         from .explore.liveness import judge_long_run  # noqa: PLC0415  # for the long run
 
-        demands = demands_of(model)
-        judge = partial(judge_long_run, system, claims, keep_going=keep_going, report=report)
+        demands, watch = demands_of(model), report
+        if found.sifter:
+            from .native.search.memory import watching_long_run  # noqa: PLC0415  # loaded by then
+
+            watch = watching_long_run(resources.memory_bytes, report)
+        judge = partial(judge_long_run, system, claims, keep_going=keep_going, report=watch)
         if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(model):
             judged = replace(found, findings=list(found.findings))
             try:
@@ -195,9 +206,10 @@ def check(
             else:
                 return judged
         if found.sifter or engine is Engine.NATIVE:
-            again = states_again(system, found, limits)
+            again = states_again(system, found, limits, watch)
+            found.memory_bytes = max(found.memory_bytes, again.memory_bytes)
             if again.stopped is not None:  # of some of the states, nothing can be said
-                return replace(found, stopped=again.stopped)
+                return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
             found.expanded = again.expanded
         judge(found, demands, limits)
         return found
@@ -327,10 +339,12 @@ def refuse_fingerprints(resources: Resources, long_run: Sequence[str]) -> None:
         )
 
 
-def states_again(system: System, found: Exploration, limits: Limits) -> Exploration:
+def states_again(
+    system: System, found: Exploration, limits: Limits, report: Report | None
+) -> Exploration:
     """All states, for the long run, from the interpreter: machine code keeps them in a form of its
     own, and a sample in this one. **Errors** InternalError when there are more, or less."""
-    again = breadth_first(system, Claims(system, ()), limits)
+    again = breadth_first(system, Claims(system, ()), limits, report=report)
     if again.stopped is None and again.states != found.states:
         raise InternalError(
             f"engines disagree: {found.states:,} states in machine code, and {again.states:,} in "

@@ -48,6 +48,7 @@ class Options:
     cluster: str | None = None
     workers: int | None = None
     resume: bool = False
+    begun_in: str | None = None  # the working directory of a search with a checkpoint
     fingerprint: bool = False
     forget_outside: bool = False
     hash_only: int | None = None

@@ -35,7 +35,7 @@ from ..answers.words import count
 from ..check import Order, Walks, by_orbits, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
-from ..frontend.discover import SPEC, Found, find, shipped
+from ..frontend.discover import SPEC, Found, find, is_shipped, shipped
 from ..frontend.overrides import Overrides, apply
 from .common import describe, limits, say, walks_of
 from .options import Options
@@ -145,6 +145,8 @@ def fingerprint_seed(options: Options) -> int | None:
 # -------------------------------------------------------------------------- check and simulate
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
+    if options.checkpoint is not None and options.begun_in is None:
+        options = replace(options, begun_in=os.getcwd())
     return searching(options).run()
 
 
@@ -198,6 +200,28 @@ def run_resume(folder: str, given: Options) -> int:
         diagram=given.diagram,
     )
     return run_check(options)
+
+
+def located(options: Options) -> Options:
+    """A search that is taken up finds its files from here, or else from where it was begun.
+    **Errors** UsageError."""
+
+    def place(target: str) -> str:
+        file = "".join(target.rpartition(".py")[:2])
+        if Path(file or target).exists() or (not file and is_shipped(target)):
+            return target
+        if options.begun_in is not None and Path(options.begun_in, file or target).exists():
+            return os.path.join(options.begun_in, target)
+        if not file:
+            return target
+        raise UsageError(
+            f"{options.checkpoint} is a search of {file}, and there is no such file; "
+            "put it back, or resume from the directory where that path leads to it"
+        )
+
+    if not options.resume:
+        return options
+    return replace(options, targets=tuple(map(place, options.targets)))
 
 
 def left_of(most: int | None, states: int) -> int | None:
@@ -279,7 +303,7 @@ class Run:
 
     def run(self) -> int:
         try:
-            found, left_out = selected(self.options)
+            found, left_out = selected(located(self.options))
             for option in ("itf", "html", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)

@@ -89,7 +89,7 @@ from .shell import EXIT_CODES, main
 @click.option(
     "--fingerprint",
     is_flag=True,
-    help="With --engine native: keep 128 bits of a hash of each state in the place of longer "
+    help="Keep 128 bits of a hash of each state in the place of longer "
     "states. The verdict says how probable it is at most that one was omitted.",
 )
 @click.option(
@@ -131,6 +131,9 @@ def check(**given: Any) -> int:
 
     Without a TARGET: all shipped models that are quick. A model that says what it is expected to
     yield, known bugs among them, must yield exactly that.
+
+    --threads, --memory, --disk, --checkpoint, --fingerprint and --hash-only imply --engine native
+    for specifications in Python.
 
     \b
     Examples:
@@ -320,11 +323,11 @@ def resume(folder: str, **given: Any) -> int:
     It ends with the figures of one that was never put down, whatever ended it, and whatever the
     number of threads. Limits are those of before, unless others are given. One of states counts all
     states, and ends with the search that it has ended; one of time counts the time of this run. The
-    directory is emptied when there is nothing left to search.
+    directory is emptied when there is nothing left to search or to judge.
 
     \b
     Examples:
-      ballotproof check single_decree --size Ballot=4 --engine native --checkpoint run --time 1m
+      ballotproof check single_decree --size Ballot=4 --checkpoint run --time 1m
       ballotproof resume run
       ballotproof resume run --threads 2 --time 1h
     """

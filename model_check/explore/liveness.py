@@ -73,7 +73,7 @@ def judge_long_run(
         if found.outside and not found.findings:
             found.stopped = Why.CONSTRAINT
     except Stopped as stop:
-        found.stopped = stop.why
+        found.stopped, found.stopped_by = stop.why, stop.by
     except KeyboardInterrupt:
         found.stopped = Why.INTERRUPTED
     except MemoryError:
@@ -105,7 +105,7 @@ class _Judge:
         self.demands = demands
         self.states: Sequence[State] = found.expanded
         self.unspoken: list[str] = []
-        self._limit_s = limits.seconds
+        self._limit_s = None if limits.seconds is None else limits.seconds + found.earlier_s
         self._report = report
         self._start_s = time.monotonic() - found.seconds
         self._graph: Graph | None = None

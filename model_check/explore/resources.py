@@ -45,6 +45,12 @@ class Resources:
     forget_outside: bool = False
     options: dict[str, Any] = field(default_factory=dict, compare=False)
 
+    @property
+    def need_machine_code(self) -> bool:
+        """Whether something is asked of this machine that only the engine native can give."""
+        asked = self.threads, self.memory_bytes, self.disk, self.checkpoint, self.fingerprint
+        return any(x is not None for x in asked)
+
 
 NO_RESOURCES = Resources()
 

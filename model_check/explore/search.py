@@ -147,6 +147,7 @@ class Exploration:
     again by its number alone. ``waiting`` says for what, while nothing is explored; ``growing`` in
     lines, what seems to have no bound (:mod:`.growth`). ``sifter`` is left by a search that has
     only a sample in ``expanded``: given this and the names of claims, it helps with the long run.
+    ``earlier_s`` is the part of ``seconds`` that was spent before a checkpoint was taken up.
     """
 
     states: int = 0
@@ -177,6 +178,7 @@ class Exploration:
     waiting: str = ""
     growing: tuple[str, ...] = ()
     sifter: Callable[[Exploration, Sequence[str]], Sift] | None = None
+    earlier_s: float = 0.0
 
     @property
     def complete(self) -> bool:

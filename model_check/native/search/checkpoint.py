@@ -27,7 +27,7 @@ from ....spec.lang.errors import CheckpointError, UsageError
 from ..machine.machine import Code
 from .store import Shard
 
-__all__ = ["Archive", "Header", "Piece", "has_checkpoint", "read_header"]
+__all__ = ["Archive", "Header", "Piece", "discard", "has_checkpoint", "read_header"]
 
 VERSION = 4
 """Version 2 has no ``home``, and 3 no parity in it. Both are read too."""
@@ -111,7 +111,7 @@ def read_header(folder: Path) -> Header:
         text = (folder / HEADER).read_bytes()
     except FileNotFoundError:
         raise UsageError(
-            f"{folder} holds no checkpoint; `check --engine native --checkpoint DIR` writes one"
+            f"{folder} holds no checkpoint; `check --checkpoint DIR` writes one"
         ) from None
     except OSError as error:
         raise UsageError(f"{folder}: {error.strerror}") from None
@@ -155,7 +155,7 @@ class Archive:
         """A new generation, with no state in it."""
         self.close()
         self.folder.mkdir(parents=True, exist_ok=True)
-        taken = [int(path.name.split("-")[0]) for path in self._left_behind()]
+        taken = [int(path.name.split("-")[0]) for path in _left_behind(self.folder)]
         self.generation = max([0, self.generation, *taken]) + 1
         self.pieces = [[] for _ in range(shards)]
         self.files = [self._open(i, "x+b") for i in range(shards)]
@@ -293,18 +293,15 @@ class Archive:
             _write(file, memoryview(msgspec.json.encode(signed)))
             os.fsync(file.fileno())
         os.replace(beside, self.folder / HEADER)
-        self._sync_folder()
+        _sync_folder(self.folder)
         needed = {p for i in range(len(header.shards)) for p in self._paths(i)}
         needed |= {self._tail(i, self.serial) for i in range(len(header.shards))}
-        self._remove(needed)
+        _remove(self.folder, needed)
 
     def finish(self) -> None:
         """The search is over: there is nothing to take up."""
         self.close()
-        (self.folder / HEADER).unlink(missing_ok=True)
-        self._sync_folder()
-        self._remove(set())
-        (self.folder / f"{HEADER}.new").unlink(missing_ok=True)
+        discard(self.folder)
 
     def close(self) -> None:
         for pair in self.files:
@@ -316,32 +313,9 @@ class Archive:
 
     def _leave(self) -> None:
         """Remove the files, and the directory that was made for them."""
-        self._remove(set())
+        _remove(self.folder, set())
         with suppress(OSError):
             self.folder.rmdir()
-
-    def _remove(self, needed: set[Path]) -> None:
-        for path in self._left_behind():
-            if path not in needed:
-                path.unlink(missing_ok=True)
-
-    def _left_behind(self) -> list[Path]:
-        """The files of all generations: a process that is killed while it removes them may have
-        left any."""
-        return [
-            path
-            for ending in ("keys", "parents", "tail")
-            for path in self.folder.glob(f"*-*.{ending}")
-        ]
-
-    def _sync_folder(self) -> None:
-        if os.name != "posix":
-            return
-        handle = os.open(self.folder, os.O_RDONLY)
-        try:
-            os.fsync(handle)
-        finally:
-            os.close(handle)
 
     # ---------------------------------------------------------------------------- reading
     def load(self, header: Header, shards: Sequence[Shard], *, into_memory: bool) -> None:
@@ -388,6 +362,36 @@ class Archive:
             shard.level(header.starts[-2][shard.number], fresh, kept.next)
             with self.code.view(shard.acts, 0, at - fresh) as view:
                 view[:] = actions
+
+
+def discard(folder: Path) -> None:
+    """Remove a checkpoint, its header first."""
+    (folder / HEADER).unlink(missing_ok=True)
+    _sync_folder(folder)
+    _remove(folder, set())
+    (folder / f"{HEADER}.new").unlink(missing_ok=True)
+
+
+def _remove(folder: Path, needed: set[Path]) -> None:
+    for path in _left_behind(folder):
+        if path not in needed:
+            path.unlink(missing_ok=True)
+
+
+def _left_behind(folder: Path) -> list[Path]:
+    """The files of all generations: a process that is killed while it removes them may have
+    left any."""
+    return [path for ending in ("keys", "parents", "tail") for path in folder.glob(f"*-*.{ending}")]
+
+
+def _sync_folder(folder: Path) -> None:
+    if os.name != "posix":
+        return
+    handle = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(handle)
+    finally:
+        os.close(handle)
 
 
 def _write(file: Any, data: memoryview) -> None:

@@ -135,6 +135,10 @@ class Native(Search):
                     self._begin_level()
                 while self._level():
                     self._begin_level()
+                if self.archive is not None and self.claims.liveness:  # which is yet to be judged
+                    self.sitting.mark()
+                    self._put_down()
+                    self.beat()
             except (Stopped, KeyboardInterrupt) as stop:
                 if self.archive is not None and self.sitting.place and not _disk_full(stop):
                     self._put_down()
@@ -424,7 +428,8 @@ class Native(Search):
                 seed=self.resources.fingerprint,
                 kept=sum(s.count for s in self.shards),
             )
-        if self.archive is not None and result.stopped is None:
+        over = result.halted or not self.claims.liveness
+        if self.archive is not None and result.stopped is None and over:
             result.checkpoint = None
             self.archive.finish()
         result.expanded = self._some

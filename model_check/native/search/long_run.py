@@ -21,6 +21,7 @@ from ..lower.bounds import Bounds
 from ..machine.machine import Code
 from ..program.cycles import ROWS, Node, Tally
 from ..program.long_run import LongRunProgram
+from .memory import claim_for_long_run
 from .room import TooNarrow, columns_of
 
 __all__ = ["Sifter"]
@@ -41,19 +42,23 @@ class Sifter:
         found: Exploration,
         names: Sequence[str],
         code: Callable[[str], Code],
+        memory_bytes: int | None = None,
     ) -> None:
+        self._memory_bytes = memory_bytes
         self._system, self._bounds, self._found = system, bounds, found
         self._names, self._demands, self._code = names, demands_of(system.model), code
         self._graph: _Graph | None = None
 
     def __call__(self, claim: LongRun, look: Look) -> Suspects:
-        """**Errors** Unsupported, MemoryError, and what ``look`` raises."""
+        """**Errors** Unsupported, Stopped, MemoryError, and what ``look`` raises."""
         while True:
             try:
                 if self._graph is None:
                     program = LongRunProgram(self._system, self._bounds, self._names, self._demands)
                     self._graph = _Graph(self._system, program, self._code(program.text), look)
-                    self._graph.build(self._found.states, self._found.transitions, self._demands)
+                    size = self._found.states, self._found.transitions
+                    claim_for_long_run(self._graph.needed_bytes(*size), self._memory_bytes)
+                    self._graph.build(*size, self._demands)
                 return self._graph.suspects(claim)
             except TooNarrow as narrow:
                 self._graph = None
@@ -71,8 +76,8 @@ class _Graph:
         self.meta, self.tmp = code.memory(max(Tally) + 1), code.memory(program.scratch)
 
     def call(self, name: str, *given: Any) -> int:
-        self.look()
         result = self.code.function(f"graph_{name}")(*given)
+        self.look()
         if result < -1:
             raise TooNarrow(-2 - result)
         return result
@@ -84,6 +89,10 @@ class _Graph:
 
     def row(self, memory: Any, number: int) -> list[int]:
         return [memory[number * self.words + k] for k in range(self.words)]
+
+    def needed_bytes(self, states: int, steps: int) -> int:
+        """What :meth:`build` asks for, but for labels, which use little of their room."""
+        return states * (8 * self.words + 4 * len(Node) + 24) + 8 * steps
 
     def build(self, states: int, steps: int, demands: Sequence[Demand]) -> None:
         if states >> 31:

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 
-__all__ = ["Budget", "machine_bytes", "process_bytes"]
+from ...explore.search import Exploration, Report, Stopped, Why
+
+__all__ = ["Budget", "claim_for_long_run", "machine_bytes", "process_bytes", "watching_long_run"]
 
 SPARE = 0.04
 """The part of a limit that is kept for what is not counted: what Python itself asks for."""
+INSTEAD = "a smaller model, or other claims with --property"
 
 
 def machine_bytes() -> int:
@@ -50,3 +53,26 @@ class Budget:
     def note(self, used: int) -> None:
         """Remember how much was used at most."""
         self.peak = max(self.peak, self._besides + used)
+
+
+def claim_for_long_run(needed: int, limit: int | None) -> None:
+    """**Errors** Stopped, with a limit that would do, unless there is room for so much more."""
+    budget = Budget(limit)
+    if budget.left(needed) < 0:
+        enough = int((budget.base + needed) / (1 - 2 * SPARE)) // (10 << 20) * 10 + 10
+        more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
+        raise Stopped(Why.MEMORY, f"for the long run; try {more}, {INSTEAD}")
+
+
+def watching_long_run(limit: int | None, report: Report | None) -> Report:
+    """A report that also notes the peak, and raises Stopped at the limit."""
+
+    def watch(found: Exploration) -> None:
+        now = process_bytes()
+        found.memory_bytes = max(found.memory_bytes, now)
+        if limit is not None and now > limit * (1 - SPARE):
+            raise Stopped(Why.MEMORY, f"for the long run; try more --memory, {INSTEAD}")
+        if report is not None:
+            report(found)
+
+    return watch

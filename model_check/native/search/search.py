@@ -65,7 +65,8 @@ def native(
     With ``symmetry`` one state of each orbit is explored: counts are then of orbits, and depths,
     verdicts and the lengths of counterexamples those of all states. ``checked``, the program tests
     that what it packs has room, which ``code`` must know too. ``make`` makes the search itself.
-    Programs are ``kept`` from one run to the next, if there is where.
+    Programs are ``kept`` from one run to the next, if there is where. The checkpoint of a complete
+    search stays if the long run is yet to be judged.
 
     **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
     this engine cannot do; BoundBroken for a program that is wrong.
@@ -76,9 +77,10 @@ def native(
         sample(system, bounds)
         bounds.level()
         programs.keep_observed(bounds)
-    folder = resources.checkpoint
+    folder, earlier_s = resources.checkpoint, 0.0
     if folder is not None and resources.resume:
         header = read_header(folder)
+        earlier_s = header.seconds
         bounds.restore(header.low, header.high, header.room, header.keys)
         bounds.patterns.restore(header.patterns)
     elif folder is not None and has_checkpoint(folder):
@@ -105,8 +107,8 @@ def native(
         )
         found += result.findings
         if not keep_going or not result.halted:
-            result.findings = found
-            result.sifter = partial(_sifter, system, bounds, code)
+            result.findings, result.earlier_s = found, earlier_s
+            result.sifter = partial(_sifter, system, bounds, code, resources.memory_bytes)
             if keep_going:
                 result.seconds = time.monotonic() - start_s
             return result
@@ -120,12 +122,13 @@ def _sifter(
     system: Interpreter,
     bounds: Bounds,
     code: Callable[[str], Code],
+    memory_bytes: int | None,
     found: Exploration,
     names: Sequence[str],
 ) -> Sift:
     from .long_run import Sifter  # noqa: PLC0415  # for the long run
 
-    return Sifter(system, bounds, found, names, code)
+    return Sifter(system, bounds, found, names, code, memory_bytes)
 
 
 def with_room(

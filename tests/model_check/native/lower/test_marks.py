@@ -390,7 +390,6 @@ def test_the_verdict_says_that_it_is_exact() -> None:
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
-        (("--engine", "auto"), "--engine native"),
         (("--engine", "interpret"), "--engine native"),
         (("--checkpoint", "there"), "leave out --checkpoint or --fingerprint"),
         (("--cluster", "local"), "leave out --cluster or --fingerprint"),
