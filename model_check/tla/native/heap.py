@@ -15,6 +15,8 @@ __all__ = ["Heap", "Unfit"]
 
 FIRST_BITS = 12
 MOST_KEPT = 1 << 18
+AMPLE = 1 << 31
+"""With so many bytes, a table may take a huge page of which it fills an eighth."""
 
 
 class Unfit(Exception):
@@ -27,6 +29,7 @@ class Heap:
 
     def __init__(self, room: int) -> None:
         self.room = room
+        self.largest_table = room // 6 // 8  # words
         self.held: dict[int, NativeMemory] = {}
         values = min(room // 16, (1 << 31) - 1)
         memory = self.held[self.allocate((2 * at.HEAP + 4 * values) // 8 + at.SLACK)]
@@ -56,7 +59,7 @@ class Heap:
     def table(self, words: int) -> int:
         """The same for what will be used all over. That begins with a huge page, and is written to
         first: a page that is read first is faulted in twice."""
-        if 8 * words < HUGE_PAGE // 8:
+        if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
             return self.allocate(words)
         memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8))
         skipped = -memory.address % HUGE_PAGE

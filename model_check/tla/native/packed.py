@@ -5,6 +5,8 @@ from __future__ import annotations
 from ctypes import memset, string_at
 from random import Random
 
+from ...explore.search import Why
+from ..search import Enough
 from .grouping import Grouping
 from .heap import Unfit
 from .kernel import layout as at
@@ -26,6 +28,8 @@ MOST_SHARE, TRIAL = 1 << 23, 1 << 16
 """The words of a group's table, and the entries beyond which it has to be of use."""
 MOST_DIRECT_BITS, MOST_LISTED = 28, 1 << 31 - at.TAG_BITS
 LOAD = 0.75
+SLOWER = 64
+"""The evaluator gets a batch that has failed if there are so many times its states to unpack."""
 
 
 def some_of(count: int, most: int) -> list[int]:
@@ -60,6 +64,7 @@ class Packed:
         self.held: list[int] = []
         self.grouped = 0  # the number of states when that was done
         self.unstamped = self.inside
+        self.threads = 1  # for which there is memory
         self.most_lines = self.heap.room // 2 // 64
         self.unfolded = search.program.reserved(search.width + 1) + 4
 
@@ -80,13 +85,15 @@ class Packed:
         words[at.PACKED], words[at.BIRTHS] = self.allocate(room * self.width), self.allocate(room)
         words[at.CODES] = self.allocate(4 << at.CODE_BITS)
         words[at.MEANINGS] = words[at.CODES] + (16 << at.CODE_BITS)
-        words[at.CODED] = words[at.BORN] = words[at.SEEN_ROOM] = 0
+        words[at.CODED] = words[at.BORN] = words[at.SURPLUS] = words[at.SEEN_ROOM] = 0
         words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
         search.crew.hire()
-        for own in self.runner.threads:
-            steps = self.span * at.MOST_STEPS + at.SLACK
-            patterns = self.span + self.width << at.RECENT_BITS
-            own[at.SCRATCH] = self.allocate(at.SCRATCH_BYTES // 8 + steps + 2 * patterns)
+        steps = self.span * at.MOST_STEPS + at.SLACK
+        patterns = self.span + self.width << at.RECENT_BITS
+        scratch = at.SCRATCH_BYTES // 8 + steps + 2 * patterns
+        self.threads = max(1, min(len(self.runner.threads), self.heap.room // 6 // (8 * scratch)))
+        for own in self.runner.threads[: self.threads]:
+            own[at.SCRATCH] = self.allocate(scratch)
             own[at.FLIPS] = own[at.SCRATCH] + at.SCRATCH_BYTES
             own[at.PATTERNS] = own[at.FLIPS] + 8 * steps
             own[at.MIRRORS] = own[at.PATTERNS] + 8 * patterns
@@ -101,7 +108,7 @@ class Packed:
 
     def grow(self) -> None:
         """The table doubles where it is. It keeps room for a batch of each thread."""
-        words, threads = self.words, len(self.runner.threads)
+        words, threads = self.words, self.threads
         while words[at.SEEN_ROOM] < words[at.STATES] + words[at.OUTSIDE]:
             if 2 * words[at.LINES] > self.most_lines:
                 raise Unfit("so little memory")
@@ -148,7 +155,7 @@ class Packed:
             words[register] = program.written([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
             self.forget(self.groups.pop(key))
-        share = self.heap.room // 128 // len(self.groups) // len(self.runner.threads)
+        share = self.heap.room // 128 // len(self.groups) // self.threads
         words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
 
     def group(self, term: Term, acts: bool, leaves: int, room: int) -> int:
@@ -184,7 +191,7 @@ class Packed:
                 self.runner.call("file_all", self.unstamped, end)
             words[at.STAMP], self.unstamped = 1, end
             memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
-        threads = crew.deal(first, end, alone=search.ordered())
+        threads = min(crew.deal(first, end, alone=search.ordered()), self.threads)
         words[at.DEALT] = first
         for own in self.runner.threads:
             own[at.LEFT] = own[at.LEFT_END] = 0
@@ -208,6 +215,28 @@ class Packed:
                 self.runner.call("unfold", own[at.DOUBT], self.unfolded)
                 self.words[at.TARGET] = self.unfolded
                 search.answer(at.HOLDS, own[at.LEFT] + (ld(own[at.DOUBT], 0) & at.TAG))
+        amiss = [own for own in search.crew.busy if own[at.STUCK] | own[at.DOUBT] | own[at.FAILED]]
+        if self.words[at.SURPLUS] and not amiss:
+            search.found.stopped = Why.STATES
+            raise Enough
+        failed = [range(own[at.LEFT], own[at.LEFT_END]) for own in amiss if own[at.FAILED]]
+        if failed and SLOWER * len(failed[0]) <= self.words[at.END] and not self.at_fault():
+            self.evaluate(failed[0])
+
+    def evaluate(self, numbers: range) -> None:
+        """Raise the mistake in a step out of these states or in a constraint, if there is one."""
+        search = self.search
+        for number in numbers:
+            search.look()
+            search.place = number, None
+            for _, target in search.machine.successors()[0](search.found.states[number]):
+                if search.within:
+                    search.place = number, target
+                    search.within(target)
+
+    def at_fault(self) -> bool:
+        """Whether another layout would do better."""
+        return bool(self.parts.overflown or self.parts.misfits() or self.grouping.outgrown())
 
     def dissolve(self) -> None:
         words = self.words

@@ -79,7 +79,7 @@ class PackingSearch(NativeSearch):
                     self.packed.fill()
                 if self.packed.searched(first, end):
                     return True
-            if end + outside + at.SLACK > words[at.STORE_ROOM]:
+            if not self.can_unpack(end + outside):
                 raise MemoryError
             words[at.STATES], words[at.OUTSIDE] = end, outside
             memmove(words[at.COUNTS], counts, len(counts))
@@ -90,15 +90,22 @@ class PackingSearch(NativeSearch):
         self.runner.call("index", -outside, -self.indexed[1])
         return False
 
+    def can_unpack(self, states: int) -> bool:
+        """They need room in the store, and a table unless they will be packed anew."""
+        if states + at.SLACK > self.heap.words[at.STORE_ROOM]:
+            return False
+        table = 1 << (2 * states - 1).bit_length()
+        return table <= self.heap.largest_table or bool(self.packed and self.packed.at_fault())
+
     def learnt(self) -> bool:
         """Unpack the states; whether another layout would do better."""
         if (packed := self.packed) is None:
             return False
-        whole, growing = packed.parts.misfits(), packed.grouping.outgrown()
-        self.whole |= whole
-        self.growing |= growing
+        at_fault = packed.at_fault()
+        self.whole |= packed.parts.misfits()
+        self.growing |= packed.grouping.outgrown()
         self.packed_width <<= packed.parts.overflown
         self.lessons += 1
         packed.dissolve()
         self.packed = None
-        return bool(whole or growing or packed.parts.overflown) and self.lessons < MOST_LESSONS
+        return at_fault and self.lessons < MOST_LESSONS

@@ -79,7 +79,7 @@ class Runner:
         heap = self.heap
         match what:
             case at.ALLOCATE:
-                return heap.table(of) if 8 * of <= heap.room // 6 else 0
+                return heap.table(of) if of <= heap.largest_table else 0
             case at.RETIRE if heap.words[at.THREADS] > 1:
                 self.retired.append(of)
             case at.RELEASE | at.RETIRE:

@@ -137,6 +137,39 @@ def test_limits(limits, why, tmp_path):
     assert why is not Why.STATES or len(found.states) == 5000
 
 
+def without_room_to_unpack():
+    return patch.object(packing.PackingSearch, "can_unpack", return_value=False)
+
+
+@pytest.mark.parametrize(("most", "why"), [(500, Why.STATES), (999, Why.STATES), (1000, None)])
+def test_the_state_limit_needs_no_room_to_unpack(most, why, tmp_path):
+    path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
+    with packing_at_once(batch=7), without_room_to_unpack():
+        found = checked(path, "native", threads=3, limits=Limits(states=most))[1].found
+    assert (found.stopped, len(set(found.states)), found.discovered) == (why, most, [most - 1])
+
+
+@pytest.mark.parametrize("given", ["NEXT Risky", "NEXT Next CONSTRAINT Fine"])
+def test_a_mistake_needs_no_room_to_unpack(given, tmp_path):
+    module = r"""EXTENDS Integers VARIABLE x
+Init == x \in 1..100
+Next == x' = x + 100
+Fine == 0 \div (x - 277) = 0
+Risky == Fine /\ Next"""
+    with packing_at_once(batch=2), without_room_to_unpack(), pytest.raises(MistakeInState) as error:
+        checked(put(tmp_path, module, f"INIT Init {given}"), "native", threads=2)
+    assert [state["x"] for state in error.value.trace.states] == [77, 177, 277]
+
+
+def test_little_memory_is_not_spent_on_threads_or_on_unpacking_in_vain(tmp_path):
+    path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
+    with packing_at_once(batch=2):
+        _, done = checked(path, "native", memory=1 << 27, threads=8)
+    assert (done.packed.threads, len(done.found.states)) == (2, 1000)
+    assert done.can_unpack(1 << 20)
+    assert not done.can_unpack((1 << 20) + 1)
+
+
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x' = x + 100 + 0 \div (x - 277)"
     with packing_at_once(), pytest.raises(MistakeInState) as raised:

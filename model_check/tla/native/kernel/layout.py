@@ -62,7 +62,7 @@ START, TURN, FINISH, OWN = range(88, 92)
 ) = range(96, 123)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
-CODED, BORN = range(43, 45)
+CODED, BORN, SURPLUS = range(43, 46)
 PACKING = range(128, 146)
 (
     FLIPPING, WORDS, SPAN, PARTS, CODES, MEANINGS, PACKED, PACKED_ROOM, BIRTHS, STAMP, SHARE, TRIAL,

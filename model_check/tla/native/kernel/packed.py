@@ -106,7 +106,8 @@ def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
 
 
 def admit(m: int, first: int, states: int, count: int) -> None:
-    """Judge and store some new states. DOUBT is the address of one that may break an invariant."""
+    """Judge and store some new states. DOUBT is the address of one that may break an invariant.
+    Those past MOST_STATES are SURPLUS, and count for no action."""
     c = chief(m)
     w = ld(m, at.WORDS)
     every = ld(m, at.EVERY)
@@ -120,17 +121,24 @@ def admit(m: int, first: int, states: int, count: int) -> None:
     await_turn(m)
     low = ld(c, at.STATES)
     high = ld(m, at.PACKED_ROOM) - ld(c, at.OUTSIDE) - outside
-    if inside + outside < count or low + inside > min(high, ld(m, at.MOST_STATES)):
+    kept = min(inside, ld(m, at.MOST_STATES) - low)
+    if inside + outside < count or low + kept > high:
         sto(m, at.FAILED, 1)
         sto(m, at.DOUBT, 0)
         pass_turn(m)
         return
-    sto(c, at.STATES, low + inside)
+    if kept < inside:
+        sto(c, at.SURPLUS, 1)
+        sto(c, at.HALTED, 1)
+    sto(c, at.STATES, low + kept)
     sto(c, at.OUTSIDE, ld(c, at.OUTSIDE) + outside)
     sto(ld(m, at.BIRTHS), ld(c, at.BORN), low << 32 | first)
-    sto(c, at.BORN, ld(c, at.BORN) + (inside > 0))
+    sto(c, at.BORN, ld(c, at.BORN) + (kept > 0))
     pass_turn(m)
-    copy_states(packed_at(m, low), states, lanes, inside, w)
+    copy_states(packed_at(m, low), states, lanes, kept, w)
+    for i in range(kept, inside):
+        present(m, states + 8 * w * ld32(lanes, i), 1)
+        file_away(m)
     if outside:
         copy_states(packed_at(m, high), states, lanes + 4 * inside, outside, w)
         present(m, packed_at(m, high), outside)
