@@ -270,13 +270,8 @@ def choose(s: Any, test: Callable[[Value], bool]) -> Value:
 
 MODULES: dict[str, dict[str, Operator]] = {
     "Naturals": {"Nat": lambda: Integers("Nat", 0)},
-    "Integers": {"Int": lambda: Integers("Int", -math.inf), "Nat": lambda: Integers("Nat", 0)},
-    "Reals": {
-        "Real": lambda: Integers("Real", -math.inf),
-        "Int": lambda: Integers("Int", -math.inf),
-        "Nat": lambda: Integers("Nat", 0),
-        "Infinity": lambda: math.inf,
-    },
+    "Integers": {"Int": lambda: Integers("Int", -math.inf)},
+    "Reals": {"Real": lambda: Integers("Real", -math.inf), "Infinity": lambda: math.inf},
     "Sequences": SEQUENCES,
     "FiniteSets": FINITE_SETS,
     "TLC": TLC,
@@ -291,7 +286,8 @@ MODULES: dict[str, dict[str, Operator]] = {
     "TLAPS": {},
     "Toolbox": {},
 }
-"""The operators that each standard module defines."""
+"""The operators that each standard module defines. It must not repeat those that it inherits:
+a configuration would replace only one of the two."""
 
 OPERATORS: dict[str, Operator] = {
     "BOOLEAN": lambda: BOOLEAN,

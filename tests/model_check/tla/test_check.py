@@ -292,3 +292,22 @@ def test_an_operator_that_runs_a_program_is_refused(tmp_path):
     path.write_text('---- MODULE It ----\nEXTENDS IOUtils\nASSUME IOExec(<<"true">>) = 0\n====')
     with pytest.raises(TlaError, match="reaches outside"):
         check_file(Order(module=path))
+
+
+@pytest.mark.parametrize(("name", "inner", "outer"), [
+    ("Nat", "Integers", "Sequences"), ("Nat", "Naturals", "Integers"), ("Int", "Integers", "Reals"),
+])  # fmt: skip
+def test_a_replacement_applies_whichever_module_brought_the_name(name, inner, outer, tmp_path):
+    (tmp_path / "M.tla").write_text(rf"""---- MODULE M ----
+EXTENDS Base, {outer}
+Few == 0..2
+====
+---- MODULE Base ----
+EXTENDS {inner}
+VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 5
+Inv == x \in {name}
+====""")
+    (tmp_path / "M.cfg").write_text(f"INIT Init NEXT Next INVARIANT Inv CONSTANT {name} <- Few")
+    assert isinstance(answer(str(tmp_path / "M.tla")).verdict, Violated)
