@@ -6,7 +6,14 @@ import os
 
 from ...explore.search import Exploration, Report, Stopped, Why
 
-__all__ = ["Budget", "claim_for_long_run", "machine_bytes", "process_bytes", "watching_long_run"]
+__all__ = [
+    "Budget",
+    "claim_for_long_run",
+    "machine_bytes",
+    "peak_bytes",
+    "process_bytes",
+    "watching_long_run",
+]
 
 SPARE = 0.04
 """The part of a limit that is kept for what is not counted: what Python itself asks for."""
@@ -28,6 +35,15 @@ def process_bytes() -> int:
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
     except (AttributeError, ValueError, OSError):
         return 100 << 20
+
+
+def peak_bytes() -> int:
+    """The most that this process has ever had; 0 where the system does not say it."""
+    try:
+        with open("/proc/self/status", "rb") as file:
+            return int(file.read().partition(b"VmHWM:")[2].split()[0]) << 10
+    except (IndexError, ValueError, OSError):
+        return 0
 
 
 class Budget:

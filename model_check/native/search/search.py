@@ -32,6 +32,7 @@ from ..machine.machine import Code, Compiled
 from ..program.programs import NOTHING_KEPT, Programs, selected_of
 from .checkpoint import has_checkpoint, read_header
 from .levels import Native
+from .memory import peak_bytes
 from .reached import Reached
 from .room import TooNarrow, sample
 
@@ -95,7 +96,7 @@ def native(
             resources.disk.mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise UsageError(f"{resources.disk}: {error.strerror}") from None
-    start_s = time.monotonic()
+    start_s, peak_before = time.monotonic(), peak_bytes()
     found: list[Finding] = []
     while True:
         left_s = limits.seconds
@@ -108,6 +109,8 @@ def native(
         found += result.findings
         if not keep_going or not result.halted:
             result.findings, result.earlier_s = found, earlier_s
+            if result.memory_bytes and (peak := peak_bytes()) > peak_before:  # so it is our own
+                result.memory_bytes = max(result.memory_bytes, peak)
             result.sifter = partial(_sifter, system, bounds, code, resources.memory_bytes)
             if keep_going:
                 result.seconds = time.monotonic() - start_s

@@ -13,7 +13,7 @@ from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Search, Why
 from ballotproof.model_check.native.machine import machine
-from ballotproof.model_check.native.search import long_run, memory
+from ballotproof.model_check.native.search import long_run, memory, search
 
 from ... import fair_lock
 
@@ -79,3 +79,10 @@ def test_the_peak_counts_the_long_run(monkeypatch, worth):
 @pytest.mark.parametrize("option", ["--threads 1", "--disk d", "--hash-only 64"])
 def test_options_of_machine_code_choose_it(option):
     assert "engine native" in run(f"check consensus::Consensus/3-values {option}", 0)
+
+
+@pytest.mark.parametrize("before", [0, 1 << 40])
+def test_the_peak_of_the_process_counts_if_this_search_has_set_it(monkeypatch, before):
+    monkeypatch.setattr(search, "peak_bytes", iter([before, 1 << 40]).__next__)
+    verdict = checking.check(fair_lock.MODELS[2], resources=Resources(threads=1))
+    assert (verdict.evidence.memory_bytes == 1 << 40) == (before == 0)
