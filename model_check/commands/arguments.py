@@ -63,15 +63,12 @@ class Memory(click.ParamType[int]):
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         if isinstance(value, int):
             return value
-        text = str(value).strip().lower().removesuffix("b").removesuffix("i")
-        power = {"k": 10, "m": 20, "g": 30, "t": 40}.get(text[-1:])
-        try:
-            amount = float(text if power is None else text[:-1]) * (1 << (power or 0))
-        except ValueError:
-            amount = -1.0
-        if not (1 << 20) <= amount < float("inf"):
+        from ..explore.resources import bytes_in  # noqa: PLC0415  # keeps --help quick
+
+        amount = bytes_in(str(value))
+        if amount is None:
             self.fail(f"{value!r} is no amount of memory; write 500MiB or 4GiB", param, ctx)
-        return int(amount)
+        return amount
 
 
 POSITIVE = click.IntRange(min=1)
@@ -229,7 +226,7 @@ MACHINE = options(
         type=Memory(),
         metavar="SIZE",
         help="Memory that the engine native may use in all, such as 500MiB or 4GiB; what does not "
-        "fit goes to disk. [default: what the machine has]",
+        "fit goes to disk, except for liveness and TLA+ modules. [default: what the machine has]",
     ),
     click.option(
         "--disk",

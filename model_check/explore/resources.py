@@ -9,7 +9,7 @@ from typing import Any
 
 from ...spec.lang.classes import dataclass
 
-__all__ = ["NO_RESOURCES", "Resources", "processors"]
+__all__ = ["NO_RESOURCES", "Resources", "bytes_in", "processors"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -53,6 +53,17 @@ class Resources:
 
 
 NO_RESOURCES = Resources()
+
+
+def bytes_in(text: str) -> int | None:
+    """An amount of memory such as ``500MiB`` or ``4G``; None unless it is one, of 1 MiB or more."""
+    text = text.strip().lower().removesuffix("b").removesuffix("i")
+    power = {"k": 10, "m": 20, "g": 30, "t": 40}.get(text[-1:])
+    try:
+        amount = float(text if power is None else text[:-1]) * (1 << (power or 0))
+    except ValueError:
+        return None
+    return int(amount) if (1 << 20) <= amount < float("inf") else None
 
 
 def processors() -> int:

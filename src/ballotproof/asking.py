@@ -20,8 +20,10 @@ from .spec.lang.values import Sort, SubsetOf
 if TYPE_CHECKING:
     from .histories import HistoryResult
     from .model_check.answers.result import Result
+    from .model_check.explore.resources import Resources
     from .model_check.explore.search import Exploration
     from .model_check.observed.history.operation import History
+    from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
     from .spec.lang.quorum import QuorumSystem
 
@@ -45,19 +47,27 @@ def check(
     properties: Iterable[str] | None = None,
     timeout: float | None = None,
     max_states: int | None = None,
+    symmetry: bool | None = None,
+    fairness: Iterable[Fairness] | None = None,
+    threads: int | None = None,
+    memory: int | str | None = None,
+    forget_outside: bool = False,
 ) -> Result:
     """Explore every state of a protocol, and judge all that it claims.
 
     ``sizes`` says how many elements each sort has: ``check(Lease, {Client: 2})``. The other
     arguments are those of :class:`~ballotproof.spec.lang.model.Model`; of a model that is given,
     they replace what it says. The search ends after ``timeout`` seconds or ``max_states`` states.
+    ``threads``, ``memory`` (bytes, or ``"4GiB"``) and ``forget_outside`` are as on the command
+    line. Ctrl-C raises KeyboardInterrupt.
 
     **Errors** UsageError when something is missing; SpecError for a mistake in the specification.
     """
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .model_check.answers.result import Result  # noqa: PLC0415  # keeps the import light
+    from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
-    from .model_check.explore.search import Limits  # noqa: PLC0415  # likewise
+    from .model_check.explore.search import Limits, Why  # noqa: PLC0415  # likewise
 
     _check_limits(timeout=timeout, max_states=max_states)
     if isinstance(properties, str):
@@ -68,6 +78,8 @@ def check(
         "quorums": quorums,
         "network": network,
         "restarts": restarts,
+        "symmetry": symmetry,
+        "fairness": fairness,
         "properties": None if properties is None else tuple(properties),
     }
     model = _model(what, {name: value for name, value in given.items() if value is not None})
@@ -76,12 +88,15 @@ def check(
             model,
             limits=Limits(states=max_states, seconds=timeout),
             report=_Watch().report,
+            resources=_resources(threads, memory, forget_outside),
             coverage=True,
         )
     except InternalError:
         raise
     except BallotproofError as error:  # of the author's: how we noticed is no news
         raise error.with_traceback(None) from None
+    if isinstance(verdict, Unknown) and verdict.why is Why.INTERRUPTED:
+        raise KeyboardInterrupt
     return Result(model, verdict)
 
 
@@ -97,6 +112,11 @@ def verify(
     properties: Iterable[str] | None = None,
     timeout: float | None = None,
     max_states: int | None = None,
+    symmetry: bool | None = None,
+    fairness: Iterable[Fairness] | None = None,
+    threads: int | None = None,
+    memory: int | str | None = None,
+    forget_outside: bool = False,
 ) -> Result:
     """:func:`check`, for tests: the result if everything that is claimed holds. What was written
     and had no effect is told by a ``UserWarning``, which pytest shows.
@@ -115,6 +135,11 @@ def verify(
         properties=properties,
         timeout=timeout,
         max_states=max_states,
+        symmetry=symmetry,
+        fairness=fairness,
+        threads=threads,
+        memory=memory,
+        forget_outside=forget_outside,
     )
     if not result:
         raise AssertionError(f"{result.headline}\n\n{result}")
@@ -162,6 +187,18 @@ def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
         raise UsageError(_advice(what, sizes, constants))
     name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items()) or "as given"
     return Model(name=name, protocol=what, span=called_from(), **given)
+
+
+def _resources(threads: object, memory: object, forget_outside: bool) -> Resources:
+    """**Errors** UsageError for what the command line would refuse."""
+    from .model_check.explore.resources import Resources, bytes_in  # noqa: PLC0415  # light
+
+    if threads is not None and not (isinstance(threads, int) and 1 <= threads <= 256):
+        raise UsageError(f"threads={threads!r} is no number from 1 to 256; write threads=2")
+    size = bytes_in(str(memory))
+    if memory is not None and size is None:
+        raise UsageError(f'memory={memory!r} is no amount of memory; write memory="4GiB"')
+    return Resources(threads=threads, memory_bytes=size, forget_outside=forget_outside)
 
 
 def _check_limits(**limits: object) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from ballotproof import Deadlocks, Holds, Model, Violated, check, verify
+from ballotproof import Deadlocks, Holds, Model, Violated, asking, check, verify
 from ballotproof.model_check import examination
 from ballotproof.model_check.answers import verdict as verdicts
 from ballotproof.model_check.check import check as check_model
@@ -21,6 +21,7 @@ from ballotproof.model_check.explore.system import NoEffect
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.voting import MODELS
 
+from ..model_check import fair_lock
 from .locks import Client, Endless, Lease, Repaired, Until
 
 COMMAND = Path(sys.executable).with_name("ballotproof")
@@ -214,3 +215,31 @@ def test_a_search_without_end_says_so_while_it_goes_on(
 
 def test_one_property_may_be_named_by_itself() -> None:
     assert check(Lease, {Client: 2}, properties="one_holder").counterexample.steps == 4
+
+
+@pytest.mark.parametrize("ask", [check, verify])
+def test_ctrl_c_stops_the_caller(ask, monkeypatch) -> None:
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(asking._Watch, "report", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        ask(Repaired, {Client: 2})
+
+
+def test_symmetry_and_fairness() -> None:
+    assert verify(Repaired, {Client: 2}, symmetry=True).states < 133
+    assert verify(fair_lock.MODELS[0], fairness=fair_lock.STRONG)
+    assert not check(fair_lock.MODELS[2], fairness=[])
+
+
+def test_resources_reach_machine_code(monkeypatch) -> None:
+    def natively(*_, resources, **__):
+        raise UsageError(f"{resources.threads} {resources.memory_bytes} {resources.forget_outside}")
+
+    monkeypatch.setattr("ballotproof.model_check.check.natively", natively)
+    with pytest.raises(UsageError, match=f"3 {1 << 30} True"):
+        verify(Repaired, {Client: 2}, threads=3, memory="1GiB", forget_outside=True)
+    for wrong in ({"threads": 0}, {"threads": "2"}, {"memory": "much"}, {"memory": 4}):
+        with pytest.raises(UsageError, match="; write "):
+            check(Repaired, {Client: 2}, **wrong)
