@@ -166,6 +166,9 @@ def variant(name: str, protocol: type[Protocol], action: str) -> str:
     names = {node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)}
     used = [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
     lines = imports(used, protocol)
+    needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
+    also = "".join(f' or model.name == "{x}"' for x in needed)
+    quick = f"\n    and (not model.slow{also})" if also else " and not model.slow"
     return "\n".join(
         [
             f'"""{protocol.__name__}, with another {action}."""',
@@ -184,10 +187,9 @@ def variant(name: str, protocol: type[Protocol], action: str) -> str:
             "",
             "",
             "MODELS = [",
-            f"    replace(model, protocol={name}, expect=None)",
+            f"    replace(model, protocol={name}, expect=None{', slow=False' * bool(also)})",
             "    for model in KNOWN",
-            f"    if model.protocol is {protocol.__name__}"
-            + " and not model.slow" * (not all(slow)),
+            f"    if model.protocol is {protocol.__name__}" + quick * (not all(slow)),
             "]",
             "",
         ]

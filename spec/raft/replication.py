@@ -577,3 +577,7 @@ MODELS = [
         expect=Holds(states=140_495, depth=35),
     ),
 ]
+
+# A slow model that `ballotproof new` gives to variants all the same: only with three servers and
+# two terms can a server that lacks a committed entry stand for election.
+FOR_VARIANTS = ["3 servers, 2 terms, log 1, 1 message in flight"]
