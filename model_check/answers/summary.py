@@ -63,6 +63,7 @@ class Examined:
         self.found = found
         self.outcome = outcome
         self.error = error
+        self.same_as: Found | None = None  # the model whose search has answered for this one
 
     @property
     def code(self) -> ExitCode:
@@ -138,6 +139,8 @@ def line(result: Examined, paint: Paint) -> str:
     else:
         seen = f"at most {count(evidence.bounds.steps or 0, 'step')}"
     said = f"{headline(verdict)}{expected}, {seen}"
+    if result.same_as is not None:
+        return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
     return f"{mark}  {name}: {said}, {duration(evidence.seconds)}"
 
 

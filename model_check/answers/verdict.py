@@ -10,9 +10,10 @@ of the language are true of it by ``isinstance``, and have its figures.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from copy import copy
 from dataclasses import field
 from enum import IntEnum
-from typing import ClassVar, Literal, assert_never
+from typing import ClassVar, Literal, Self, assert_never
 
 from ...spec.lang import model as expected
 from ...spec.lang.classes import dataclass
@@ -124,6 +125,13 @@ class Judged:
 
     def __bool__(self) -> bool:
         return False
+
+    def resting_on(self, evidence: Evidence) -> Self:
+        """The same verdict, with other evidence of the same counts."""
+        made = copy(self)
+        for name, value in {**vars(self), "evidence": evidence}.items():
+            object.__setattr__(made, name, value)
+        return made
 
     def __str__(self) -> str:
         return f"{headline(self)} for {self.evidence.bounds}"  # type: ignore[arg-type]  # only verdicts inherit this

@@ -347,8 +347,9 @@ class Run:
     def examine(self, found: Found) -> Examined:
         """Check one model; a mistake in its specification is its result, and the others go on."""
         try:
-            found = instance(found, self.options)
-            verdict = self.verdict(found.model, self.progress)
+            name, found = found.model.name, instance(found, self.options)
+            known = self.known(found) if found.model.name != name else None  # overrides rename
+            same_as, verdict = known or (None, self.verdict(found.model, self.progress))
         except (SpecError, Unsupported) as error:
             if self.options.json:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
@@ -365,7 +366,20 @@ class Run:
             from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
 
             self.answers.append(model_answer(found, outcome))
-        return Examined(found, outcome)
+        result = Examined(found, outcome)
+        result.same_as = same_as
+        return result
+
+    def known(self, found: Found) -> tuple[Found, Verdict] | None:
+        """An earlier model that is the same instance, and its verdict as one of this model."""
+        model = found.model
+        for earlier in self.results:
+            renamed = replace(earlier.found.model, name=model.name, slow=model.slow)
+            if earlier.outcome is not None and renamed == model:
+                verdict = earlier.outcome.verdict
+                evidence = replace(verdict.evidence, model=model.name, seconds=0.0)
+                return earlier.found, verdict.resting_on(evidence)
+        return None
 
     # ---------------------------------------------------------------------------- output
     def tell(self, result: Examined, *, alone: bool) -> None:
@@ -382,7 +396,8 @@ class Run:
         if not alone:
             if not self.options.quiet:
                 say(line(result, self.paint))
-            if not (result.surprising or self.options.coverage) or result.outcome is None:
+            news = result.outcome is not None and result.same_as is None
+            if not (news and (result.surprising or self.options.coverage)):
                 return
         tell = told if alone else paragraph
         shown = tell(result, self.paint, width=width(), marks=marks(self.options))

@@ -136,6 +136,12 @@ def check(**given: Any) -> int:
     for specifications in Python.
 
     \b
+    Not for TLA+ modules:
+      --size --quorum --network --restarts --checked --search --disk
+      --checkpoint --every --cluster --workers --forget-outside --fingerprint
+      --hash-only --fingerprint-seed --strict --coverage --html
+
+    \b
     Examples:
       ballotproof check single_decree
       ballotproof check broken --quiet

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from enum import Enum
+from functools import cache
 from types import NoneType, UnionType
 from typing import Any, Union, assert_never, get_args, get_origin
 
@@ -107,6 +108,7 @@ def _named(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
 
 
 # -------------------------------------------------------------------------------------- values
+@cache  # one text, one function: models that are given it stay equal
 def read_quorum(text: str) -> QuorumSystem:
     """``majority``, ``at_least:2``, ``explicit:1,2/2,3``, ``weighted:2,1,1`` (``/3`` for another
     threshold), ``rows:2x3``, ``columns:2x3``, ``grid:2x3``, ``any_set``. **Errors** UsageError.

@@ -22,7 +22,7 @@ from ..answers.verdict import (
     headline,
     violations_of,
 )
-from ..explore.search import NO_LIMITS, Limits
+from ..explore.search import NO_LIMITS, Limits, Why
 from .check import Answer, MistakeInState, check
 from .engines import AUTO, Engine
 from .errors import TlaError
@@ -38,6 +38,14 @@ T = TypeVar("T")
 STACK_BYTES = 512 << 20
 DEEPEST = 200_000
 """So deep may operators call themselves; the stack has room for it."""
+NO_SYMMETRY = (
+    "warning: --symmetry has no effect, as the configuration has no SYMMETRY; for a set S of model "
+    "values, define `Perms == Permutations(S)` (EXTENDS TLC) and add `SYMMETRY Perms` to the .cfg"
+)
+MORE_MEMORY = (
+    "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY; "
+    "the states of a TLA+ module do not go to disk"
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -110,6 +118,8 @@ def examine(order: Order) -> Answer:
         model = load(order.module, order.configuration, order.constants)
         if order.symmetry is False:
             model.symmetry.clear()
+        elif order.symmetry and not model.symmetry:
+            print(NO_SYMMETRY, file=sys.stderr)
         if order.properties:
             only(model, order.properties)
         return check(
@@ -188,6 +198,8 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
         return [*lines, f"  {verdict.doc}"]
     if evidence.states:
         lines.append(f"  {figures(evidence)}")
+    if isinstance(verdict, Unknown) and verdict.why is Why.MEMORY:
+        lines.append(f"  {MORE_MEMORY}")
     if answer.doubt:
         lines.append(f"  {answer.doubt} may tell the values of SYMMETRY apart")
     if answer.unreduced:

@@ -1,0 +1,55 @@
+"""`check` does no work twice, and says where an option cannot help."""
+
+import json
+from unittest.mock import Mock
+
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.commands import run, searches, tla
+
+
+def check(*arguments):
+    return CliRunner().invoke(main, ["check", *map(str, arguments)])
+
+
+def test_one_instance_is_searched_once(monkeypatch, tmp_path):
+    file = tmp_path / "alike.py"
+    file.write_text(
+        "from dataclasses import replace\n"
+        "from ballotproof.spec.voting import MODELS as KNOWN, Ballot\n"
+        "A = replace(KNOWN[0], name='a')\n"
+        "B = replace(A, name='b', sizes={**A.sizes, Ballot: 9})\n"
+        "MODELS = [A, B, replace(A, name='c', deadlock=True)]\n",
+        encoding="utf-8",
+    )
+    monkeypatch.setattr(run, "check", Mock(wraps=run.check))
+    given = file, "--size", "Ballot=1", "--quorum", "Quorum=at_least:3"
+    assert check(*given).output.count("the same instance as a-with") == 1
+    assert run.check.call_count == 2
+    assert [m["exit_code"] for m in json.loads(check(*given, "--json").stdout)["models"]] == [
+        0,
+        0,
+        11,
+    ]
+
+
+def test_advice_for_a_module(monkeypatch, tmp_path):
+    file = tmp_path / "M.tla"
+    file.write_text(
+        "---- MODULE M ----\nVARIABLE x\nI == x = 0\nN == x' = x\n====", encoding="utf-8"
+    )
+    file.with_suffix(".cfg").write_text("INIT I NEXT N", encoding="utf-8")
+    result = check(file, "--symmetry")
+    assert result.exit_code == 0
+    assert "has no SYMMETRY" in result.stderr
+    full = Mock(side_effect=MemoryError)
+    monkeypatch.setattr("ballotproof.model_check.tla.check._Examination.long_run", full)
+    result = check(file)
+    assert "try more --memory" in result.stdout
+    assert "warning" not in result.stderr
+
+
+def test_the_help_lists_what_a_module_refuses():
+    listed = check("--help").output.split("Not for TLA+ modules:")[1].split("Examples:")[0]
+    assert listed.split() == [p.opts[0] for p in searches.check.params if p.name not in tla.TAKEN]
