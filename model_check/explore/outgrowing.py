@@ -52,6 +52,8 @@ def by_states_or_orbits(
         found, orbits = by_orbits(left(), report), True
     except Unsupported:
         found, orbits = by_states(left(), report), False
+    except KeyboardInterrupt:  # while it was compiled
+        found, orbits = Exploration(stopped=Why.INTERRUPTED), False
     behind = (len(found.findings), found.depth) < (len(first.findings), first.depth)
     if found.stopped and behind:
         found, orbits = replace(first, stopped=found.stopped), False

@@ -1,6 +1,6 @@
 """A small search that takes the ways of a large one, against the interpreter.
 
-A seed draws the thresholds, the threads, symmetry, and whether the search is put down and resumed.
+A seed draws the thresholds, the threads, symmetry, and whether it goes to disk or is resumed.
 It is cut off by depth, since near a limit on states the shards take turns. Counts would not show a
 wrong parent, so the paths to some of the last states are taken again.
 """
@@ -8,6 +8,7 @@ wrong parent, so the paths to some of the last states are taken again.
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
@@ -17,18 +18,37 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why, path_of
-from ballotproof.model_check.native.search import search
+from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.objects import Tier
+from ballotproof.model_check.native.search import search, store
 from ballotproof.model_check.native.search.levels import Native
 
 from .settings import as_if_large
 from .test_native import counted, outcome, shortest
 
-__all__ = ["agree"]
+__all__ = ["IMPROVING", "agree"]
+
+
+class Improving(Compiled):
+    """Each tier of code has its turn, whatever the clock says, unless the program is long."""
+
+    rounds = 0
+
+    def _provide(self, name):
+        self.rounds += name == "run"
+        super()._provide(name)
+
+    def _improve(self):
+        if self.rounds // 4 > self.tier and len(self._source) < 100_000:
+            self._load(self._order(Tier(self.tier + 1)))
+
+
+IMPROVING = partial(Improving, cache=False)
 
 
 class Audited(Native):
     def finish(self):
-        if not self.resources.checkpoint and self.starts and not self.shards[0].marks:
+        if self.starts and not any(s.marks or s.base for s in self.shards):
             for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
                 for i in range(0, end - start, (end - start) // 3 + 1):
                     place = i * len(self.shards) + shard.number
@@ -63,6 +83,9 @@ def agree(system, seed, states, code):
             mine = natively(early, checkpoint=Path(at))
             if not isinstance(mine, str) and mine.stopped is Why.STATES:
                 mine = natively(limits, checkpoint=Path(at), resume=bool(mine.checkpoint))
+        elif chance.random() < 0.15:
+            with patch.object(store, "MOST_HELD", theirs.states // 4 + 1):
+                mine = natively(limits)
         else:
             mine = natively(limits, fingerprint=seed if chance.random() < 0.1 else None)
     if isinstance(mine, str):  # within the last level, either may come first

@@ -98,7 +98,8 @@ def compare(
                 made.lengths = by_formulas(spec, model, system, also_native=seed % 11 == 0)
             agree(model, Limits(states=states), code, None if seed % 2 else (), system=system)
             if as_if_large:
-                large.agree(system, seed, 4 * states, code)
+                tiers = seed % BY_MACHINE == 1
+                large.agree(system, seed, 4 * states, large.IMPROVING if tiers else code)
         except Unsupported as reason:
             raise Unsupported(f"seed {seed}: {reason}") from None
         except Exception as error:

@@ -43,6 +43,8 @@ def worth_a_copy() -> bool:
     """Whether a processor is to spare, and this process is small and has one thread only."""
     if sys.platform != "linux" or len(os.sched_getaffinity(0)) < 2 or not processor():
         return False
+    if signal.getsignal(signal.SIGPIPE) != signal.SIG_IGN:  # a copy that fails would end this too
+        return False
     pages = int(Path("/proc/self/statm").read_bytes().split()[1])
     return pages * mmap.PAGESIZE < LARGEST_BYTES and len(os.listdir("/proc/self/task")) == 1
 

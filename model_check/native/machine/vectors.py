@@ -56,6 +56,8 @@ declare {WORDS} {GATHER}({WORDS}, ptr, {WORDS}, {BITS}, i32)"""
 LOCAL = re.compile(r"\b[a-z]\d+\b")
 SCRATCH = re.compile(r"sto\(tmp, (\d+),")
 STEP = "o = o + "
+FLATTENED = " if 1:\n"
+"""Marks a very deep action, in which the words of one successor stand in separate blocks."""
 
 OWN = {"on": BITS, "looping": BITS, "moves": "i64", "steps": "i64", "queued": "i64"}
 """Locals that the action has not, and that are no vectors of words: the lanes that are at work,
@@ -84,6 +86,8 @@ class Action:
     def __init__(self, name: str, program: Program) -> None:
         self.constants, self.tables, self.functions = program
         self.name, text = f"{name}_abreast", self.functions[name]
+        if FLATTENED in text:
+            raise NotForVectors
         self.source = text.split("\n")
         self.last = {x: i for i, line in enumerate(self.source, 1) for x in LOCAL.findall(line)}
         self.scratch = sorted(map(int, SCRATCH.findall(text))) or [0]

@@ -1,5 +1,7 @@
 """Whether states or orbits are counted, with searches whose answers are given."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from ballotproof.model_check.explore.outgrowing import COUNTED, by_states_or_orbits
@@ -30,6 +32,11 @@ def test_the_symmetry_of_a_smaller_model_is_not_worked_out():
 
 def test_without_symmetry_the_search_goes_on():
     assert explored(giving(states=COUNTED + 1), None, lambda: False)[1:] == (None, [], False)
+
+
+def test_ctrl_c_between_the_two_leaves_what_the_first_has_found():
+    first, second = giving(states=COUNTED + 1, depth=9), Mock(side_effect=KeyboardInterrupt)
+    assert explored(first, second, lambda: True) == (COUNTED + 1, Why.INTERRUPTED, [], False)
 
 
 @pytest.mark.parametrize("why", [Why.TIME, Why.INTERRUPTED])

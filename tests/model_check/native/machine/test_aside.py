@@ -104,6 +104,16 @@ def test_no_copy_with_one_processor_or_several_threads(monkeypatch):
     assert said == [False]
 
 
+def test_no_copy_where_a_broken_pipe_ends_the_process(monkeypatch):
+    with monkeypatch.context() as patched:
+        patched.setattr(aside, "LARGEST_BYTES", 1 << 60)
+        patched.setattr(os, "sched_getaffinity", lambda _: {0, 1})
+        patched.setattr(os, "listdir", lambda _: ["one thread"])
+        assert worth_a_copy()
+        patched.setattr(signal, "getsignal", lambda _: signal.SIG_DFL)
+        assert not worth_a_copy()
+
+
 KILLED = """
 import os, time
 from ballotproof.model_check.native.machine import aside

@@ -1,7 +1,7 @@
 """States that are taken abreast get the successors and representatives of those taken alone."""
 
 import re
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from functools import partial
 
 import pytest
@@ -10,6 +10,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.native.lower import write
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine import machine, objects, vectors
 from ballotproof.model_check.native.machine.abreast import abreast, has_vectors
@@ -21,6 +22,8 @@ from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.raft.election import Election, Server, Term
 
 from ....agree.random_specs import from_seed
+from ....agree.settings import quickly
+from ....agree.test_constructs import text_of
 from ....agree.test_native import MODELS, agree, cases
 from ....agree.two_engines import loaded
 from ..program.test_kernel import PAXOS, TWO_PHASE
@@ -105,6 +108,13 @@ def test_messages_as_bits(unoptimised):
     assert compare(PAXOS).count("define ") == 5  # four actions, and the sorting
 
 
+def test_an_action_so_deep_that_its_blocks_are_flattened(unoptimised, monkeypatch):
+    monkeypatch.setattr(write, "FLAT", 1)
+    monkeypatch.setattr(vectors, "PASSED_OVER", 0)
+    with loaded(text_of("require(self.n > 0); self.n -= 1")) as (model,):
+        compare(model)
+
+
 def test_vectors_take_over_within_a_search(unoptimised, monkeypatch):
     monkeypatch.setattr(machine, "PATIENCE_S", 0)
     made = []
@@ -119,7 +129,7 @@ def test_random_specifications(seed, unoptimised, monkeypatch):
     monkeypatch.setattr(vectors, "PASSED_OVER", (0, 200, 10**6)[seed % 3])
     if seed % 2:
         monkeypatch.setattr("ballotproof.model_check.native.lower.layout.LARGEST_SET_BITS", 2)
-    with loaded(from_seed(seed).text) as (model,):
+    with loaded(from_seed(seed).text) as (model,), quickly(seed) if seed >= 300 else nullcontext():
         compare(model)
 
 
