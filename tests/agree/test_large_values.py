@@ -8,6 +8,7 @@ import pytest
 from ballotproof.model_check.check import Walks, check, simulate
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
@@ -74,3 +75,12 @@ def test_a_field_of_any_name_is_bounded_in_searches_and_walks():
             check(bounded, engine=Engine.INTERPRET)
         with pytest.raises(SpecError, match="BP511"):
             simulate(bounded, Walks(seed=1, number=20, steps=20), engine=Engine.NATIVE)
+
+
+def test_quorums_of_a_sort_whose_sets_are_lists(monkeypatch):
+    monkeypatch.setattr(layout, "LARGEST_SET_BITS", 2)
+    text = text_of("self.group = frozenset(b for b in self.q if b != a and a in self.q)")
+    text = text.replace("init(self) -> None:", "init(self, q: Quorum) -> None:\n        self.q = q")
+    text = text.replace("    limit =", "    q: Quorum\n    limit =").replace("Node: 2", "Node: 3")
+    with loaded(text) as (model,):
+        agree(model, Limits(), Interpreted, checked=True)

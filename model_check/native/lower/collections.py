@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, BagSort, ElementSort, SeqSort, SetSort, Sort, SubsetSort
@@ -129,7 +131,8 @@ def members_of(f: Function, subset: Val) -> Computed:
     """The members of a subset that only the state tells."""
     assert isinstance(subset.sort, SubsetSort)
     shape = natural(f, SetSort(subset.sort.of))
-    assert isinstance(shape, SetShape)
+    if isinstance(shape, ListShape):  # of a very large sort
+        shape = replace(shape, room=max(1, *map(len, f.codec.members(subset.sort))))
     rows = (encode(shape, frozenset(m), f.codec) for m in f.codec.members(subset.sort))
     tables = map(f.program.table, zip(*rows, strict=True))
     return Computed(shape, tuple(t.index(x, term_of(f, subset)) for x in tables))
