@@ -159,7 +159,7 @@ class Binder:
     def put(self, given: Given, meaning: Meaning) -> None:
         """Put a meaning for the name, in one module or in all."""
         if given.module is None:
-            self.root.replaced[id(self.target(given))] = meaning
+            self.root.replace(self.target(given), meaning)
         elif not self.root.replace_in(given.module, given.name, meaning):
             self.target(given)
 

@@ -119,6 +119,7 @@ class Root:
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
         self.replaced: dict[int, Meaning] = {}
+        self.hidden: dict[int, list[Meaning]] = {}
         self.replaced_in: dict[tuple[str, str], Meaning] = {}
         self.everywhere: dict[str, list[Scope]] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
@@ -145,7 +146,7 @@ class Root:
         inner = {**inner, **{m.name: m for m in module.modules}}
         for name in module.extends:
             other = self.extended(name, given, together, inner, module.at)
-            scope.names.update(other.exported)
+            self.bring(scope, other.exported)
             scope.declared |= other.declared
         for constant in module.constants:
             scope.names[constant.name] = self.constant(constant, given)
@@ -155,7 +156,7 @@ class Root:
         scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         for instance, local in module.instances:
             found = self.instance(instance, scope, inner)
-            scope.names.update(found)
+            self.bring(scope, found)
             if not local:
                 scope.exported.update(found)
         for definition in module.definitions:
@@ -173,6 +174,15 @@ class Root:
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
         return scope
+
+    def bring(self, scope: Scope, names: Mapping[str, Meaning]) -> None:
+        """A definition may come twice, by EXTENDS and by INSTANCE; one copy is then ``hidden``."""
+        for name, new in names.items():
+            old = scope.names.get(name)
+            if isinstance(old, Defined) and isinstance(new, Defined) and old is not new:
+                if old.definition is new.definition:
+                    self.hidden.setdefault(id(new), []).append(old)
+        scope.names.update(names)
 
     def extended(
         self,
@@ -223,6 +233,13 @@ class Root:
                 found.update({m.name: m for m in at.module.modules})
             at = at.outer
         return found
+
+    def replace(self, old: Meaning, new: Meaning) -> None:
+        """Put something else for a meaning, and for the copies that it hides."""
+        if self.replaced.get(id(old)) is not new:
+            self.replaced[id(old)] = new
+            for copy in self.hidden.get(id(old), ()):
+                self.replace(copy, new)
 
     def replace_in(self, module: str, name: str, meaning: Meaning) -> bool:
         """Put something else for a name of one module, wherever there is an instance of it; whether

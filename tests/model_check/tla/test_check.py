@@ -296,6 +296,7 @@ def test_an_operator_that_runs_a_program_is_refused(tmp_path):
 
 @pytest.mark.parametrize(("name", "inner", "outer"), [
     ("Nat", "Integers", "Sequences"), ("Nat", "Naturals", "Integers"), ("Int", "Integers", "Reals"),
+    ("All", "Integers INSTANCE Sets", "Sets"),
 ])  # fmt: skip
 def test_a_replacement_applies_whichever_module_brought_the_name(name, inner, outer, tmp_path):
     (tmp_path / "M.tla").write_text(rf"""---- MODULE M ----
@@ -308,6 +309,9 @@ VARIABLE x
 Init == x = 0
 Next == x' = (x + 1) % 5
 Inv == x \in {name}
+====
+---- MODULE Sets ----
+All == {{0, 1, 2, 3, 4}}
 ====""")
     (tmp_path / "M.cfg").write_text(f"INIT Init NEXT Next INVARIANT Inv CONSTANT {name} <- Few")
     assert isinstance(answer(str(tmp_path / "M.tla")).verdict, Violated)

@@ -142,7 +142,6 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "Max": extreme(max),
     "Min": extreme(min),
     "MapThenSumSet": lambda op, s: sum(op(x) for x in s),
-    "MapThenFoldSet": map_then_fold,
     "Quantify": lambda s, test: sum(test(x) is True for x in s),
     "kSubset": k_subset,
     "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
