@@ -5,8 +5,8 @@ of each ten are ours, of which TLC gets the same transition system with fewer cl
 public modules, which both read. Ours is the median of ``--repeats`` runs: our specifications are
 compiled each time, the kernel for TLA+ is in the cache. TLC runs once.
 
-The long ones follow a rule that was fixed before any was timed. Ours are the three of the row
-``tlc``, and the two larger instances in :mod:`.models` that TLC has a module for. Of the public
+The long ones follow a rule that was fixed before packing was tuned on them. Ours are the three of
+the row ``tlc``, and the two larger instances in :mod:`.models` with a module for TLC. Of the public
 models that are searched exhaustively and without an error, have no PROPERTY and a stated running
 time of over a minute, they are the five shortest, at most one of a folder (commit 32a32c7).
 
