@@ -120,7 +120,7 @@ def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeyp
     text = COUNTER.replace("@invariant", "@eventually").replace("< 3", "> 2")
     file.write_text(text.replace("integers=(0, 3)", "fairness=[weakly_fair('step')]"))
 
-    def stopped(system, claims, _):
+    def stopped(system, claims, _, report):
         return replace(breadth_first(system, claims, Limits(states=2)), stopped=why)
 
     monkeypatch.setattr(checking, "natively", lambda *given, **_: breadth_first(*given))
