@@ -310,6 +310,7 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "tla": tla.modules,
     "ten-short": ten.short,
     "ten-long": ten.long,
+    "ten-middle": ten.middle,
     "spin": against_spin,
     "spin-reduced": others.beside_spin,
     "rumur": others.beside_rumur,

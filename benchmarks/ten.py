@@ -20,7 +20,7 @@ import json
 import re
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -30,7 +30,7 @@ from .models import Peer, paxos_for_tlc, raft_for_tlc, two_phase_for_tlc
 from .process import Failed, Took, ours
 from .row import Row, Settings
 
-__all__ = ["long", "short"]
+__all__ = ["long", "middle", "short"]
 
 PAXOS = "paxos.single_decree/3-acceptors-2-ballots"
 TWO_PHASE = "commit.two_phase/8-resource-managers"
@@ -143,8 +143,10 @@ def short_races(folder: Path, repeats: int, most_s: float) -> Iterator[tla.Race]
         yield tla.race(*public[name], repeats, workers=2, most_s=most_s)
 
 
-def long_races(folder: Path, repeats: int, most_s: float) -> Iterator[tla.Race]:
-    for path, name, old, new in PUBLIC_LONG:
+def public_races(
+    models: Iterable[tuple[str, str, str, str]], folder: Path, repeats: int, most_s: float
+) -> Iterator[tla.Race]:
+    for path, name, old, new in models:
         module = folder / "specifications" / f"{path}.tla"
         configuration = module.with_name(f"{name}.cfg")
         if not configuration.is_file():
@@ -152,6 +154,15 @@ def long_races(folder: Path, repeats: int, most_s: float) -> Iterator[tla.Race]:
         pair = of_public(module, configuration, repeats, most_s)
         smaller = partial(of_smaller, module, configuration, old, new, most_s)
         yield estimated(f"{path.rpartition('/')[0]}/{name}", pair, smaller)
+
+
+def middle_races(folder: Path, repeats: int, most_s: float) -> Iterator[tla.Race]:
+    """The two that make the median of the long ones, with time for TLC to finish."""
+    return public_races((PUBLIC_LONG[0], PUBLIC_LONG[3]), folder, repeats, max(most_s, 1_000))
+
+
+def long_races(folder: Path, repeats: int, most_s: float) -> Iterator[tla.Race]:
+    yield from public_races(PUBLIC_LONG, folder, repeats, most_s)
     for target, peer in OURS_LONG.items():
         pair = of_ours(target, peer, repeats, most_s)
         yield estimated(target, pair, partial(of_ours, *SMALLER[peer.module], 1, most_s))
@@ -172,4 +183,5 @@ def rows(
 
 
 short = partial(rows, "short", short_races)
+middle = partial(rows, "the middle two of the long", middle_races)
 long = partial(rows, "long", long_races)
