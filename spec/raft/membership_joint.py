@@ -164,6 +164,7 @@ MODELS = [
         quorums={Quorum: any_set},
         network=BagNetwork(capacity=1, loses=True),
         assume=False,
+        expect=Holds(states=5_477, depth=37),
         slow=True,
     ),
 ]
