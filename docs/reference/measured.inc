@@ -1,20 +1,20 @@
-Made by `python -m benchmarks tlc` on Linux, AMD EPYC, Python 3.11.7:
+Made by `python -m benchmarks tlc --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Paxos (paxos-4), generated per second of wall time, TLC with 2 workers | 294 (294-295) times; ours 38.5 M/s (38.5-38.5), TLC 130,832/s |
-| two-phase commit (two-phase-8), generated per second of wall time, TLC with 2 workers | 37 (37-37) times; ours 31.9 M/s (31.9-32.0), TLC 855,122/s |
-| Raft (raft-3x2), generated per second of wall time, TLC with 2 workers | 162 (160-163) times; ours 26.6 M/s (26.3-26.8), TLC 164,403/s |
+| Paxos (paxos-4), generated per second of wall time, TLC with 2 workers | 869 (869-869) times; ours 53.5 M/s, TLC 61,573/s |
+| two-phase commit (two-phase-8), generated per second of wall time, TLC with 2 workers | 89 (89-89) times; ours 54.3 M/s, TLC 610,911/s |
+| Raft (raft-3x2), generated per second of wall time, TLC with 2 workers | 524 (524-524) times; ours 46.0 M/s, TLC 87,659/s |
 
 Made by `python -m benchmarks tla --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
 | Paxos.tla, 3,921 states, from the command to the verdict | 0.17 s |
-| TwoPhase, 296,448 states | 37 times in wall time, 49 in CPU time: 0.24 s, TLC 9.0 s |
-| Paxos, 185,369 states | 53 times in wall time, 62 in CPU time: 0.56 s, TLC 29.3 s |
-| Raft, 140,495 states | 73 times in wall time, 85 in CPU time: 0.46 s, TLC 33.3 s |
-| TLA+ modules beside TLC, one worker each, median of 3 | 53 times in wall time, 62 in CPU time |
+| TwoPhase, 296,448 states | 41 times in wall time, 52 in CPU time: 0.21 s, TLC 8.6 s |
+| Paxos, 185,369 states | 50 times in wall time, 59 in CPU time: 0.55 s, TLC 27.4 s |
+| Raft, 140,495 states | 65 times in wall time, 73 in CPU time: 0.47 s, TLC 30.7 s |
+| TLA+ modules beside TLC, one worker each, median of 3 | 50 times in wall time, 59 in CPU time |
 
 Made by `python -m benchmarks ten-short` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -48,11 +48,19 @@ Made by `python -m benchmarks ten-long` on Linux, Intel(R) Xeon(R) Processor @ 2
 | raft.replication/3-servers-1-term-log-1, 749,785 states (TLC estimated: stopped after 66 s at 92,837 generated/s; both find 8,407 states of a smaller instance) | 99 times in wall time, 122 in CPU time: 1.19 s, TLC 117.9 s |
 | long searches beside TLC, two workers each, median of 10 | 143 times in wall time, 143 in CPU time |
 
-Made by `python -m benchmarks spin` on Linux, AMD EPYC, Python 3.11.7:
+Made by `python -m benchmarks ten-middle --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2 (Spin checks agreement alone, ours eleven claims) | 2.6 (2.5-2.6) times; ours 26.5 M (26.3-26.7), Spin 10.3 M (10.2-10.4) |
+| dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC, 33,288,512 states (TLC finished, with the same states) | 152 times in wall time, 149 in CPU time: 2.39 s, TLC 363.5 s |
+| KeyValueStore/MCKVSSafetyMedium, 17,220,672 states (TLC finished, with the same states) | 142 times in wall time, 145 in CPU time: 4.83 s, TLC 685.8 s |
+| the middle two of the long searches beside TLC, two workers each, median of 2 | 147 times in wall time, 147 in CPU time |
+
+Made by `python -m benchmarks spin --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2 (Spin checks agreement alone, ours eleven claims) | 6.9 (6.9-6.9) times; ours 46.7 M, Spin 6.8 M |
 
 Made by `python -m benchmarks spin-reduced --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -148,33 +156,33 @@ Made by `python -m benchmarks prove-family --repeats 1` on Linux, Intel(R) Xeon(
 | what | measured |
 | --- | --- |
 | consensus for every size, by Z3, CPU | 0.2 s |
-| voting for every size, by Z3, CPU | 1.0 s |
+| voting for every size, by Z3, CPU | 0.9 s |
 | commit.transaction_commit for every size, by Z3, CPU | 0.3 s |
 | commit.two_phase for every size, by Z3, CPU | 0.4 s |
 | paxos.flexible for every size, by Z3, CPU | 0.6 s |
-| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 conditions of its own form in relations) | 0.8 s, ours by Z3 0.8 times (0.8-0.8) that |
-| paxos.multi for every size, by Z3, CPU | 1.0 s |
-| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 conditions of its own form in relations) | 0.9 s, ours by Z3 1.2 times (1.2-1.2) that |
-| paxos.fast for every size, by Z3, CPU | 2.3 s |
-| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 conditions of its own form in relations) | 1.7 s, ours by Z3 1.3 times (1.3-1.3) that |
-| sharding.handover for every size, by Z3, CPU | 1.2 s |
+| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 conditions of its own form in relations) | 0.6 s, ours by Z3 1.0 times (1.0-1.0) that |
+| paxos.multi for every size, by Z3, CPU | 0.9 s |
+| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 conditions of its own form in relations) | 0.6 s, ours by Z3 1.4 times (1.4-1.4) that |
+| paxos.fast for every size, by Z3, CPU | 2.0 s |
+| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 conditions of its own form in relations) | 1.8 s, ours by Z3 1.1 times (1.1-1.1) that |
+| sharding.handover for every size, by Z3, CPU | 1.1 s |
 | commit.paxos_commit for every size, by Z3, CPU | 0.9 s |
 | paxos.cas for every size, by Z3, CPU | 0.4 s |
-| paxos.disk for every size, by Z3, CPU | 1.3 s |
-| paxos.egalitarian for every size, by Z3, CPU | 9.5 s |
-| paxos.vertical for every size, by Z3, CPU | 0.7 s |
-| primary.viewstamped for every size, by Z3, CPU | 2.5 s |
-| primary.zab for every size, by Z3, CPU | 1.8 s |
-| raft.logless for every size, by Z3, CPU | 1.9 s |
+| paxos.disk for every size, by Z3, CPU | 1.2 s |
+| paxos.egalitarian for every size, by Z3, CPU | 9.0 s |
+| paxos.vertical for every size, by Z3, CPU | 0.5 s |
+| primary.viewstamped for every size, by Z3, CPU | 2.1 s |
+| primary.zab for every size, by Z3, CPU | 1.6 s |
+| raft.logless for every size, by Z3, CPU | 1.7 s |
 | sharding.sharded_store for every size, by Z3, CPU | 0.3 s |
 
 Made by `python -m benchmarks prove-raft --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| raft.replication for every size, by Z3, CPU | 7.9 s |
-| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 asked anew) | 2.3 s |
-| raft.replication, mypyvy (raft_epr), CPU (368 conditions of its own form in relations) | 5.7 s, ours by Z3 1.4 times (1.4-1.4) that |
+| raft.replication for every size, by Z3, CPU | 7.0 s |
+| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 asked anew) | 2.1 s |
+| raft.replication, mypyvy (raft_epr), CPU (368 conditions of its own form in relations) | 5.1 s, ours by Z3 1.4 times (1.4-1.4) that |
 
 Made by `python -m benchmarks second-opinions` on Linux, AMD EPYC, Python 3.11.7:
 
