@@ -383,10 +383,9 @@ def test_an_assumption_that_is_false_is_named_by_both(found: Found) -> None:
 
 
 def test_no_shipped_model_is_left_out() -> None:
-    """Claims of the long run are none that formulas are asked about, and one model has no verdict:
-    it is too large to be explored."""
+    """Claims of the long run are none that formulas are asked about."""
     kinds = Counter(kind_of(f.model) for f in EVERY)
-    assert kinds["not explored"] == 1
+    assert kinds["not explored"] == 0
     assert kinds["of the long run"] == 13
     assert kinds["bug"] > 60
     assert kinds["safe"] > 80
