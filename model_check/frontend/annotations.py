@@ -26,6 +26,7 @@ from ...spec.lang.source import (
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
 from .advice import for_type
+from .special_methods import check_value_class
 from .twice import note_twice
 
 __all__ = [
@@ -155,6 +156,7 @@ class Annotations:
     def _admit(self, cls: type[Any], *, own_sorts: bool = False) -> None:
         """Take in a class, which from here on goes by its name. **Errors** BP134, BP136."""
         _plain(cls, own_sorts=own_sorts)
+        check_value_class(cls, (*self.records, *self._open))
         other = self._named.setdefault(cls.__name__, cls)
         if other is not cls:
             raise Diagnostic.SAME_NAME.error(

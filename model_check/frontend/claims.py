@@ -17,11 +17,12 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import everything_in
 from ..ir.wellformed import always_returns
-from .helpers import is_natural, parameters
+from .helpers import check_function, is_natural, parameters
 from .method import Declared, Method
-from .reading import block, expr
+from .reading import block, expr, outcomes
 from .recovery import follows
 from .scope import Names, Scope
+from .special_methods import check_protocol_class
 
 __all__ = ["property_", "refinement"]
 
@@ -35,7 +36,7 @@ def property_(
         Scope({}, Names()),
         span_of(method),
     )
-    given = m.node.args.args[1:]
+    given = [] if kind in n.LIVENESS else _positional(m)
     chosen: list[n.Parameter] = []
     if kind in n.LIVENESS:
         chosen = parameters(m, scope, draws=False)
@@ -65,6 +66,18 @@ def property_(
     return n.Property(name, kind, body, doc=doc, parameters=tuple(chosen), span=at)
 
 
+def _positional(m: Method) -> list[ast.arg]:
+    """The parameters after ``self``. **Errors** BP111 for one that the engines cannot give."""
+    args = m.node.args
+    check_function(m)
+    for argument, default in zip(args.kwonlyargs, args.kw_defaults, strict=True):
+        if default is None:
+            raise m.fail(Diagnostic.PARAMETER_STAR, argument)
+    if args.vararg is not None and not (args.posonlyargs or args.args):
+        raise m.fail(Diagnostic.PARAMETER_STAR, args.vararg)
+    return [*args.posonlyargs, *args.args][1:]
+
+
 def refinement(
     d: Declared, name: str, method: Callable[..., Any], *, read: Callable[[Declared], n.Spec]
 ) -> n.Refinement:
@@ -73,13 +86,15 @@ def refinement(
     m, scope = Method(d, method, pure="refines"), Scope({}, Names())
     if not is_class(abstract, Protocol):
         shown = getattr(abstract, "__name__", repr(abstract))
-        raise m.fail(Diagnostic.NOT_A_PROTOCOL, m.node.decorator_list[0], name=shown)
-    if len(m.node.args.args) != 1:
+        at = m.node.decorator_list[0] if m.node.decorator_list else m.node
+        raise m.fail(Diagnostic.NOT_A_PROTOCOL, at, name=shown)
+    if _positional(m):
         raise Diagnostic.INVARIANT_PARAMETERS.error(
             span_of(method), kind="refines", name=name, result=abstract.__name__
         )
     other = Declared(abstract, replace(d.model, restarts=0), d.annotations)
     spec = read(other)
+    check_protocol_class(abstract, constructed=True)
     *before, last = m.node.body
     for statement in before:
         if any(isinstance(x, ast.Return) for x in ast.walk(statement)):
@@ -112,7 +127,7 @@ def refinement(
 
 def _whole(m: Method, node: ast.expr, scope: Scope, other: Declared, field: str) -> n.Expr:
     """The value of a whole field of the abstract state."""
-    sort = other.fields[field]
+    sort, m.whole_values = other.fields[field], outcomes(node)
     e = expr(m, node, scope, None if m.is_changing(node, scope) else sort)
     if m.changing(e) not in (None, other.changing.get(field)):
         raise m.fail(Diagnostic.EXPECTED, node, expected=sort, found=m.shown(e))

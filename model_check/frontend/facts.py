@@ -38,9 +38,9 @@ def facts_of(m: Method, test: ast.expr, scope: Scope, truth: bool) -> Facts | No
             if scope.narrowed.get(path) == NOTHING:
                 return None if present else {}
             return {path: sort.of if present else NOTHING}
-        case ast.Call(func=ast.Name("isinstance"), args=[value, cls_node]) if (
-            path := path_of(value)
-        ) is not None:
+        case ast.Call(func=func, args=[value, cls_node]) if (
+            m.denotes(func, scope) is isinstance and (path := path_of(value)) is not None
+        ):
             cls = m.class_of(cls_node, scope)
             sort = _sort_of(m, value, scope)
             if not is_record_class(cls) or sort is None:

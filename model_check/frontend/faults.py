@@ -21,6 +21,7 @@ from ..ir.walk import (
     fields_read,
     fields_written,
     names_bound,
+    renamed,
     statements_in,
     variables,
 )
@@ -87,10 +88,24 @@ def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Act
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
-    start = replace(init, body=(*init.body, n.Assign("restarts", zero, span=span)))
+    start = replace(init, body=_with_statement(init.body, n.Assign("restarts", zero, span=span)))
     doc = "A node crashes, loses what is volatile, and starts again."
     parameters = (n.Parameter("node", sort, span=span),)
     return start, n.Action("restart", parameters, body, doc=doc, added="restarts", span=span)
+
+
+def _with_statement(body: tuple[n.Stmt, ...], s: n.Stmt) -> tuple[n.Stmt, ...]:
+    """A body in which an independent statement is executed on every path."""
+    return (s, *body) if _may_return(body) else (*body, s)
+
+
+def _may_return(body: tuple[n.Stmt, ...]) -> bool:
+    return any(isinstance(s, n.Return) for s in statements_in(body))
+
+
+def _apart_from(node: n.Var, e: n.Expr) -> n.Expr:
+    """The expression with its own variable of that name renamed, so that it captures nothing."""
+    return renamed(e, {node.name: Names({node.name, *names_bound(e)}).fresh(node.name)})
 
 
 def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -> n.Expr:
@@ -101,7 +116,7 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
     initial = _initial(d, declaration.name, init.body)
     # What depends on anything else in init() is not known at a restart.
     alone = initial is not None and not (variables(initial).difference(names_bound(initial)))
-    match initial if alone else None:
+    match _apart_from(node, initial) if initial is not None and alone else None:
         case n.Fill(value=value):
             names: tuple[str, ...] = ()
         case n.MapOf(names=names, value=value):
@@ -112,7 +127,9 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
     if len(keys) == 1:
         bound = n.Bind(names[0], node, value, value.sort) if names else value
         return n.Put(field, node, bound, sort, span=span)
-    names = names or tuple(f"k{i}" for i in range(len(keys)))
+    names = names or tuple(
+        map(Names(set(names_bound(value))).fresh, (f"k{i}" for i in range(len(keys))))
+    )
     own_key = tuple(n.Var(x, k) for x, k in zip(names, keys, strict=True))
     old = n.Get(field, n.Tuple(own_key, sort.key), sort.value, span=span)
     own = n.Eq(own_key[0], node, span=span)
@@ -122,7 +139,9 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
 def _initial(d: Declared, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None:
     """The value that ``init``, or an ``init`` it calls, gives to a field last; None if that
     depends on a test, on a loop or on the state."""
-    for s in reversed(body):
+    for i, s in reversed(list(enumerate(body))):
+        if field in _written(d, s) and _may_return(body[:i]):
+            return None
         match s:
             case n.Assign() if s.field == field:
                 asked = [x for x in everything_in(s.value) if isinstance(x, n.Call)]

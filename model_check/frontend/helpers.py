@@ -11,17 +11,18 @@ from typing import Any
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import inherited
-from ...spec.lang.source import sound_hints, span_of
+from ...spec.lang.source import sound_hints, span_of, statements_in
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.sorts import subsort
 from ..ir.wellformed import always_returns
 from .coercion import some
 from .method import Declared, Method, getattr_static
-from .reading import block, expr
+from .reading import block, describe, expr, head
 from .scope import Local, Names, Scope
 
 __all__ = [
-    "action", "call", "is_natural", "overridden", "parameters", "perform",
+    "action", "call", "check_function", "is_natural", "overridden", "parameters", "perform",
 ]  # fmt: skip
 
 Function = Callable[..., Any]
@@ -53,10 +54,14 @@ def perform(m: Method, target: Function, node: ast.Call, scope: Scope) -> list[n
     names = [p for p, _ in function.parameters]
     given = [*zip(names, node.args, strict=False), *((k.arg, k.value) for k in node.keywords)]
     for name, argument in given:
-        if isinstance(argument, ast.Name) and name in drawn:
+        if isinstance(argument, ast.Name) and name in drawn and not scope.nested:
             local = scope.locals.get(argument.id)
             if local is not None and local.undecided:
-                scope.rebind(argument.id, Local(local.expr))
+                # The callee draws it, so no other argument can depend on it, nor convert it.
+                others = (x for _, other in given if other is not argument for x in ast.walk(other))
+                if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
+                    if subsort(local.expr.sort, dict(function.parameters)[name]):
+                        scope.rebind(argument.id, Local(local.expr))
     args = _arguments(m, target, function, node, scope)
     m.forget(function.writes, scope)  # what was known when the arguments were read is over
     return [n.Perform(function.name, args, span=m.span(node))]
@@ -88,9 +93,12 @@ def overridden(m: Method, name: str, at: Span) -> Function:
 
 # --------------------------------------------------------------------------------- functions
 def _key(d: Declared, method: Function, after: bool = False) -> str:
-    resolved = getattr_static(d.protocol, method.__name__)
-    name = method.__name__ if resolved is method else method.__qualname__
-    return f"{name}'" if after else name
+    """The name of a helper in the IR. Different functions can have one qualified name."""
+    if method not in d.names:
+        resolved = getattr_static(d.protocol, method.__name__)
+        name = method.__name__ if resolved is method else method.__qualname__
+        d.names[method] = Names(set(d.names.values())).fresh(name)
+    return f"{d.names[method]}'" if after else d.names[method]
 
 
 def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Function:
@@ -99,7 +107,7 @@ def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Functio
     key, depth = _key(d, method, after), getattr(method, "__depth__", None)
     if method in d.refused:
         raise d.refused[method]
-    around = Counter(_key(d, x) for x in d.recursing if x.__name__ in _reached(d, method))
+    around = Counter(_key(d, x) for x in d.recursing if x in _reached(d, method))
     key += "".join(f".{name}.{count}" for name, count in sorted(around.items()))
     if key in d.open:
         raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
@@ -118,16 +126,19 @@ def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Functio
     return d.functions[key]
 
 
-def _reached(d: Declared, method: Function) -> set[str]:
-    """The names of all members that a method may use, also by way of others."""
+def _reached(d: Declared, method: Function) -> set[Function]:
+    """All methods that a method may call, also by way of others."""
+    reached: set[Function] = set()
     names: set[str] = set()
     codes = [method.__code__]
     for code in codes:  # grows while it is read
         codes += [x for x in code.co_consts if inspect.iscode(x)]
         found = [vars(cls).get(x) for x in set(code.co_names) - names for cls in d.protocol.__mro__]
-        codes += [x.__code__ for x in found if inspect.isfunction(x)]
+        functions = list(filter(inspect.isfunction, found))
+        codes += [x.__code__ for x in functions]
+        reached.update(functions)
         names.update(code.co_names)
-    return names
+    return reached
 
 
 def _too_deep(d: Declared, key: str, method: Function, at: Span) -> n.Function:
@@ -159,6 +170,8 @@ def _read(d: Declared, key: str, method: Function, after: bool) -> n.Function:
     if is_action:
         _all_chosen(m, given, scope)
         d.drawn[key] = {p.name for p in given if p.drawn}
+    if m.returns_truth_only:
+        d.truth_only.add(key)
     m.mistakes.into(d.mistakes)
     return n.Function(
         key,
@@ -207,6 +220,7 @@ def action(d: Declared, name: str, method: Function) -> n.Action:
 def parameters(m: Method, scope: Scope, *, draws: bool) -> list[n.Parameter]:
     """The parameters of a method, bound in ``scope``; ``draws`` if they are choices."""
     args = m.node.args
+    check_function(m)
     for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
         if bad is not None:
             m.mistakes.add(m.fail(Diagnostic.PARAMETER_STAR, bad))
@@ -216,6 +230,7 @@ def parameters(m: Method, scope: Scope, *, draws: bool) -> list[n.Parameter]:
     hints, made = m.hints(), []
     for argument in args.args[1:]:
         name, span = argument.arg, m.span(argument)
+        _check_name(m, argument)
         if argument.annotation is None:
             m.mistakes.add(m.fail(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
         sort = None
@@ -231,6 +246,28 @@ def parameters(m: Method, scope: Scope, *, draws: bool) -> list[n.Parameter]:
         scope.locals[name] = Local(n.Var(name, sort, span=span), undecided=drawn)
         made.append(n.Parameter(name, sort, drawn, span=span))
     return made
+
+
+def _check_name(m: Method, parameter: ast.arg) -> None:
+    if parameter.arg.startswith("__") and not parameter.arg.endswith("__"):
+        advice = "leave out the underscores: inside a class, Python renames it"
+        m.mistakes.add(m.outside(parameter, f"the private name {parameter.arg}", advice))
+
+
+def check_function(m: Method) -> None:
+    """Record what changes the meaning of a whole function even where it is never executed.
+
+    The class body is checked earlier; this also sees a function that is assigned to the class.
+    """
+    code, args = m.method.__code__, m.node.args
+    if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
+        m.mistakes.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
+    if not (args.posonlyargs or args.args or args.vararg):
+        m.mistakes.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
+    for node in statements_in(m.node):
+        if isinstance(node, ast.Global | ast.Nonlocal):
+            word = describe(node)
+            m.mistakes.add(m.fail(Diagnostic.STATEMENT, head(node, word), statement=word))
 
 
 def _all_chosen(m: Method, given: list[n.Parameter], scope: Scope) -> None:

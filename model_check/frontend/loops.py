@@ -45,12 +45,20 @@ def order_dependence(
             return f"each round gives self.{field} a new value"
         (form,) = forms
         own = _own_reads(field, writes)
+        if field in _read_by_guards(body, function):
+            return f"a round reads self.{field}, which other rounds change"
         for e in everything_in(body):
             reads = isinstance(e, n.Field) and e.name == field and id(e) not in own
             calls = isinstance(e, n.Call) and field in function(e.function).reads
             if (reads or calls) and not _reads_own_entry(field, writes, body, form):
                 return f"a round reads self.{field}, which other rounds change"
     return None
+
+
+def _read_by_guards(body: tuple[n.Stmt, ...], function: Callable[[str], n.Function]) -> set[str]:
+    """The fields that the helpers without a value read."""
+    performed = (s.function for s in statements_in(body) if isinstance(s, n.Perform))
+    return {field for name in performed for field in function(name).reads}
 
 
 def _form(field: str, write: n.Assign, name: str, varying: set[str]) -> str | None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import builtins
-import inspect
 from collections.abc import Callable, Iterable
 from dataclasses import field
 from enum import Enum
@@ -15,6 +14,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Mistakes, Span, SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
+from ...spec.lang.resolution import Missing, closure_of, denoted, local_names, lookup
 from ...spec.lang.source import import_of, method_ast, nearest, sound_hints, span_in
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
@@ -41,10 +41,6 @@ OPERATIONS = {
 """What there is for each kind of collection."""
 
 
-class Missing:
-    """Stands for a name that is not defined."""
-
-
 @dataclass
 class Declared:
     """What a protocol declares, for one model: as much as has been read."""
@@ -62,6 +58,9 @@ class Declared:
     drawn: dict[str, set[str]] = field(default_factory=dict)  # what an overridden action draws
     open: list[str] = field(default_factory=list)  # methods that are being read
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
+    names: dict[Callable[..., Any], str] = field(default_factory=dict)  # of helpers, in the IR
+    truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
+    wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     mistakes: Mistakes = field(default_factory=Mistakes)
     unclear: set[str] = field(default_factory=set)  # members that cannot be read
     refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)  # no use in reading
@@ -94,8 +93,12 @@ class Method:
         self.reads_after = after
         self.pure = pure
         self.result = result
-        self.closure = _closed_over(method)
-        self.own_names = _given_values(self.node)
+        self.own_names = local_names(self.node)
+        self.aliases: dict[str, str] = {}  # IR locals that are a field which changes in place
+        self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
+        self.used_as_value: set[str] = set()  # IR locals of which more than the truth is used
+        self.returns_truth_only = False
+        self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` may stand
         self.reads: dict[str, None] = {}
         self.writes: dict[str, None] = {}
         self.mistakes = Mistakes()
@@ -193,11 +196,16 @@ class Method:
 
         A name that the method gives a value anywhere is its own everywhere, as in Python.
         """
-        if name in self.own_names:
+        return lookup(self.method, name)
+
+    def denotes(self, node: ast.expr, scope: Scope) -> Any:
+        """The Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
+        root = node
+        while isinstance(root, ast.Attribute):
+            root = root.value
+        if isinstance(root, ast.Name) and root.id in scope.locals:
             return Missing
-        if name in self.closure:
-            return self.closure[name]
-        return self.method.__globals__.get(name, getattr(builtins, name, Missing))
+        return denoted(self.method, node)
 
     def no_value_yet(self, node: ast.Name) -> SpecError:
         """A name that stands for nothing here."""
@@ -218,15 +226,7 @@ class Method:
 
     def class_of(self, node: ast.expr, scope: Scope) -> type[Any] | None:
         """The sort, enumeration, record or protocol class that an expression names, if it does."""
-        value: Any = None
-        match node:
-            case ast.Name(id=name) if name not in scope.locals:
-                value = self.glob(name)
-            case ast.Attribute(value=ast.Name(id=name), attr=attr) if name not in scope.locals:
-                module = self.glob(name)
-                value = getattr(module, attr, None) if _is_module(module) else None
-            case _:
-                pass
+        value = self.denotes(node, scope)
         return value if isinstance(value, type) and value is not Missing else None
 
     def record_of(self, node: ast.expr, scope: Scope, *, name: str, example: str) -> ir.RecordSort:
@@ -245,12 +245,12 @@ class Method:
 
     def evaluate(self, annotation: ast.expr) -> ir.Sort:
         """The sort that the annotation of a local names."""
-        namespace = {**vars(builtins), **self.method.__globals__, **self.closure}
+        namespace = {**vars(builtins), **self.method.__globals__, **closure_of(self.method)}
         part = annotation
-        if isinstance(part, ast.Constant) and isinstance(part.value, str):
-            part = ast.copy_location(ast.parse(part.value, mode="eval").body, part)
-        code = compile(ast.fix_missing_locations(ast.Expression(part)), self.file, "eval")
         try:
+            if isinstance(part, ast.Constant) and isinstance(part.value, str):
+                part = ast.copy_location(ast.parse(part.value, mode="eval").body, part)
+            code = compile(ast.fix_missing_locations(ast.Expression(part)), self.file, "eval")
             found = eval(code, namespace)  # an annotation of the specification itself
         except NameError as error:
             raise self.fail(Diagnostic.UNKNOWN_NAME, part, name=error.name) from None
@@ -293,10 +293,18 @@ class Method:
     # ------------------------------------------------------------------ fields that change in place
     def changing(self, e: n.Expr) -> str | None:
         """Map, Set, Bag or Network, if ``e`` is a field declared so; None for a value."""
-        return self.declared.changing.get(e.name) if isinstance(e, n.Field | n.After) else None
+        return self.declared.changing.get(self.field_name(e) or "")
+
+    def field_name(self, e: n.Expr) -> str | None:
+        """The field that ``e`` is, also under a local name."""
+        if isinstance(e, n.Var):
+            return self.aliases.get(e.name)
+        return e.name if isinstance(e, n.Field | n.After) else None
 
     def is_changing(self, node: ast.expr, scope: Scope) -> bool:
-        """Whether this is ``self.f``, of a field that changes in place."""
+        """Whether this is ``self.f``, of a field that changes in place, or a local name for it."""
+        if isinstance(node, ast.Name) and node.id in scope.locals:
+            return self.changing(scope.locals[node.id].expr) is not None
         return (
             isinstance(node, ast.Attribute)
             and self.is_self(node.value, scope)
@@ -305,21 +313,35 @@ class Method:
 
     def fixed(self, e: n.Expr, node: ast.AST, operator: str) -> n.Expr:
         """``e``, which is to be an operand: a value, and not a field that changes in place."""
-        kind = self.changing(e)
-        if kind is not None and isinstance(e, n.Field | n.After):
+        kind, name = self.changing(e), self.field_name(e)
+        if kind is not None:
             raise self.fail(
-                Diagnostic.STATE_OPERATOR, node, name=e.name, kind=kind, operator=operator
+                Diagnostic.STATE_OPERATOR, node, name=name, kind=kind, operator=operator
             )
         return e
 
     def value(self, e: n.Expr, node: ast.AST) -> n.Expr:
         """``e``, which is not a field that changes in place. **Errors** BP414 if it is."""
-        kind = self.changing(e)
-        if kind is not None and isinstance(e, n.Field | n.After):
-            advice = f"write `frozenset(self.{e.name})` for the elements that it has now"
+        kind, name = self.changing(e), self.field_name(e)
+        if kind is not None:
+            advice = f"write `frozenset(self.{name})` for the elements that it has now"
             if kind == "Map":
-                advice = f"read an entry, `self.{e.name}[key]`"
-            raise self.fail(Diagnostic.STATE_AS_VALUE, node, name=e.name, kind=kind, advice=advice)
+                advice = f"read an entry, `self.{name}[key]`"
+            raise self.fail(Diagnostic.STATE_AS_VALUE, node, name=name, kind=kind, advice=advice)
+        return e
+
+    # ------------------------------------------------------------------------- truth values
+    def is_truth_only(self, e: n.Expr) -> bool:
+        """Whether ``e`` is a bool in the IR and may be a collection in Python, as ``xs or ys`` is.
+        Only a condition can use such an expression."""
+        if isinstance(e, n.Call):
+            return e.function in self.declared.truth_only
+        return (e.name if isinstance(e, n.Var) else id(e)) in self.truth_only
+
+    def as_truth(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:
+        """``e``, whose value in Python is that of one of these operands."""
+        if any(x.sort != ir.BOOL or self.is_truth_only(x) for x in operands):
+            self.truth_only[id(e)] = e
         return e
 
 
@@ -336,10 +358,6 @@ def getattr_static(cls: type[Any], name: str) -> Any:
     return None
 
 
-def _is_module(value: Any) -> bool:
-    return inspect.ismodule(value)
-
-
 def is_record_class(value: Any) -> TypeGuard[type[Any]]:
     return isinstance(value, type) and getattr(value, "__record__", False)
 
@@ -347,33 +365,3 @@ def is_record_class(value: Any) -> TypeGuard[type[Any]]:
 def is_universe(value: Any) -> TypeGuard[type[Any]]:
     """Whether this is a class all of whose values can be run over."""
     return isinstance(value, type) and issubclass(value, Sort | Enum)
-
-
-def _closed_over(method: Callable[..., Any]) -> dict[str, Any]:
-    """The names that a method, of a class inside a function, has from around it."""
-    found = {}
-    for name, cell in zip(method.__code__.co_freevars, method.__closure__ or (), strict=True):
-        try:
-            found[name] = cell.cell_contents
-        except ValueError:  # not assigned yet
-            continue
-    found.pop("__class__", None)
-    return found
-
-
-def _given_values(method: ast.AST) -> set[str]:
-    """The names that a method gives a value, those of its comprehensions aside."""
-    found: set[str] = set()
-    work: list[ast.AST] = [method]
-    while work:
-        node = work.pop()
-        match node:
-            case ast.Name(id=name, ctx=ast.Store()) | ast.MatchAs(name=str(name)):
-                found.add(name)
-            case ast.comprehension(iter=domain, ifs=tests):
-                work += [domain, *tests]
-                continue
-            case _:
-                pass
-        work.extend(ast.iter_child_nodes(node))
-    return found

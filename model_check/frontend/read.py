@@ -23,8 +23,10 @@ from .advice import first_value
 from .claims import property_, refinement
 from .declarations import check_methods, read_constants, read_fields
 from .faults import network_faults, restart
+from .field_flow import check_reads, definitely_assigned
 from .helpers import action
 from .method import Declared
+from .special_methods import check_protocol_class
 
 __all__ = ["read"]
 
@@ -70,10 +72,14 @@ def _once(protocol: type[Protocol], model: Model) -> n.Spec:
 def _spec(d: Declared) -> n.Spec:
     protocol, at = d.protocol, class_span(d.protocol)
     check_methods(d)
+    if not d.mistakes:
+        check_protocol_class(protocol)
     read_constants(d)
     read_fields(d)
     init = _init(d)
     actions = _each(d, "action", action)
+    for step in actions:
+        check_reads(d, step)
     properties = tuple(
         p for kind in n.PropertyKind for p in _each(d, kind.value, partial(property_, kind=kind))
     )
@@ -116,7 +122,7 @@ def _init(d: Declared) -> n.Action | None:
     except SpecError as error:
         d.mistakes.add(error)
         return None
-    written = _written(d, init.body)
+    written = definitely_assigned(d, init)
     for field in (f for f in d.declarations if f.name not in written):
         value = first_value(d.fields[field.name], d.changing.get(field.name))
         missing = Diagnostic.FIELD_NOT_INITIALISED.error(init.span, name=field.name)
@@ -132,19 +138,3 @@ def _each(d: Declared, kind: str, read: Callable[..., T]) -> list[T]:
             with d.mistakes.noted():
                 made.append(read(d, name, method))
     return made
-
-
-def _written(d: Declared, body: tuple[n.Stmt, ...]) -> set[str]:
-    """Fields given a value on every path."""
-    found: set[str] = set()
-    for s in body:
-        match s:
-            case n.Assign():
-                found.add(s.field)
-            case n.Branch():
-                found |= _written(d, s.then) & _written(d, s.orelse)
-            case n.Perform():
-                found |= set(d.functions[s.function].writes)
-            case _:
-                pass
-    return found

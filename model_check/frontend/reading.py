@@ -14,6 +14,7 @@ Each takes the method that is read, the node, and the scope: what the names mean
 from __future__ import annotations
 
 import ast
+import builtins
 import re
 from collections.abc import Callable
 from typing import Any, TypeVar
@@ -28,8 +29,9 @@ from .recovery import blocks_in, follows, head_of, leave_open, stand_in
 from .scope import Scope, path_of
 
 __all__ = [
-    "BUILTINS", "EXPRESSIONS", "STATEMENTS", "block", "boolean", "builtin", "describe", "expr",
-    "expression", "head", "statement", "stored",
+    "BUILTINS", "EXPRESSIONS", "STATEMENTS", "block", "boolean", "builtin", "builtin_name",
+    "describe", "expr", "expression", "head", "operand", "outcomes", "statement", "stored",
+    "truth_of",
 ]  # fmt: skip
 
 Expression = Callable[[Method, Any, Scope, ir.Sort | None], n.Expr]
@@ -40,6 +42,7 @@ S = TypeVar("S", bound=Statement)
 EXPRESSIONS: dict[type[ast.expr], Expression] = {}
 STATEMENTS: dict[type[ast.stmt], Statement] = {}
 BUILTINS: dict[str, Expression] = {}
+_NAMES: dict[int, str] = {}
 
 
 def expression(*kinds: type[ast.expr]) -> Callable[[E], E]:
@@ -54,7 +57,13 @@ def statement(*kinds: type[ast.stmt]) -> Callable[[S], S]:
 
 def builtin(*names: str) -> Callable[[E], E]:
     """The function reads calls of these functions of Python."""
+    _NAMES.update({id(getattr(builtins, name)): name for name in names})
     return _into(BUILTINS, names)
+
+
+def builtin_name(value: object) -> str | None:
+    """The name of the built-in function that this object is, if the language has it."""
+    return _NAMES.get(id(value))
 
 
 def _into(table: dict[Any, Any], keys: tuple[Any, ...]) -> Callable[[Any], Any]:
@@ -68,6 +77,16 @@ def _into(table: dict[Any, Any], keys: tuple[Any, ...]) -> Callable[[Any], Any]:
 # ------------------------------------------------------------------------------- expressions
 def expr(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
     """An expression; ``expect`` is the sort wanted, if the context fixes one."""
+    e = operand(m, node, scope, expect)
+    if m.is_truth_only(e):
+        raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, node)
+    if isinstance(e, n.Var):
+        m.used_as_value.add(e.name)
+    return e
+
+
+def operand(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
+    """An expression that may be a bool only as far as its truth goes: ``Method.is_truth_only``."""
     e = plain(m, node, scope, expect)
     known = scope.narrowed.get(path_of(node) or "")
     if known is not None and e.sort != known:
@@ -75,7 +94,10 @@ def expr(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None)
     if expect is None:
         return e
     no_set(m, node, scope)
-    return m.coerce(m.value(e, node), expect, node)
+    if m.is_truth_only(e) and expect != ir.BOOL:
+        raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, node)
+    made = m.coerce(m.value(e, node), expect, node)
+    return m.as_truth(made, [e]) if m.is_truth_only(e) else made
 
 
 def plain(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
@@ -88,7 +110,11 @@ def plain(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 
 def boolean(m: Method, node: ast.expr, scope: Scope) -> n.Expr:
     """A condition. Sets, bags and sequences are true when not empty, as in Python."""
-    e = expr(m, node, scope)
+    return truth_of(m, operand(m, node, scope), node)
+
+
+def truth_of(m: Method, e: n.Expr, node: ast.expr) -> n.Expr:
+    """What ``bool(e)`` is in Python."""
     if e.sort == ir.BOOL:
         return e
     if isinstance(e.sort, COLLECTIONS):
@@ -100,6 +126,11 @@ def stored(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = Non
     """An expression that becomes part of a value: a field that changes in place cannot."""
     no_set(m, node, scope)
     return m.value(expr(m, node, scope, expect), node)
+
+
+def outcomes(node: ast.expr) -> list[ast.expr]:
+    """The expressions of which a conditional expression gives one; of any other, itself."""
+    return [*outcomes(node.body), *outcomes(node.orelse)] if isinstance(node, ast.IfExp) else [node]
 
 
 def no_set(m: Method, node: ast.expr, scope: Scope) -> None:
@@ -140,13 +171,19 @@ def block(m: Method, body: list[ast.stmt], scope: Scope) -> tuple[n.Stmt, ...]:
                 try:
                     made += _statement(m, node, scope)
                 except SpecError as error:
-                    if not follows(m, node):
+                    if not _is_consequence(m, node):
                         m.mistakes.add(error)
                     leave_open(m, head_of(node), scope)
                     for inner in blocks_in(node):
                         block(m, inner, scope.fork())
                     made += stand_in(m, node, scope)
     return tuple(made)
+
+
+def _is_consequence(m: Method, node: ast.stmt) -> bool:
+    """Whether an error in this statement may follow from one that is already recorded. The first
+    error is never left out: the statement would silently be missing from the IR."""
+    return bool(m.mistakes or m.declared.mistakes) and follows(m, node)
 
 
 def _statement(m: Method, node: ast.stmt, scope: Scope) -> list[n.Stmt]:

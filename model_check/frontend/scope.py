@@ -54,7 +54,8 @@ class Scope:
 
     ``maybe`` holds locals assigned on some paths only. ``narrowed`` maps the text of a name or
     attribute (``m``, ``m.vote``) to the sort that the tests around it leave. ``dead`` says that no
-    path leads here.
+    path leads here. ``nested`` says that this is not the top level of the method, and
+    ``comprehension`` that Python evaluates it in the function that it makes of a comprehension.
     """
 
     locals: dict[str, Local]
@@ -62,9 +63,13 @@ class Scope:
     narrowed: dict[str, Sort] = field(default_factory=dict)
     maybe: set[str] = field(default_factory=set)
     dead: bool = False
+    nested: bool = False
+    comprehension: bool = False
 
     def fork(self) -> Scope:
-        return Scope(dict(self.locals), self.names, dict(self.narrowed), set(self.maybe))
+        inner = Scope(dict(self.locals), self.names, dict(self.narrowed), set(self.maybe))
+        inner.nested, inner.comprehension = True, self.comprehension
+        return inner
 
     def bind(self, name: str, expr: n.Expr) -> Scope:
         """A scope in which a comprehension variable stands for ``expr``."""

@@ -6,7 +6,7 @@ nodes it changes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import fields, replace
 from operator import is_not
 from typing import Any, TypeVar, get_args
@@ -25,6 +25,7 @@ __all__ = [
     "map_spec",
     "map_statement",
     "names_bound",
+    "renamed",
     "rewritten",
     "statements_in",
     "variables",
@@ -77,6 +78,28 @@ def map_children(f: Callable[[n.Expr], n.Expr], e: n.Expr) -> n.Expr:
             if any(map(is_not, parts, value)):
                 changed[name] = parts
     return replace(e, **changed) if changed else e
+
+
+def renamed(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
+    """The expression with its variables renamed, those that it binds included."""
+    match e:
+        case n.Var():
+            return replace(e, name=renaming.get(e.name, e.name))
+        case n.Fold():
+            made = map_children(lambda x: renamed(x, renaming), e)
+            assert isinstance(made, n.Fold)
+            generators = tuple(
+                replace(g, name=renaming.get(g.name, g.name)) for g in made.generators
+            )
+            return replace(made, generators=generators)
+        case n.MapOf():
+            value = renamed(e.value, renaming)
+            return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
+        case n.Bind():
+            value, body = renamed(e.value, renaming), renamed(e.body, renaming)
+            return replace(e, name=renaming.get(e.name, e.name), value=value, body=body)
+        case _:
+            return map_children(lambda x: renamed(x, renaming), e)
 
 
 def loop_of(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:

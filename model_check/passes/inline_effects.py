@@ -77,24 +77,24 @@ class _Expander:
         made_then = self.block(then, renaming)
         self.undecided = undecided
         made_else = self.block(orelse, renaming)
-        return replace(s, test=_renamed(s.test, renaming), then=made_then, orelse=made_else)
+        return replace(s, test=walk.renamed(s.test, renaming), then=made_then, orelse=made_else)
 
     def statement(self, s: n.Stmt, renaming: Renaming) -> Block:
         match s:
             case n.Require() | n.Assign():
-                return (walk.map_statement(lambda e: _renamed(e, renaming), s),)
+                return (walk.map_statement(lambda e: walk.renamed(e, renaming), s),)
             case n.Let():
                 name = renaming.get(s.name, s.name)
-                return (replace(s, name=name, value=_renamed(s.value, renaming)),)
+                return (replace(s, name=name, value=walk.renamed(s.value, renaming)),)
             case n.Choose():
                 return (self.choice(s, renaming),)
             case n.Branch():
-                test = _renamed(s.test, renaming)
+                test = walk.renamed(s.test, renaming)
                 then, orelse = self.block(s.then, renaming), self.block(s.orelse, renaming)
                 return (replace(s, test=test, then=then, orelse=orelse),)
             case n.Loop():
                 name = renaming.get(s.name, s.name)
-                domain, body = _renamed(s.domain, renaming), self.block(s.body, renaming)
+                domain, body = walk.renamed(s.domain, renaming), self.block(s.body, renaming)
                 return (replace(s, name=name, domain=domain, body=body),)
             case n.Perform():
                 return self.performed(s, renaming)
@@ -105,7 +105,7 @@ class _Expander:
 
     def choice(self, s: n.Choose, renaming: Renaming) -> n.Stmt:
         name = renaming.get(s.name, s.name)
-        domain = _renamed(s.domain, renaming)
+        domain = walk.renamed(s.domain, renaming)
         if name in self.undecided:
             return n.Choose(name, self.undecided.pop(name), domain, span=s.span)
         var = n.Var(name, s.sort, span=s.span)
@@ -117,7 +117,7 @@ class _Expander:
         inner: dict[str, str] = {}
         given: list[n.Stmt] = []
         for (parameter, _), argument in zip(function.parameters, s.args, strict=True):
-            value = _renamed(argument, renaming)
+            value = walk.renamed(argument, renaming)
             if isinstance(value, n.Var) and parameter not in reassigned:
                 inner[parameter] = value.name
             else:
@@ -127,29 +127,6 @@ class _Expander:
             if local not in inner:
                 inner[local] = self.names.fresh(local)
         return (*given, *self.block(function.body, inner))
-
-
-def _renamed(e: n.Expr, renaming: Renaming) -> n.Expr:
-    """The expression with its variables renamed, those that it binds included."""
-
-    match e:
-        case n.Var():
-            return replace(e, name=renaming.get(e.name, e.name))
-        case n.Fold():
-            made = walk.map_children(lambda x: _renamed(x, renaming), e)
-            assert isinstance(made, n.Fold)
-            generators = tuple(
-                replace(g, name=renaming.get(g.name, g.name)) for g in made.generators
-            )
-            return replace(made, generators=generators)
-        case n.MapOf():
-            value = _renamed(e.value, renaming)
-            return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
-        case n.Bind():
-            value, body = _renamed(e.value, renaming), _renamed(e.body, renaming)
-            return replace(e, name=renaming.get(e.name, e.name), value=value, body=body)
-        case _:
-            return walk.map_children(lambda x: _renamed(x, renaming), e)
 
 
 def _may_return(s: n.Stmt) -> bool:

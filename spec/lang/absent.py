@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import fields
 from itertools import chain
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin
@@ -30,7 +31,7 @@ def misplaced_none(annotation: Any) -> Test:
             kinds[NoneType] = _is_none
         return lambda x: type(x) in kinds and kinds[type(x)](x)
     if getattr(annotation, "__record__", False):
-        named = [(name, misplaced_none(part)) for name, part in hints_of(annotation).items()]
+        named = [(f.name, misplaced_none(hints_of(annotation)[f.name])) for f in fields(annotation)]
         return lambda x: x is None or any(wrong(getattr(x, name)) for name, wrong in named)
     if origin is None or not arguments:
         return _is_none

@@ -235,6 +235,17 @@ class Diagnostic(Enum):
         "{cls}.{name} and {cls}.{other} have one value, and are one member to Python",
         "give {name} a value that no other member has",
     )
+    SOURCE_DIFFERS = (
+        "BP141",
+        "the source text of {name}() is not the code that Python runs",
+        "if the file was edited, import it again; define the method with a plain `def`, and do "
+        "not wrap it or replace its code",
+    )
+    READ_BEFORE_INIT = (
+        "BP142",
+        "init() may read self.{name} before it has a value",
+        "assign `self.{name}` first, on every path",
+    )
     # -------------------------------------------------------------------- BP2xx statements
     STATEMENT = (
         "BP201",
@@ -362,6 +373,11 @@ class Diagnostic(Enum):
         "BP225",
         "an element of {type} cannot be replaced",
         "make a new sequence, as in `log[:i] + (x,) + log[i + 1:]`",
+    )
+    SHARED_SET = (
+        "BP226",
+        "`{operator}=` changes the set {name} in place, and {other} may be the same set",
+        "write `{name} = {name} {operator} ...`, which makes a new set",
     )
     # ------------------------------------------------------------------- BP3xx expressions
     EXPRESSION = (
@@ -552,6 +568,12 @@ class Diagnostic(Enum):
         "BP337",
         "{name} is a whole state, and no value",
         "read its fields, as in `{name}.f`, and compare them one by one",
+    )
+    NOT_A_TRUTH_VALUE = (
+        "BP338",
+        "this may be a collection and not a bool: `and` and `or` give one of their operands",
+        "write `len(x) > 0` for each operand x that is a collection, or `x if x else y` to choose "
+        "between two",
     )
     # ------------------------------------------------------------------------- BP4xx sorts
     NO_ORDER = (

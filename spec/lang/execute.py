@@ -10,7 +10,7 @@ import ast
 import inspect
 import itertools
 from collections.abc import Callable, Iterator
-from dataclasses import field
+from dataclasses import field, fields
 from enum import Enum
 from functools import partial
 from types import UnionType
@@ -21,11 +21,12 @@ from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, SpecError
 from .indices import count_from_start, counting, known_to
-from .mistakes import explained, innermost_span
+from .mistakes import explained, innermost_span, none_used
 from .model import Model
 from .network import BagNetwork, FifoNetwork, Network
-from .protocol import Disabled, Protocol, fields_of, methods_of, persistence
-from .source import class_span, hints_of, member_span, method_ast, show_type, span_of
+from .protocol import Disabled, Protocol, fields_of, methods_of, persistence, require
+from .resolution import closure_of, denoted
+from .source import class_span, hints_of, member_span, method_ast, show_type, span_in, span_of
 from .values import Bag, Map, Set, Sort, elements
 
 __all__ = ["Execution", "Snapshot", "Step"]
@@ -100,8 +101,8 @@ class Extent:
             for x in value:
                 self.add(x, arguments[0])
         elif getattr(annotation, "__record__", False):
-            for name, part in hints_of(annotation).items():
-                self.add(getattr(value, name), part)
+            for f in fields(annotation):
+                self.add(getattr(value, f.name), hints_of(annotation)[f.name])
 
 
 class Execution:
@@ -306,10 +307,10 @@ class Execution:
         with self.universe:
             method = getattr(self.protocol, name)
             state = self.thaw(snapshot)
-            found: bool | tuple[bool, bool] = self._located(
-                lambda: self._looked(lambda: method(state, *arguments))
-            )
-            return found
+            found = self._located(lambda: self._looked(lambda: method(state, *arguments)))
+            if method.__kind__ == "leads_to":
+                return bool(found[0]), bool(found[1])
+            return bool(found)
 
     def image(self, name: str, snapshot: Snapshot) -> Protocol:
         """The abstract state to which a ``@refines`` method maps a state."""
@@ -411,7 +412,7 @@ class Execution:
         source = self._source(method, name, annotation)
         if source.parent is None:
             return (source.place,)
-        above = inherited(self.protocol, method, source.parent)
+        above = source.callee(self.protocol, method)
         names = list(inspect.signature(above).parameters)[1:]
         place = source.parameter
         there = names[place] if isinstance(place, int) else place
@@ -433,6 +434,10 @@ class Execution:
             domain = self._domain(method, name, chosen, state, annotation)
         except Disabled:
             return []
+        if domain is None:
+            source = self._source(method, name, annotation)
+            at = span_in(method.__code__.co_filename, source.domain) if not source.parent else None
+            raise none_used(at or span_of(method))
         kept = list(dict.fromkeys(x for x in domain if has_type(x, annotation)))
         return sorted(kept, key=repr) if not isinstance(domain, range | tuple) else kept
 
@@ -449,7 +454,7 @@ class Execution:
         domain = self._located(lambda: source.evaluate(method, state, chosen))
         if source.parent is None:
             return domain
-        above = inherited(self.protocol, method, source.parent)
+        above = source.callee(self.protocol, method)
         names = list(inspect.signature(above).parameters)[1:]
         given = {names[k] if isinstance(k, int) else k: x for k, x in domain.items()}
         place = source.parameter
@@ -483,20 +488,32 @@ class Execution:
 class Source:
     """The text that names a parameter's domain: statements before it, then the expression.
 
-    If an overridden method names it, ``parent`` is its name, ``parameter`` the place or name of
-    the parameter there, and the expression a dict of the other arguments.
+    If another action names it, ``parent`` is its name, ``parameter`` the place or name of the
+    parameter there, and the expression a dict of the other arguments. That action is called on
+    ``super()``, or with ``on_self`` on ``self``.
     """
 
     prefix: tuple[ast.stmt, ...]
     domain: ast.expr
     parent: str | None = None
     parameter: int | str = 0
+    on_self: bool = False
     _compiled: dict[tuple[str, ...], Callable[..., Any]] = field(default_factory=dict)
 
     @property
     def place(self) -> int:
         """How many statements come before."""
         return len(self.prefix)
+
+    def callee(self, protocol: type[Protocol], method: Callable[..., Any]) -> Any:
+        """The action that names the domain."""
+        assert self.parent is not None
+        if not self.on_self:
+            return inherited(protocol, method, self.parent)
+        found = getattr(protocol, self.parent, None)
+        if not inspect.isfunction(found) or found is method:
+            raise Diagnostic.RECURSIVE_HELPER.error(span_of(method), name=self.parent)
+        return found
 
     def evaluate(self, method: Callable[..., Any], state: Protocol, chosen: dict[str, Any]) -> Any:
         names = tuple(chosen)
@@ -507,11 +524,10 @@ class Source:
     def _function(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> Callable[..., Any]:
         """The text as a function of ``self`` and the parameters chosen; closed over what the method
         is closed over, ``super()`` included."""
-        cells = zip(method.__code__.co_freevars, method.__closure__ or (), strict=True)
-        closed = {name: cell.cell_contents for name, cell in cells}
+        closed = closure_of(method)
         self_name = next(iter(inspect.signature(method).parameters))
         text: list[ast.stmt] = [*self.prefix, ast.Return(self._known(method, chosen))]
-        body = counting(text)
+        body = counting(text, method)
         inner = ast.FunctionDef("domain", _taking([self_name, *chosen]), body, [], None, None)
         returned = ast.Return(ast.Name("domain", ast.Load()))
         outer = ast.FunctionDef("made", _taking([*closed]), [inner, returned], [], None, None)
@@ -547,38 +563,35 @@ def choice_of(method: Callable[..., Any], parameter: str) -> Source | None:
     ``self.network.receive(parameter)`` at the top level of the method, or the overridden method."""
     key = (method, parameter)
     if key not in _sources:
-        _sources[key] = _find_source(method_ast(method).body, parameter)
+        _sources[key] = _find_source(method, parameter)
     return _sources[key]
 
 
-def _find_source(body: list[ast.stmt], parameter: str) -> Source | None:
+def _find_source(method: Callable[..., Any], parameter: str) -> Source | None:
+    body, self_name = method_ast(method).body, method.__code__.co_varnames[0]
     for i, statement in enumerate(body):
-        match statement:
-            case ast.Expr(
-                ast.Call(
-                    func=ast.Name("require"),
-                    args=[ast.Compare(ast.Name(name), [ast.In()], [domain])],
-                )
-            ) if name == parameter:
-                return Source(tuple(body[:i]), domain)
-            case ast.Expr(
-                ast.Call(func=ast.Attribute(value=network, attr="receive"), args=[ast.Name(name)])
-            ) if name == parameter:
-                return Source(tuple(body[:i]), network)
-            case ast.Expr(
-                ast.Call(
-                    func=ast.Attribute(value=ast.Call(func=ast.Name("super")), attr=parent),
-                    args=arguments,
-                    keywords=keywords,
-                )
+        if not isinstance(statement, ast.Expr) or not isinstance(call := statement.value, ast.Call):
+            continue
+        before = tuple(body[:i])
+        match call.func, call.args:
+            case func, [ast.Compare(ast.Name(name), [ast.In()], [domain])] if (
+                name == parameter and denoted(method, func) is require
             ):
-                given: dict[int | str, ast.expr] = dict(enumerate(arguments))
-                given.update((k.arg, k.value) for k in keywords if k.arg is not None)
+                return Source(before, domain)
+            case ast.Attribute(value=of, attr=callee), _ if (
+                on_self := isinstance(of, ast.Name) and of.id == self_name
+            ) or (isinstance(of, ast.Call) and denoted(method, of.func) is super):
+                given: dict[int | str, ast.expr] = dict(enumerate(call.args))
+                given.update((k.arg, k.value) for k in call.keywords if k.arg is not None)
                 for place, argument in given.items():
                     if isinstance(argument, ast.Name) and argument.id == parameter:
                         places: list[ast.expr | None] = [ast.Constant(k) for k in given]
                         values = ast.Dict(places, [*given.values()])
-                        return Source(tuple(body[:i]), values, parent, place)
+                        return Source(before, values, callee, place, on_self)
+            case ast.Attribute(value=network, attr="receive"), [ast.Name(name)] if (
+                name == parameter
+            ):
+                return Source(before, network)
             case _:
                 pass
     return None
@@ -586,15 +599,21 @@ def _find_source(body: list[ast.stmt], parameter: str) -> Source | None:
 
 def inherited(protocol: type[Protocol], method: Callable[..., Any], name: str) -> Any:
     """What ``super().name`` means inside ``method``, as a function."""
-    mro = protocol.__mro__
-    owner = next((c for c in mro if method in vars(c).values()), protocol)
-    for cls in mro[mro.index(owner) + 1 :]:
-        if name in vars(cls) and cls is not Protocol:
-            found = vars(cls)[name]
-            if inspect.isfunction(found):
-                return found
+    mro, owner = protocol.__mro__, _defining_class(method)
+    if owner is None or owner not in mro:
+        problem = f"{method.__name__}() is not written in the body of {protocol.__name__} or a base"
+        raise Diagnostic.SUPER_CALL.error(span_of(method), method=name, problem=problem)
+    above = next((cls for cls in mro[mro.index(owner) + 1 :] if name in vars(cls)), Protocol)
+    if above is not Protocol and inspect.isfunction(found := vars(above)[name]):
+        return found
     problem = f"no class above {owner.__name__} has a method {name}"
     raise Diagnostic.SUPER_CALL.error(span_of(method), method=name, problem=problem)
+
+
+def _defining_class(method: Callable[..., Any]) -> type[Any] | None:
+    """The class after which ``super()`` searches: where the method is written, even if another
+    class has borrowed it."""
+    return closure_of(method).get("__class__")
 
 
 def natural_domain(annotation: Any) -> list[Any] | None:
@@ -614,6 +633,8 @@ def has_type(value: Any, annotation: Any) -> bool:
     """Whether a record drawn from a set is of the parameter's type; other values always are."""
     if get_origin(annotation) in (Union, UnionType):
         return any(has_type(value, a) for a in get_args(annotation))
+    if annotation is type(None):
+        return value is None
     if isinstance(annotation, type) and getattr(annotation, "__record__", False):
         return isinstance(value, annotation)
     return True

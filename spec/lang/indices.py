@@ -12,20 +12,25 @@ import __future__
 
 import ast
 import copy
-import linecache
 from collections.abc import Callable
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
 from weakref import WeakSet
 
+from .bytecode import compiled_functions
+from .errors import SpecError
+from .protocol import Protocol, implies
 from .recursion import deeper
-from .source import written_methods
+from .resolution import lookup
+from .source import module_text, written_methods
 
 __all__ = ["NegativeBound", "count_from_start", "counting", "known_to"]
 
 ITEM, PART = "__item_from_start__", "__part_from_start__"
 DEEPER = "__one_call_deeper__"
+
+Limit = tuple[int, int, int]
 
 _prepared: WeakSet[FunctionType] = WeakSet()
 
@@ -50,7 +55,15 @@ def part(of: Any, low: int | None, high: int | None) -> Any:
 
 
 class _Counting(ast.NodeTransformer):
-    """Lookups and slices as calls, at the place of what they replace; implications as ``or``."""
+    """Lookups and slices as calls, at the place of what they replace; implications as ``or``.
+
+    ``implications`` are the names that denote ``implies``. ``limit`` describes a recursive helper:
+    its first line, its identity and its depth.
+    """
+
+    def __init__(self, implications: frozenset[str], limit: Limit | None = None) -> None:
+        self.implications = implications
+        self.limit = limit
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return node
@@ -60,19 +73,23 @@ class _Counting(ast.NodeTransformer):
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
         self.generic_visit(node)
-        for mark in node.decorator_list:
-            if isinstance(mark, ast.Call) and ast.unparse(mark.func).split(".")[-1] == "recursive":
-                given = [ast.Constant(node.name), ast.Constant(node.lineno), *mark.args]
-                call = ast.Call(ast.Name(DEEPER, ast.Load()), given, mark.keywords)
-                whole = ast.copy_location(ast.With([ast.withitem(call)], node.body), mark)
-                node.body = [ast.fix_missing_locations(whole)]
+        first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
+        if self.limit is not None and self.limit[0] == first:
+            given: list[ast.expr] = [ast.Constant(x) for x in (node.name, *self.limit[1:])]
+            call = ast.Call(ast.Name(DEEPER, ast.Load()), given, [])
+            mark = node.decorator_list[-1] if node.decorator_list else node
+            whole = ast.copy_location(ast.With([ast.withitem(call)], node.body), mark)
+            node.body = [ast.fix_missing_locations(whole)]
         return node
 
     def visit_Call(self, node: ast.Call) -> ast.expr:
         self.generic_visit(node)
         match node:
-            case ast.Call(ast.Name("implies"), [premise, conclusion], []):
-                refuted = ast.UnaryOp(ast.Not(), premise)
+            case ast.Call(ast.Name(name), [premise, conclusion], []) if (
+                name in self.implications and not any(isinstance(x, ast.Starred) for x in node.args)
+            ):
+                # The name is still loaded, so that a closure keeps its cell.
+                refuted = ast.UnaryOp(ast.Not(), ast.BoolOp(ast.And(), [node.func, premise]))
                 made = ast.copy_location(ast.BoolOp(ast.Or(), [refuted, conclusion]), node)
                 return ast.fix_missing_locations(made)
             case _:
@@ -92,9 +109,16 @@ class _Counting(ast.NodeTransformer):
         return ast.copy_location(ast.Call(called, [node.value, *given], []), node)
 
 
-def counting(body: list[ast.stmt]) -> list[ast.stmt]:
-    """The statements, with indices that count from the start. Those that are given stay."""
-    return [_Counting().visit(s) for s in copy.deepcopy(body)]
+def counting(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
+    """Statements of a method, with indices that count from the start. Those that are given stay."""
+    return [_Counting(_implications(method)).visit(s) for s in copy.deepcopy(body)]
+
+
+def _implications(method: Callable[..., Any]) -> frozenset[str]:
+    """The names that denote ``implies`` in a method."""
+    aliases = [name for name, value in method.__globals__.items() if value is implies]
+    names = (*aliases, *method.__code__.co_freevars)
+    return frozenset(name for name in names if lookup(method, name) is implies)
 
 
 def known_to(method: Callable[..., Any]) -> dict[str, Any]:
@@ -106,7 +130,7 @@ def known_to(method: Callable[..., Any]) -> dict[str, Any]:
 
 def count_from_start(cls: type[Any]) -> None:
     """Let the indices of all methods of a class, and of its bases, count from the start."""
-    for base in cls.__mro__:
+    for base in (base for base in cls.__mro__ if base is not Protocol):
         for method in written_methods(base).values():
             if method not in _prepared:
                 _prepared.add(method)
@@ -114,29 +138,23 @@ def count_from_start(cls: type[Any]) -> None:
 
 
 def _prepare(method: FunctionType) -> None:
-    old = method.__code__
-    linecache.checkcache(old.co_filename)  # it may have been read before an edit
-    text = "".join(linecache.getlines(old.co_filename))
+    try:
+        text = module_text(method)
+    except SpecError:  # it runs as it is; the front end refuses it if the protocol uses it
+        return
+    old, depth = method.__code__, getattr(method, "__depth__", None)
     flags = old.co_flags & __future__.annotations.compiler_flag
-    new = _counted(old.co_filename, text, flags).get((old.co_qualname, old.co_firstlineno))
+    limit = None if depth is None else (old.co_firstlineno, id(method), depth)
+    functions = _counted(old.co_filename, text, flags, _implications(method), limit)
+    new = functions.get((old.co_name, old.co_firstlineno))
     if new is not None and new.co_freevars == old.co_freevars:
         known_to(method)
         method.__code__ = new
 
 
 @lru_cache(maxsize=128)
-def _counted(file: str, text: str, flags: int) -> dict[tuple[str, int], CodeType]:
-    """The functions of a file, compiled anew, by name and first line."""
-    try:
-        tree = ast.parse(text)
-        flags |= ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # in the cell of a notebook
-        whole = compile(_Counting().visit(tree), file, "exec", flags=flags, dont_inherit=True)
-    except SyntaxError:  # edited since it was imported
-        return {}
-    found = {}
-    work = [whole]
-    while work:
-        code = work.pop()
-        found[code.co_qualname, code.co_firstlineno] = code
-        work += [x for x in code.co_consts if isinstance(x, CodeType)]
-    return found
+def _counted(
+    file: str, text: str, flags: int, implications: frozenset[str], limit: Limit | None
+) -> dict[tuple[str, int], CodeType]:
+    """The functions of a file, compiled again, by name and first line."""
+    return compiled_functions(_Counting(implications, limit).visit(ast.parse(text)), file, flags)

@@ -35,10 +35,10 @@ def recursive(depth: int) -> Callable[[F], F]:
     return mark
 
 
-def deeper(name: str, line: int, depth: int) -> ExitStack:
-    """One more call is open of the helper that stands in this line. **Errors** BP518."""
-    if _open.get().count((name, line)) >= depth:
+def deeper(name: str, helper: int, depth: int) -> ExitStack:
+    """One more call is open of the helper with this identity. **Errors** BP518."""
+    if _open.get().count((name, helper)) >= depth:
         raise Diagnostic.RECURSION_TOO_DEEP.error(called_from(), name=name, depth=depth)
     call = ExitStack()
-    call.callback(_open.reset, _open.set((*_open.get(), (name, line))))
+    call.callback(_open.reset, _open.set((*_open.get(), (name, helper))))
     return call

@@ -4,6 +4,7 @@ Positions are those of the whole file, so a caret is under the very characters t
 """
 
 from __future__ import annotations
+import __future__
 
 import ast
 import inspect
@@ -13,9 +14,10 @@ import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from pathlib import Path
-from types import FrameType, FunctionType, TracebackType, UnionType
+from types import CodeType, FrameType, FunctionType, TracebackType, UnionType
 from typing import Any
 
+from .bytecode import compiled_functions, same_code
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Mistakes, Span, SpecError
@@ -30,6 +32,7 @@ __all__ = [
     "innermost_frame",
     "member_span",
     "method_ast",
+    "module_text",
     "name_span",
     "nearest",
     "node_at",
@@ -40,12 +43,14 @@ __all__ = [
     "sound_hints",
     "span_in",
     "span_of",
+    "statements_in",
     "text_of",
     "tree_of",
     "written_methods",
 ]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
+_FUTURE_ANNOTATIONS = __future__.annotations.compiler_flag
 
 
 # ------------------------------------------------------------------------------------- files
@@ -71,7 +76,7 @@ def _source(file: str) -> _Source:
         except SyntaxError:  # edited since it was imported
             tree = ast.Module([], [])
         found: dict[int, Function | ast.Lambda] = {}
-        for node in ast.walk(tree) if "lambda" in text else _statements_in(tree):
+        for node in ast.walk(tree) if "lambda" in text else statements_in(tree):
             if isinstance(node, ast.Lambda):
                 found.setdefault(node.lineno, node)
             elif isinstance(node, Function):
@@ -86,10 +91,11 @@ def _statements_of(node: ast.AST) -> Iterator[ast.AST]:
         yield from getattr(node, block, ())
 
 
-def _statements_in(node: ast.AST) -> Iterator[ast.AST]:
+def statements_in(node: ast.AST) -> Iterator[ast.AST]:
+    """The statements and clauses inside of one, at any depth."""
     for child in _statements_of(node):
         yield child
-        yield from _statements_in(child)
+        yield from statements_in(child)
 
 
 def tree_of(file: str) -> ast.Module:
@@ -138,7 +144,7 @@ def node_at(span: Span) -> ast.expr | None:
 
 
 # ----------------------------------------------------------------------- methods and classes
-_methods: dict[Any, Function] = {}
+_methods: dict[Any, tuple[Function, str]] = {}
 _classes: dict[type[Any], tuple[str, ast.ClassDef]] = {}
 
 
@@ -160,16 +166,38 @@ def annotated_names(cls: type[Any]) -> list[str]:
 def method_ast(method: Callable[..., Any]) -> Function:
     """The syntax tree of a method, with the line and column numbers of its file.
 
-    **Errors** BP101 if there is no source text, BP305 for a lambda.
+    **Errors** BP101 if there is no source text, BP141 if it is not what Python runs, BP305 for a
+    lambda.
     """
     if method not in _methods:
-        found = _source(_file_of(method)).functions.get(method.__code__.co_firstlineno)
+        source = _source(_file_of(method))
+        found = source.functions.get(method.__code__.co_firstlineno)
         if found is None:
             raise Diagnostic.NO_SOURCE.error(name=method.__qualname__)
         if isinstance(found, ast.Lambda):
             raise Diagnostic.LAMBDA.error(span_in(_file_of(method), found))
-        _methods[method] = found
-    return _methods[method]
+        if not _is_compiled_from(method, source.tree):
+            span = name_span(_file_of(method), found)
+            raise Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
+        _methods[method] = found, source.text
+    return _methods[method][0]
+
+
+def module_text(method: Callable[..., Any]) -> str:
+    """The text of the file from which :func:`method_ast` has read a method."""
+    method_ast(method)
+    return _methods[method][1]
+
+
+def _is_compiled_from(method: Callable[..., Any], tree: ast.Module) -> bool:
+    if hasattr(method, "__wrapped__") or hasattr(method, "__signature__"):
+        return False
+    code: CodeType = method.__code__
+    if code.co_filename.startswith(_SHIPPED):  # to compile them again would slow every start
+        return True
+    functions = compiled_functions(tree, code.co_filename, code.co_flags & _FUTURE_ANNOTATIONS)
+    written = functions.get((code.co_name, code.co_firstlineno))
+    return written is not None and same_code(written, code)
 
 
 def _file_of(method: Callable[..., Any]) -> str:
@@ -378,6 +406,7 @@ def import_of(name: str) -> str | None:
 # --------------------------------------------------------------------------- calls and steps
 _LANGUAGE = __file__.rsplit("/", 1)[0]
 _PACKAGE = _LANGUAGE.removesuffix("spec/lang")
+_SHIPPED = (_PACKAGE + "spec/", _PACKAGE + "proofs/")
 _MACHINE = (_LANGUAGE, _PACKAGE + "model_check", _PACKAGE + "asking")
 
 

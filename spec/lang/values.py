@@ -242,7 +242,9 @@ class QuorumOf(SubsetOf[T]):
 @dataclass_transform(frozen_default=True, eq_default=True)
 def record(cls: type[T]) -> type[T]:
     """An immutable record: a message, a vote, a log entry. Equal when all fields are equal."""
+    written = dict(vars(cls))
     made = dataclass(frozen=True, repr=False)(cls)
+    generated = {name: x for name, x in vars(made).items() if x is not written.get(name)}
 
     def __repr__(self: Any) -> str:
         inside = ", ".join(repr(getattr(self, f.name)) for f in fields(self))
@@ -250,6 +252,7 @@ def record(cls: type[T]) -> type[T]:
 
     made.__repr__ = __repr__  # type: ignore[method-assign]  # dataclass made none
     made.__record__ = True  # type: ignore[attr-defined]  # marks it for the front end
+    made.__generated__ = generated  # type: ignore[attr-defined]  # to tell them from overrides
     return made
 
 

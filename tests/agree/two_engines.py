@@ -248,6 +248,8 @@ class _Checked:
             for t in engine.successors(self.encode(snapshot)):
                 arguments = tuple(engine.show_arguments(t).values())
                 found[t.action, arguments, self.decode(t.target)] += 1
+                # Decoding calls the constructors of records, which could hide a difference.
+                same("a target, decoded and encoded", t.target, self.encode(self.decode(t.target)))
             return found
 
         found = attempt(ask, codes, where)

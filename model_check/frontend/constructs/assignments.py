@@ -5,13 +5,16 @@ from __future__ import annotations
 import ast
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import SpecError
+from ....spec.lang.errors import Span, SpecError
+from ....spec.lang.network import Network
+from ....spec.lang.values import Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
+from ..aliasing import live_alias
 from ..coercion import NOTHING, coerced, is_open, join, some
 from ..method import Method, getattr_static
-from ..reading import expr, is_set, statement
+from ..reading import expr, is_set, operand, outcomes, statement
 from ..scope import Local, Scope
 from . import networks
 from .displays import key_of
@@ -54,6 +57,9 @@ def augmented(m: Method, node: ast.AugAssign, scope: Scope) -> list[n.Stmt]:
     if m.is_changing(node.target, scope) and isinstance(node.target, ast.Attribute):
         field = m.field(node.target.attr, node.target)
         raise m.no_operation(m.shown(field), f"{sign}=", node)
+    if (other := live_alias(m.node, node, scope)) is not None:
+        name = ast.unparse(node.target)
+        raise m.fail(Diagnostic.SHARED_SET, node, operator=sign, name=name, other=other)
     return _give(m, node.target, value, scope, node)
 
 
@@ -71,7 +77,9 @@ def _give(
             return [_let(m, target, value, scope, annotation)]
         case ast.Attribute(value=of, attr=name) if m.is_self(of, scope):
             _check_writable(m, name, target)
-            return [m.write(name, _whole(m, name, value, scope), span)]
+            write = m.write(name, _whole(m, name, value, scope), span)
+            _note_kind(m, name, value, scope, span)
+            return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
         ) if m.is_self(of, scope):
@@ -131,16 +139,35 @@ def _whole(m: Method, name: str, value: ast.expr, scope: Scope) -> n.Expr:
     sort = m.declared.fields[name]
     if name in m.declared.network_of:
         match value:
-            case ast.Call(func=ast.Name(id="Network"), args=[]):
+            case ast.Call(func=func, args=[], keywords=[]) if m.denotes(func, scope) is Network:
                 return networks.empty(sort, m.span(value))
             case _:
                 found = f"`{ast.unparse(value)}`"
                 raise m.fail(Diagnostic.EXPECTED, value, expected="Network()", found=found)
     _not_alias(m, value, scope, f"self.{name}")
+    m.whole_values = outcomes(value)
     given = expr(m, value, scope, sort)
     m.forget([name], scope)
     _learn(f"{m.self_name}.{name}", given, sort, scope)
     return given
+
+
+def _note_kind(m: Method, name: str, value: ast.expr, scope: Scope, at: Span) -> None:
+    """Record a frozenset given to a Set field, or the reverse. The next state has the declared
+    kind again, so it is an error only if the same step reads the field."""
+    sort = m.declared.fields[name]
+    if isinstance(sort, ir.SetSort) and name not in m.declared.network_of:
+        kinds = [f"frozenset[{sort.of}]", f"Set[{sort.of}]"]
+        declared = name in m.declared.changing
+        if any(_makes_set(m, x, scope) != declared for x in outcomes(value)):
+            found = kinds[not declared]
+            error = m.fail(Diagnostic.EXPECTED, value, expected=kinds[declared], found=found)
+            advice = f"write `{'Set' if declared else 'frozenset'}(...)`: the step reads it again"
+            m.declared.wrong_kind[at] = error.advised(advice)
+
+
+def _makes_set(m: Method, value: ast.expr, scope: Scope) -> bool:
+    return isinstance(value, ast.Call) and m.denotes(value.func, scope) is Set
 
 
 def _not_alias(m: Method, value: ast.expr, scope: Scope, name: str) -> None:
@@ -195,7 +222,7 @@ def _let(
     if m.pure is None and m.result is None:
         _not_alias(m, value, scope, name)
     told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is no pair
-    e = expr(m, value, scope, expect if told else None)
+    e = operand(m, value, scope, expect if told else None)
     if not m.is_changing(value, scope):
         m.value(e, value)
     if is_set(value, scope):
@@ -209,8 +236,26 @@ def _let(
         example = f"{name}: {_example(made.sort)} = {ast.unparse(value)}"
         raise m.fail(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
     var = local_for(m, name, made.sort, scope, target)
+    _note_identity(m, target, var, e, first=known is None)
     _learn(name, made, var.sort, scope)
     return n.Let(var.name, made, span=m.span(target))
+
+
+def _note_identity(m: Method, target: ast.Name, var: n.Var, e: n.Expr, *, first: bool) -> None:
+    """Record what the sort of a local does not say: that it is a field which changes in place, or
+    that only its truth is known."""
+    if first and m.changing(e) is not None:
+        m.aliases[var.name] = m.field_name(e) or ""
+    if m.changing(var) != m.changing(e):
+        raise m.retyped(target, target.id, m.shown(var), m.shown(e))
+    if m.changing(e) is not None and var.sort != e.sort:
+        m.value(e, target)
+    if isinstance(e, n.Var):
+        m.used_as_value.add(e.name)
+    if m.is_truth_only(e):
+        if var.sort != ir.BOOL or (var.name in m.used_as_value and not m.is_truth_only(var)):
+            raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, target)
+        m.truth_only[var.name] = var
 
 
 def local_for(m: Method, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) -> n.Var:

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import ast
 import linecache
+from collections.abc import Iterable
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Mistakes
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.wellformed import always_returns
+from ..aliasing import note_sets
 from ..coercion import in_order, joined
 from ..facts import facts_of
 from ..loops import order_dependence
 from ..method import Method
-from ..reading import block, boolean, describe, expr, head, statement
+from ..reading import block, boolean, describe, expr, head, operand, statement
 from ..scope import Scope
 from .displays import domain_of, some_element, target
 
@@ -96,6 +98,9 @@ def for_(m: Method, node: ast.For, scope: Scope) -> list[n.Stmt]:
     for x in ast.walk(node.target):
         if isinstance(x, ast.Name) and x.id in scope.locals:
             raise m.retyped(x, x.id, "a local or a parameter", "a loop variable")
+        if isinstance(x, ast.Name) and x.id in (m.self_name, m.after_name):
+            if isinstance(x.ctx, ast.Store):
+                raise m.fail(Diagnostic.LOOP_TARGET, node.target)
     for inner in ast.walk(node):
         if isinstance(inner, ast.Return):
             raise m.fail(Diagnostic.RETURN_IN_LOOP, inner)
@@ -105,6 +110,8 @@ def for_(m: Method, node: ast.For, scope: Scope) -> list[n.Stmt]:
     kept = {e.name for e in outer if isinstance(e, n.Var)}
     changed = {*_assigned(node.body), *_fields_changed(m, node.body, scope)}
     gaps = m.gaps
+    note_sets(node, scope)
+    scope.maybe |= _captured_under_guard(node.body) & scope.locals.keys()
     name, body, inner_scope = _rounds(m, node, element, changed, scope)
     if not in_order(domain) and m.gaps == gaps:
         reason = order_dependence(name, body, kept, m.declared.functions.__getitem__)
@@ -152,7 +159,18 @@ def _rounds(
 
 def _assigned(body: list[ast.stmt]) -> set[str]:
     names = (x for s in body for x in ast.walk(s) if isinstance(x, ast.Name))
-    return {x.id for x in names if isinstance(x.ctx, ast.Store)}
+    return {x.id for x in names if isinstance(x.ctx, ast.Store)} | _captured(body)
+
+
+def _captured(nodes: Iterable[ast.AST]) -> set[str]:
+    """The names that patterns bind."""
+    return {x.name for s in nodes for x in ast.walk(s) if isinstance(x, ast.MatchAs) and x.name}
+
+
+def _captured_under_guard(body: list[ast.stmt]) -> set[str]:
+    """Python binds these even if the guard then fails, which the IR does not."""
+    cases = (x for s in body for x in ast.walk(s) if isinstance(x, ast.match_case))
+    return _captured(case.pattern for case in cases if case.guard is not None)
 
 
 def _fields_changed(m: Method, body: list[ast.stmt], scope: Scope) -> set[str]:
@@ -193,4 +211,17 @@ def return_(m: Method, node: ast.Return, scope: Scope) -> list[n.Stmt]:
         return [n.Return(None, span=span)]
     if m.result is None:
         raise m.fail(Diagnostic.ACTION_RETURNS, node, name=m.name)
-    return [n.Return(expr(m, node.value, scope, m.result), span=span)]
+    return [n.Return(_returned(m, node.value, m.result, scope), span=span)]
+
+
+def _returned(m: Method, node: ast.expr, sort: ir.Sort, scope: Scope) -> n.Expr:
+    """What a method returns. Of a property only the truth counts, so ``xs and ok`` will do."""
+    if sort == ir.BOOL:
+        parts = [made := operand(m, node, scope, sort)]
+    elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:
+        parts = [operand(m, x, scope, ir.BOOL) for x in node.elts]
+        made = n.Tuple(tuple(parts), sort, span=m.span(node))
+    else:
+        return expr(m, node, scope, sort)
+    m.returns_truth_only |= any(map(m.is_truth_only, parts))
+    return made

@@ -10,7 +10,7 @@ from ...ir import sorts as ir
 from ...ir.sorts import NEVER, ordered
 from ..coercion import COLLECTIONS, element_of, in_order, join, present, widened
 from ..method import Method, is_universe
-from ..reading import builtin, expr
+from ..reading import builtin, builtin_name, expr
 from ..scope import Scope
 from .displays import domain_of, each, fold, set_of
 from .names import universe
@@ -20,13 +20,15 @@ __all__ = ["as_set"]
 FOLDS = {"all": n.Op.ALL, "any": n.Op.ANY, "sum": n.Op.SUM, "min": n.Op.MIN, "max": n.Op.MAX}
 
 
-def _name_of(node: ast.Call) -> str:
-    return ast.unparse(node.func)
+def _name_of(m: Method, node: ast.Call, scope: Scope) -> str:
+    name = builtin_name(m.denotes(node.func, scope))
+    assert name is not None
+    return name
 
 
 @builtin("all", "any", "sum")
 def quantifier(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    name = _name_of(node)
+    name = _name_of(m, node, scope)
     (argument,) = m.arguments(node, 1, name)
     if not isinstance(argument, ast.GeneratorExp):
         raise m.fail(Diagnostic.NO_COMPREHENSION, argument, name=name)
@@ -35,7 +37,7 @@ def quantifier(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) 
 
 @builtin("min", "max")
 def extremum(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    name, span = _name_of(node), m.span(node)
+    name, span = _name_of(m, node, scope), m.span(node)
     for keyword in node.keywords:
         if keyword.arg != "default":
             raise m.fail(Diagnostic.MIN_MAX, keyword.value, name=name)

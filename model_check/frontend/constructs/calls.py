@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-import builtins
+import dataclasses
 from typing import Any
 
 from ....spec.lang.diagnostics import Diagnostic
@@ -17,8 +17,9 @@ from ..facts import known_if
 from ..helpers import call as helper
 from ..helpers import overridden
 from ..method import Method, Missing, is_record_class, is_universe
-from ..reading import BUILTINS, boolean, expr, expression, stored
+from ..reading import BUILTINS, boolean, builtin_name, expr, expression, operand, stored, truth_of
 from ..scope import Scope
+from ..strictness import strict_test
 from .builtins import as_set
 from .choices import READERS
 from .displays import generators
@@ -35,7 +36,9 @@ def call(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.E
             return _named(m, name, node, scope, expect)
         case ast.Attribute():
             return _method(m, node.func, node, scope)
-        case ast.Subscript(value=ast.Name(id="frozenset"), slice=part) if not node.args:
+        case ast.Subscript(value=of, slice=part) if (
+            m.denotes(of, scope) is frozenset and not node.args and not node.keywords
+        ):
             return n.SetOf((), ir.SetSort(m.evaluate(part)), span=m.span(node))
         case _:
             what = f"a call of `{ast.unparse(node.func)}`"
@@ -46,20 +49,22 @@ def call(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.E
 def _named(m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     """A call of what a name outside the method refers to."""
     value = m.glob(name)
-    if name in BUILTINS and value is getattr(builtins, name):
-        return BUILTINS[name](m, node, scope, expect)
+    if (known := builtin_name(value)) is not None:
+        return BUILTINS[known](m, node, scope, expect)
     if value is implies:
         left, right = m.arguments(node, 2, "implies")
         a = boolean(m, left, scope)
-        b = boolean(m, right, scope.with_narrowed(known_if(m, left, scope)))
-        return n.Implies(a, b, span=m.span(node))
+        b = operand(m, right, scope.with_narrowed(known_if(m, left, scope)))
+        return m.as_truth(n.Implies(a, truth_of(m, b, right), span=m.span(node)), [b])
     if value is require:
         raise m.fail(Diagnostic.NO_VALUE, node, name=name)
     if value is super:
         problem = "by itself it is no value"
         raise m.fail(Diagnostic.SUPER_CALL, node, method=m.name, problem=problem)
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
-        return _whole_field(m, value.__name__, node, scope, expect)
+        made = _whole_field(m, value.__name__, node, scope, expect)
+        _check_place(m, value.__name__, node)
+        return made
     if is_record_class(value):
         return _record(m, value, node, scope)
     for function, reader in READERS:
@@ -73,7 +78,7 @@ def _named(m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort |
 def _record(m: Method, cls: type[Any], node: ast.Call, scope: Scope) -> n.Expr:
     sort = m.declared.annotations.record(cls, m.failing_at(node))
     names = [f for f, _ in sort.fields]
-    pairs = [*zip(names, node.args, strict=False), *((k.arg, k.value) for k in node.keywords)]
+    pairs = [*_positional(m, cls, node), *((k.arg, k.value) for k in node.keywords)]
     given = dict(pairs)
     if set(given) != set(names) or len(given) != len(pairs):
         fields = ", ".join(names) or "no fields"
@@ -82,23 +87,39 @@ def _record(m: Method, cls: type[Any], node: ast.Call, scope: Scope) -> n.Expr:
     return n.Record(sort, parts, span=m.span(node))
 
 
+def _positional(m: Method, cls: type[Any], node: ast.Call) -> list[tuple[str | None, ast.expr]]:
+    """The positional arguments of a record, each with its field. **Errors** BP318 for too many."""
+    names = [f.name for f in dataclasses.fields(cls) if not f.kw_only]
+    if len(node.args) > len(names):
+        fields = ", ".join(f.name for f in dataclasses.fields(cls)) or "no fields"
+        error = m.fail(Diagnostic.RECORD_FIELDS, node, record=cls.__name__, fields=fields)
+        named = ", ".join(f"`{f.name}=...`" for f in dataclasses.fields(cls) if f.kw_only)
+        raise error.advised(named and f"give the keyword-only fields by name: {named}")
+    return list(zip(names, node.args, strict=False))
+
+
 # ----------------------------------------------------------------------------------- methods
-def is_super(m: Method, node: ast.expr) -> bool:
+def is_super(m: Method, node: ast.expr, scope: Scope) -> bool:
     """Whether an expression is ``super()``. **Errors** BP221 if it has arguments."""
     match node:
-        case ast.Call(func=ast.Name("super")) if m.glob("super") is super:
-            if node.args or node.keywords:
-                problem = "it takes no arguments here"
+        case ast.Call(func=func) if m.denotes(func, scope) is super:
+            if (problem := _super_problem(node, scope)) is not None:
                 raise m.fail(Diagnostic.SUPER_CALL, node, method=m.name, problem=problem)
             return True
         case _:
             return False
 
 
+def _super_problem(node: ast.Call, scope: Scope) -> str | None:
+    if scope.comprehension:
+        return "it fails inside a comprehension, so call it from a helper"
+    return "it takes no arguments here" if node.args or node.keywords else None
+
+
 def _method(m: Method, func: ast.Attribute, node: ast.Call, scope: Scope) -> n.Expr:
     """``self.helper(...)``, ``Term.first()``, ``module.Record(...)``, ``self.f.of(...)``."""
     of, name = func.value, func.attr
-    if is_super(m, of):
+    if is_super(m, of, scope):
         target = overridden(m, name, m.span(node))
         return helper(m, target, node, scope, m.reads_after)
     if m.is_self(of, scope) or m.is_after(of, scope):
@@ -133,10 +154,12 @@ def _operation(m: Method, of: n.Expr, name: str, node: ast.Call, scope: Scope) -
             return _of_class(m, of, m.shown(of), node, scope)
         case ir.BagSort(of=element), "count":
             (argument,) = m.arguments(node, 1, "count")
-            e = stored(m, argument, scope)
-            test, e = taken_for(e, element) or (None, m.coerce(e, element, argument))
+            given = stored(m, argument, scope)
+            test, e = taken_for(given, element) or (None, m.coerce(given, element, argument))
             count = n.Count(of, e, span=m.span(node))
-            return count if test is None else n.If(test, count, number(0, e), ir.INT, span=e.span)
+            if test is None:
+                return count
+            return n.If(strict_test(given, test), count, number(0, e), ir.INT, span=e.span)
         case _, "add" | "discard" | "remove" | "send" | "receive":
             example = f"self.f.{name}(x)"
             raise m.fail(Diagnostic.METHOD_ON_NON_FIELD, node, method=name, example=example)
@@ -181,6 +204,12 @@ def _whole_field(
             raise m.fail(Diagnostic.EXPECTED, node, expected=expect, found=found)
 
 
+def _check_place(m: Method, name: str, node: ast.Call) -> None:
+    """**Errors** BP107 unless the call gives a whole field its value: a Set is no frozenset."""
+    if node not in m.whole_values:
+        raise m.fail(Diagnostic.NESTED_STATE, node, type=name)
+
+
 def _check_keys(m: Method, keys: ast.expr, sort: ir.MapSort, scope: Scope) -> None:
     """**Errors** if ``fill`` names other classes than the keys of the map are of."""
     found = []
@@ -190,8 +219,10 @@ def _check_keys(m: Method, keys: ast.expr, sort: ir.MapSort, scope: Scope) -> No
         if not is_universe(cls):
             raise m.wrong_key(part, sort.key, f"`{ast.unparse(part)}`")
         found.append(m.declared.annotations.universe(cls))
-    if tuple(found) != _parts(sort.key):
-        raise m.wrong_key(keys, sort.key, ", ".join(map(str, found)))
+    given = ir.TupleSort(tuple(found)) if isinstance(keys, ast.Tuple) else found[0]
+    if given != sort.key:
+        shown = str(given) if len(found) == 1 else ", ".join(map(str, found))
+        raise m.wrong_key(keys, sort.key, shown)
 
 
 def _map_of(m: Method, comp: ast.DictComp, sort: ir.MapSort, scope: Scope, node: ast.AST) -> n.Expr:
@@ -201,7 +232,7 @@ def _map_of(m: Method, comp: ast.DictComp, sort: ir.MapSort, scope: Scope, node:
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     names = tuple(p.name for p in parts if isinstance(p, n.Var))
     over = {g.name: g.sort for g in made if isinstance(g.domain, n.All) and g.where is None}
-    each_once = len(set(names)) == len(parts) == len(made)
+    each_once = len(set(names)) == len(parts) == len(made) and key.sort == sort.key
     if not each_once or tuple(over.get(x) for x in names) != wanted:
         letters = "abcdefgh"[: len(wanted)]
         shown = " ".join(f"for {x} in {s}" for x, s in zip(letters, wanted, strict=False))

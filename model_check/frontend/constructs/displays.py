@@ -13,8 +13,8 @@ from ...ir.sorts import NEVER
 from ..coercion import COLLECTIONS, coerced, element_of, is_open, join, present, show_sort
 from ..facts import known_if
 from ..method import Method, is_universe
-from ..reading import boolean, expr, expression, stored
-from ..scope import Scope
+from ..reading import boolean, builtin_name, expr, expression, stored
+from ..scope import Local, Scope
 from .names import universe
 from .networks import deliverable, network_field
 
@@ -136,9 +136,7 @@ def domain_of(m: Method, node: ast.expr, scope: Scope) -> n.Expr:
     """What a generator, a for loop or `in` runs over: always a collection."""
     span = m.span(node)
     match node:
-        case ast.Call(func=ast.Name("range"), args=[_] | [_, _]) if (
-            not node.keywords and "range" not in scope.locals
-        ):
+        case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range(m, func, scope):
             bounds = [expr(m, a, scope, ir.INT) for a in node.args]
             low = bounds[0] if len(bounds) == 2 else n.Literal(0, ir.INT, span=span)
             return n.Range(low, bounds[-1], ir.SeqSort(ir.INT), span=span)
@@ -159,6 +157,10 @@ def domain_of(m: Method, node: ast.expr, scope: Scope) -> n.Expr:
     if isinstance(e.sort, COLLECTIONS):
         return e
     raise m.fail(Diagnostic.NOT_ITERABLE, node, type=m.shown(e))
+
+
+def _is_range(m: Method, func: ast.expr, scope: Scope) -> bool:
+    return builtin_name(m.denotes(func, scope)) == "range"
 
 
 def some_element(m: Method, collection: n.Expr, node: ast.AST) -> ir.Sort:
@@ -222,8 +224,7 @@ def generators(
             raise m.fail(Diagnostic.COMPREHENSION_TARGET, g.target)
         domain = domain_of(m, g.iter, scope)
         if i == 0:  # from here on the names are those of the comprehension, bound or not yet
-            scope = scope.fork()
-            scope.maybe.update(x for h in written for x in _names_in(h.target))
+            scope = _unbound(scope, [x for h in written for x in _names_in(h.target)])
         element = some_element(m, domain, g.iter)
         name, scope = target(m, g.target, element, scope, Diagnostic.COMPREHENSION_TARGET)
         where = []
@@ -235,6 +236,16 @@ def generators(
             condition = n.And(tuple(where), span=m.span(g.ifs[0]))
         made.append(n.Generator(name, element, domain, condition, span=m.span(g.target)))
     return tuple(made), scope
+
+
+def _unbound(outer: Scope, names: list[str]) -> Scope:
+    """The scope of a comprehension before its variables are bound. They hide globals already."""
+    scope = outer.fork()
+    scope.comprehension = True
+    for name in names:
+        scope.rebind(name, Local(n.Literal(False, ir.BOOL)))
+    scope.maybe.update(names)
+    return scope
 
 
 def target(

@@ -16,6 +16,7 @@ from ..helpers import overridden, perform
 from ..method import Method
 from ..reading import boolean, expr, statement, stored
 from ..scope import Local, Scope
+from ..strictness import strict_test
 from . import networks
 from .calls import is_super
 from .displays import domain_of
@@ -29,12 +30,10 @@ def effect(m: Method, node: ast.Expr, scope: Scope) -> list[n.Stmt]:
     match node.value:
         case ast.Constant(value=value) if value is ...:
             return []  # as `pass`
-        case ast.Call(func=ast.Name(id=name)) as call if (
-            name not in scope.locals and m.glob(name) is require
-        ):
+        case ast.Call(func=func) as call if m.denotes(func, scope) is require:
             return _require(m, call, scope)
         case ast.Call(func=ast.Attribute(value=of, attr=name) as func) as call:
-            if is_super(m, of):
+            if is_super(m, of, scope):
                 return perform(m, overridden(m, name, m.span(call)), call, scope)
             if m.is_self(of, scope):
                 return perform(m, method_named(m, name, func), call, scope)
@@ -70,6 +69,8 @@ def _choose(
     """A drawn parameter takes each element of a domain."""
     assert isinstance(local.expr, n.Var)
     element, sort = element_of(domain), local.expr.sort
+    if scope.nested:
+        raise m.no_domain(name, sort, span)
     if join(element, sort) is None:
         shown = m.shown(domain)
         raise m.fail(Diagnostic.NEVER_MEMBER, node, element=sort, collection=shown)
@@ -104,11 +105,14 @@ def _operation(m: Method, of: ast.expr, name: str, call: ast.Call, scope: Scope)
     has = {"Set": ("add", "discard"), "Bag": ("add", "remove")}.get(kind or "", ())
     if name not in has or not isinstance(sort, ir.SetSort | ir.BagSort):
         raise m.no_operation(m.shown(field), name, call)
-    taken = taken_for(stored(m, argument, scope), sort.of) if name == "discard" else None
+    given = stored(m, argument, scope) if name == "discard" else None
+    taken = None if given is None else taken_for(given, sort.of)
     test, element = taken or (None, _element(m, argument, sort.of, f"{kind}[{sort.of}]", scope))
     value = (n.With if name == "add" else n.Without)(field, element, sort, span=m.span(call))
     write = m.write(of.attr, value, m.span(call))
-    return [write if test is None else n.Branch(test, (write,), (), span=write.span)]
+    if test is None or given is None:
+        return [write]
+    return [n.Branch(strict_test(given, test), (write,), (), span=write.span)]
 
 
 def _element(m: Method, node: ast.expr, sort: ir.Sort, shown: str, scope: Scope) -> n.Expr:

@@ -74,11 +74,18 @@ def name(m: Method, node: ast.Name, scope: Scope, expect: ir.Sort | None) -> n.E
     value = m.glob(node.id)
     if value is Missing:
         raise m.no_value_yet(node)
-    if isinstance(value, bool | int | Enum):
+    if _is_literal(value):
         return literal(m, value, span)
     if is_universe(value):
         raise m.fail(Diagnostic.SORT_AS_VALUE, node, name=node.id)
     raise m.fail(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_kind_of(value))
+
+
+def _is_literal(value: Any) -> bool:
+    """A subclass of int may have other operators, and a combination of flags is no member."""
+    if isinstance(value, Enum):
+        return any(value is member for member in type(value))
+    return type(value) in (bool, int)
 
 
 def _kind_of(value: Any) -> str:
@@ -156,7 +163,7 @@ def _member(m: Method, node: ast.Attribute, scope: Scope) -> n.Expr:
     match value:
         case Const() if node.attr in m.declared.constants:
             return n.Constant(node.attr, m.declared.constants[node.attr], span=m.span(node))
-        case bool() | int() | Enum():
+        case _ if _is_literal(value):
             return literal(m, value, m.span(node))
         case _ if inspect.isfunction(value):
             raise m.fail(Diagnostic.METHOD_NOT_CALLED, node, name=node.attr)

@@ -8,15 +8,13 @@ from ....spec.lang.errors import Span
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ...ir.walk import everything_in
 from ..coercion import not_empty, number
 from ..method import Method
 from ..scope import Scope
+from ..strictness import may_fail
 from .names import field_of
 
-__all__ = ["MAY_FAIL", "deliverable", "empty", "network_field", "receivable", "send", "take"]
-
-MAY_FAIL = (n.At, n.Slice, n.Div, n.Mod, n.Unwrap, n.Fold, n.Call)
+__all__ = ["deliverable", "empty", "network_field", "receivable", "send", "take"]
 
 
 def network_field(m: Method, node: ast.expr, scope: Scope) -> tuple[str, bool] | None:
@@ -82,7 +80,7 @@ def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) 
     made: list[n.Stmt] = []
     value: n.Expr
     # Python makes the message first: a mistake in it is one also where the network is full.
-    first = capacity is not None and any(isinstance(x, MAY_FAIL) for x in everything_in(message))
+    first = capacity is not None and may_fail(message)
     if first or (isinstance(field.sort, ir.MapSort) and not isinstance(message, n.Var)):
         name = scope.names.fresh("message")
         made.append(n.Let(name, message, span=span))

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable
+from enum import Enum
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, ordered, subsort
-from ...ir.walk import everything_in
 from ..coercion import (
     coerced,
     element_of,
@@ -25,13 +25,15 @@ from ..coercion import (
     show_sort,
     some,
     taken_for,
+    widened,
 )
 from ..facts import facts_of
 from ..method import Method
-from ..reading import boolean, expr, expression, stored
+from ..reading import boolean, expr, expression, is_set, no_set, operand, truth_of
 from ..scope import Scope
+from ..strictness import after_evaluating, may_fail, strict_test
 from .displays import domain_of, set_of
-from .networks import MAY_FAIL, network_field, receivable
+from .networks import network_field, receivable
 
 __all__ = ["SIGNS", "equal", "is_none"]
 
@@ -59,14 +61,15 @@ ON_VALUES: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n.Expr]]
 @expression(ast.BoolOp)
 def boolop(m: Method, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     conjunction = isinstance(node.op, ast.And)
-    parts = []
+    operands, parts = [], []
     for value in node.values:
-        parts.append(boolean(m, value, scope))
+        operands.append(operand(m, value, scope))
+        parts.append(truth_of(m, operands[-1], value))
         facts = facts_of(m, value, scope, conjunction)
         if facts is None:
             break  # what comes after it is never evaluated, and mypy looks at it no more
         scope = scope.with_narrowed(facts)
-    return (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
+    return m.as_truth((n.And if conjunction else n.Or)(tuple(parts), span=m.span(node)), operands)
 
 
 @expression(ast.UnaryOp)
@@ -93,13 +96,16 @@ def conditional(m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
     for truth, value in ((True, node.body), (False, node.orelse)):
         facts = facts_of(m, node.test, scope, truth)
         if facts is not None:
-            parts.append(stored(m, value, scope.with_narrowed(facts), expect))
+            no_set(m, value, scope)
+            parts.append(m.value(operand(m, value, scope.with_narrowed(facts), expect), value))
+            m.used_as_value.update(x.name for x in parts if isinstance(x, n.Var))
     then, orelse = parts[0], parts[-1]  # the same, if the other is never evaluated
     sort = join(then.sort, orelse.sort) or _sequence_of_both(then, orelse)
     if sort is None:
         raise m.fail(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
-    return n.If(test, then, orelse, sort, span=m.span(node))
+    made = n.If(test, then, orelse, sort, span=m.span(node))
+    return m.as_truth(made, filter(m.is_truth_only, parts))
 
 
 def _sequence_of_both(*branches: n.Expr) -> ir.Sort | None:
@@ -129,7 +135,8 @@ def _comparison(
     a = expr(m, left, scope)
     match op:
         case ast.In() | ast.NotIn():
-            test = _membership(m, a, right, scope, node)
+            test = _membership(m, m.value(a, left), right, scope, node)
+            _check_container(m, (left, a), right, scope)
         case ast.Is() | ast.IsNot():
             test = is_none(a)
         case ast.Eq() | ast.NotEq():
@@ -169,9 +176,13 @@ def is_none(e: n.Expr) -> n.Expr:
     if isinstance(e, n.Literal) and e.value is None:
         return n.Literal(True, ir.BOOL, span=e.span)
     if not isinstance(e.sort, ir.OptionSort):
-        return n.Literal(False, ir.BOOL, span=e.span)
+        false = n.Literal(False, ir.BOOL, span=e.span)
+        tested = isinstance(widened(e), n.Unwrap)  # an earlier test has evaluated it
+        return false if tested else after_evaluating(e, false)
     match e:
-        case n.If(test=n.IsNone() as test, then=n.Literal(value=None), orelse=n.Some()):
+        case n.If(test=n.IsNone() as test, then=n.Literal(value=None), orelse=n.Some(of=of)) if (
+            widened(of) == present(test.of)
+        ):
             return test  # an option of which some classes are ruled out
         case _:
             return n.IsNone(e, span=e.span)
@@ -192,6 +203,22 @@ def equal(m: Method, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
     return n.Eq(left, right, span=m.span(node))
 
 
+def _check_container(
+    m: Method, left: tuple[ast.expr, n.Expr], right: ast.expr, scope: Scope
+) -> None:
+    """Refuse the tests ``left in right`` for which Python raises a TypeError."""
+    node, e = left
+    if network_field(m, right, scope) is not None:
+        no_set(m, node, scope)  # a set has no hash
+    elif is_set(node, scope) and not isinstance(right, ast.Tuple):
+        if isinstance(domain_of(m, right, scope).sort, ir.BagSort):
+            no_set(m, node, scope)
+    cls = m.class_of(right, scope)
+    if cls is not None and issubclass(cls, Enum) and isinstance(e.sort, ir.OptionSort):
+        advice = f"write `{ast.unparse(node)} is not None`: Python 3.11 raises a TypeError for None"
+        raise m.outside(right, "looking for an optional value in an enumeration", advice)
+
+
 def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.AST) -> n.Expr:
     """``e in right``."""
     span = m.span(node)
@@ -204,19 +231,22 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
         shown = m.shown(collection) if network is None else m.shown_network(network[0])
         raise m.fail(Diagnostic.NEVER_MEMBER, node, element=e.sort, collection=shown)
     if is_open(element):
-        return n.Literal(False, ir.BOOL, span=span)  # `in ()`
+        never = after_evaluating(collection, n.Literal(False, ir.BOOL, span=span))  # `in ()`
+        return after_evaluating(e, never)
     taken = (None, e) if ir.records_of(e.sort) and ir.records_of(element) else taken_for(e, element)
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
     if taken is None:  # no value is of both sorts
-        return n.Fold(n.Op.ANY, equal(m, e, each, node), among, ir.BOOL, span=span)
+        found = n.Fold(n.Op.ANY, equal(m, e, each, node), among, ir.BOOL, span=span)
+        return after_evaluating(e, found)
     test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
     if network is not None:
         here = receivable(m, network[0], inside, right, span, after=network[1])
     if test is None:
         return here
-    if network is None and any(isinstance(x, MAY_FAIL) for x in everything_in(collection)):
+    test = strict_test(e, test)
+    if network is None and may_fail(collection):
         evaluated = n.Fold(
             n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
         )

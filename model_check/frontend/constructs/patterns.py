@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
+from enum import Enum
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..aliasing import note_sets
 from ..coercion import join, narrow, present, some, union_of
 from ..facts import facts_of
-from ..method import Method, is_record_class
-from ..reading import block, boolean, expr, plain, statement
+from ..method import Method, getattr_static, is_record_class
+from ..reading import block, boolean, expr, is_set, plain, statement
 from ..scope import Local, Names, Scope, path_of
 from .assignments import local_for
 from .branches import merge
@@ -33,9 +35,12 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     made: list[n.Stmt] = []
     text = path_of(node.subject)
     subject = expr(m, node.subject, scope)
+    _check_subject(m, node, subject, scope)
     declared = ir.records_of(some(plain(m, node.subject, scope).sort))
     if not isinstance(subject, n.Var):
         name = scope.names.fresh("subject")
+        if m.changing(subject) is not None:
+            m.aliases[name] = m.field_name(subject) or ""
         made.append(n.Let(name, subject, span=m.span(node.subject)))
         subject = n.Var(name, subject.sort, span=m.span(node.subject))
     branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...]]] = []
@@ -92,6 +97,14 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     return [*made, *chain]
 
 
+def _check_subject(m: Method, node: ast.Match, subject: n.Expr, scope: Scope) -> None:
+    """A capture pattern gives the subject a second name, which matters if it changes in place."""
+    if any(_captures(case.pattern) for case in node.cases):
+        m.value(subject, node.subject)
+        if is_set(node.subject, scope):
+            note_sets(node, scope)
+
+
 def _possible(m: Method, pattern: ast.pattern, ruled_out: set[ir.RecordSort]) -> ast.pattern | None:
     """The pattern without the classes that tests or cases before it have ruled out."""
     match pattern:
@@ -136,16 +149,27 @@ def _covered(m: Method, pattern: ast.pattern, left: list[Alternative]) -> list[A
             return [x for p in patterns for x in _covered(m, p, left)]
         case ast.MatchSingleton(value=value):
             return [value]
-        case ast.MatchValue(value=ast.Attribute(attr=member)):
-            return [f"member {member}"]
+        case ast.MatchValue(value=ast.Attribute() as value):
+            return _member(m, value)
         case ast.MatchClass():
             record = _record(m, pattern)
             if record in left and record is not None:
-                if all(_always(m, p, record.field(x)) for x, p in _parts(pattern, record)):
+                if all(_always(m, p, record.field(x)) for x, p in _parts(m, pattern)):
                     return [record]
             return []
         case _:
             return []
+
+
+def _member(m: Method, value: ast.Attribute) -> list[Alternative]:
+    """The member of an enumeration that a value pattern is, if that is the same in every state."""
+    cls, scope = m.class_of(value.value, Scope({}, Names())), Scope({}, Names())
+    if cls is not None and issubclass(cls, Enum):
+        return [f"member {value.attr}"]
+    found = None
+    if m.is_self(value.value, scope) and value.attr not in m.declared.fields:
+        found = getattr_static(m.declared.protocol, value.attr)
+    return [f"member {found.name}"] if isinstance(found, Enum) else []
 
 
 def _always(m: Method, pattern: ast.pattern, sort: ir.Sort | None) -> bool:
@@ -237,14 +261,20 @@ def _class_pattern(
         tests.append(n.IsRecord(e, record, span=span))
     if text is not None:
         scope.narrowed[text] = record
-    names = [f for f, _ in record.fields]
-    if len(pattern.patterns) > len(names) or not set(pattern.kwd_attrs) <= set(names):
-        fields = ", ".join(names)
-        raise m.fail(Diagnostic.RECORD_FIELDS, pattern, record=record.name, fields=fields)
-    for name, inner in _parts(pattern, record):
+    _check_fields(m, pattern, record)
+    for name, inner in _parts(m, pattern):
         part = field_of(m, _as(e, record), name, inner)
         tests += _pattern(m, inner, part, scope, None, captured)
     return tests
+
+
+def _check_fields(m: Method, pattern: ast.MatchClass, record: ir.RecordSort) -> None:
+    """**Errors** BP318 unless each subpattern stands for another field of the record."""
+    names = [f for f, _ in record.fields]
+    named = {name for name, _ in _parts(m, pattern) if name in names}
+    if len(named) < len(pattern.patterns) + len(pattern.kwd_attrs):
+        fields = ", ".join(names)
+        raise m.fail(Diagnostic.RECORD_FIELDS, pattern, record=record.name, fields=fields)
 
 
 def _alternatives(sort: ir.Sort) -> list[Alternative] | None:
@@ -269,10 +299,13 @@ def _records_in(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...
     return tuple(x for x in alternatives if isinstance(x, ir.RecordSort))
 
 
-def _parts(pattern: ast.MatchClass, record: ir.RecordSort) -> Iterator[tuple[str, ast.pattern]]:
+def _parts(m: Method, pattern: ast.MatchClass) -> list[tuple[str, ast.pattern]]:
     """The patterns for fields of a record, each with the name of its field."""
-    yield from zip((name for name, _ in record.fields), pattern.patterns, strict=False)
-    yield from zip(pattern.kwd_attrs, pattern.kwd_patterns, strict=True)
+    positional = m.denotes(pattern.cls, Scope({}, Names())).__match_args__
+    return [
+        *zip(positional, pattern.patterns, strict=False),
+        *zip(pattern.kwd_attrs, pattern.kwd_patterns, strict=True),
+    ]
 
 
 def _is_none(pattern: ast.pattern) -> bool:

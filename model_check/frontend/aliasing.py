@@ -1,0 +1,74 @@
+"""Alias analysis for Python's mutable ``set``, which a set display or comprehension creates.
+
+The IR has values only, and reads ``x |= y`` as ``x = x | y``. That is what Python does unless ``x``
+is a ``set`` that another local also refers to.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+
+from .reading import is_set
+from .scope import Scope
+
+__all__ = ["live_alias", "note_sets"]
+
+
+def note_sets(block: ast.stmt, scope: Scope) -> None:
+    """Record every local that a statement may bind to a set, in any iteration of a loop."""
+    bindings = list(_bindings(block))
+    while new := {x for x, value in bindings if is_set(value, scope)} - scope.names.sets:
+        scope.names.sets |= new
+
+
+def live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | None:
+    """Another local that may refer to the set that ``update`` changes in place, and that may be
+    read afterwards; None if there is none."""
+    if not isinstance(update.target, ast.Name) or not is_set(update.target, scope):
+        return None
+    loops = [x for x in ast.walk(function) if isinstance(x, ast.For) and update in ast.walk(x)]
+    region: ast.stmt = loops[0] if loops else update  # the outermost loop
+    copies = [
+        {name, value.id}
+        for name, value in _bindings(function)
+        if isinstance(value, ast.Name) and _start(value) < _end(region)
+    ]
+    group = {update.target.id}
+    while more := {name for pair in copies if pair & group for name in pair} - group:
+        group |= more
+    others = (group - {update.target.id}) & scope.names.sets
+    read = [x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id in others]
+    updated = [x.target for x in ast.walk(function) if isinstance(x, ast.AugAssign)]
+    after = _start(region) if loops else _end(region)
+    for x in read:
+        if _start(x) >= after and (isinstance(x.ctx, ast.Load) or x in updated):
+            return x.id
+    return None
+
+
+def _bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
+    """Each local that an assignment or a capture pattern binds to a whole expression."""
+    for node in ast.walk(root):
+        match node:
+            case (
+                ast.Assign(targets=[ast.Name(id=name)], value=value)
+                | ast.AnnAssign(target=ast.Name(id=name), value=ast.expr() as value)
+            ):
+                yield name, value
+            case ast.Match(subject=value, cases=cases):
+                for pattern in (case.pattern for case in cases):
+                    inner: ast.pattern | None = pattern
+                    while isinstance(inner, ast.MatchAs) and inner.name is not None:
+                        yield inner.name, value
+                        inner = inner.pattern
+            case _:
+                pass
+
+
+def _start(node: ast.expr | ast.stmt) -> tuple[int, int]:
+    return node.lineno, node.col_offset
+
+
+def _end(node: ast.stmt) -> tuple[int, int]:
+    return node.end_lineno or node.lineno, node.end_col_offset or 0

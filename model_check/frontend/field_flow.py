@@ -1,0 +1,83 @@
+"""Data-flow analysis of the fields in one action, through the helpers that it calls.
+
+It finds the fields that ``init`` definitely assigns, and two kinds of reads that Python would not
+execute as the IR does: of a field that has no value yet, and of a field that was just given a
+``frozenset`` where it is declared a ``Set``, or the reverse.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import SpecError
+from ..ir import nodes as n
+from ..ir.walk import everything_in, expressions_of
+from .method import Declared
+
+__all__ = ["check_reads", "definitely_assigned"]
+
+Unreadable = frozenset[tuple[str, SpecError | None]]
+"""The fields that must not be read at some point: each with the error of the assignment that gave
+it the wrong kind of collection, or with None if it may have no value."""
+
+
+def definitely_assigned(d: Declared, init: n.Action) -> set[str]:
+    """The fields that have a value on every path through ``init``. Records BP142 and BP404."""
+    left = _Flow(d).function(init.body, frozenset((name, None) for name in d.fields))
+    return set(d.fields) - {name for name, error in left if error is None}
+
+
+def check_reads(d: Declared, action: n.Action) -> None:
+    """Record BP404 for each collection of the wrong kind that the same step goes on to use."""
+    if d.wrong_kind:
+        _Flow(d).function(action.body, frozenset())
+
+
+@dataclass
+class _Flow:
+    d: Declared
+
+    def function(self, body: tuple[n.Stmt, ...], before: Unreadable) -> Unreadable:
+        returned: list[Unreadable] = []
+        end = self.block(body, before, returned)
+        return end.union(*returned)
+
+    def block(
+        self, body: tuple[n.Stmt, ...], now: Unreadable, returned: list[Unreadable]
+    ) -> Unreadable:
+        for s in body:
+            self.note_reads(s, now)
+            match s:
+                case n.Assign():
+                    now = frozenset(x for x in now if x[0] != s.field)
+                    if s.span in self.d.wrong_kind:
+                        now |= {(s.field, self.d.wrong_kind[s.span])}
+                case n.Branch():
+                    now = self.block(s.then, now, returned) | self.block(s.orelse, now, returned)
+                case n.Loop():
+                    once = self.block(s.body, now, returned)
+                    now = self.block(s.body, now | once, returned) | now
+                case n.Perform():
+                    now = self.function(self.d.functions[s.function].body, now)
+                case n.Return():
+                    returned.append(now)
+                    return frozenset()
+                case _:
+                    pass
+        return now
+
+    def note_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
+        if self.d.mistakes:  # the statement may stand in for one that could not be read
+            return
+        for name, e in self.reads(s) if unreadable else ():
+            for error in (error for field, error in unreadable if field == name):
+                self.d.mistakes.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
+
+    def reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
+        for e in (e for root in expressions_of(s) for e in everything_in(root)):
+            if isinstance(e, n.Field):
+                yield e.name, e
+            elif isinstance(e, n.Call):
+                yield from ((name, e) for name in self.d.functions[e.function].reads)

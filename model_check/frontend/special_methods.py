@@ -1,0 +1,155 @@
+"""An allow-list of what records, sorts, enumerations and protocols may define or inherit.
+
+The IR gives these classes the meaning that the language defines for them. A special method, a
+descriptor or a metaclass could change that meaning in Python alone. The check inspects the class
+objects and not their text, so it also sees base classes, decorators and later assignments.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import inspect
+from collections.abc import Iterable, Iterator
+from enum import Enum
+from typing import Any
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.protocol import Protocol, field_names
+from ...spec.lang.source import class_span, member_span
+from ...spec.lang.values import Const, Sort
+
+__all__ = ["check_protocol_class", "check_value_class"]
+
+HARMLESS = frozenset({
+    "__abstractmethods__", "__annotate__", "__annotate_func__", "__annotations__",
+    "__annotations_cache__", "__class_getitem__", "__classdictcell__", "__dataclass_fields__",
+    "__dataclass_params__", "__dataclass_transform__", "__dict__", "__doc__", "__final__",
+    "__firstlineno__", "__format__", "__init_subclass__", "__match_args__", "__module__",
+    "__orig_bases__", "__parameters__", "__qualname__", "__repr__", "__slotnames__", "__slots__",
+    "__static_attributes__", "__str__", "__type_params__", "__weakref__",
+})  # fmt: skip
+"""Special names that only describe or print a class, or whose effect is inspected elsewhere."""
+
+ON_ENUMS = frozenset({"__init__", "__new__", "__new_member__", "__reduce_ex__"})
+"""These have run when the members exist."""
+ON_PROTOCOLS = frozenset({"__bool__", "__eq__", "__hash__", "__init__", "__len__", "__ne__"})
+"""A whole state is never an operand, and the engines do not call ``__init__``."""
+ON_METACLASSES = frozenset({"__init__", "__new__", "__prepare__"})
+SORT_OPTIONS = frozenset({"_pool", "origin", "prefix"})
+
+_TRUSTED_MODULES = frozenset({"abc", "builtins", "enum", "typing", Sort.__module__})
+
+
+def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
+    """Refuse a record, sort or enumeration with behaviour of its own; ``others`` are the classes
+    of the specification that were accepted before. **Errors** BP134."""
+    if issubclass(cls, Enum):
+        problems = _of_enum(cls)
+    else:
+        problems = _of_sort(cls) if issubclass(cls, Sort) else _of_record(cls, others)
+    for what in (*problems, *_of_metaclass(cls)):
+        raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=what)
+
+
+def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> None:
+    """Refuse a protocol that intercepts access to its fields. A refinement mapping calls the
+    constructor of its abstract protocol, which is then ``constructed``. **Errors** BP134."""
+    allowed = ON_PROTOCOLS - {"__init__"} if constructed else ON_PROTOCOLS
+    problems = [(None, what) for what in (*_special(cls, allowed), *_of_metaclass(cls))]
+    for name, what in (*problems, *_of_members(cls)):
+        span = member_span(cls, name) if name is not None else None
+        error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
+            span or class_span(cls), cls=cls.__name__, what=what
+        )
+        raise error.advised(
+            "only the Python engine would run it; remove it, and write what it does in the "
+            "actions or in a helper method"
+        )
+
+
+def _of_members(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
+    fields = field_names(cls)
+    for name, (_, value) in _attributes(cls).items():
+        if isinstance(value, Const) and (type(value) is not Const or value.name != name):
+            yield name, f"a constant {name} that is not a `Const[...]()` of its own"
+        elif name in fields and (inspect.isdatadescriptor(value) or inspect.isfunction(value)):
+            yield name, f"a method or property with the name of the field {name}"
+        elif name == "init" and not inspect.isfunction(value):
+            yield name, "an init that is not a plain method"
+
+
+def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
+    generated = vars(cls).get("__generated__")
+    if generated is None:
+        yield "no @record decorator"
+        return
+    attributes = _attributes(cls)
+    intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
+    yield from _special(cls, intact | {"__generated__", "__record__"})
+    for name in sorted(generated.keys() - vars(cls).keys()):
+        yield f"lost its {name}"
+    for base in cls.__mro__[1:-1]:
+        if base.__module__ == "builtins":
+            yield f"the base class {base.__name__}"
+    fields = [f.name for f in dataclasses.fields(cls)]
+    for name in inspect.signature(generated.get("__init__", object.__init__)).parameters:
+        if name not in fields and name in cls.__dataclass_fields__:
+            yield f"the init-only field {name}"
+    for name in fields:
+        value = attributes.get(name, (cls, None))[1]
+        if inspect.isdatadescriptor(value) and not inspect.ismemberdescriptor(value):
+            yield f"a descriptor for the field {name}"
+    positional = cls.__match_args__
+    if type(positional) is not tuple or not all(x in fields for x in positional):
+        yield "a __match_args__ that is not a tuple of field names"
+    for other in others:
+        if other is not cls and (issubclass(cls, other) or issubclass(other, cls)):
+            yield f"a subclass relation with {other.__name__}"
+
+
+def _of_sort(cls: type[Sort]) -> Iterator[str]:
+    yield from _special(cls, ())
+    ours = {name for base in cls.__mro__ if _is_trusted(base) for name in vars(base)}
+    ours = (ours | {"index", "members"}) - SORT_OPTIONS - HARMLESS
+    for name, (owner, _) in _attributes(cls).items():
+        if name in ours and not _is_trusted(owner):
+            yield _described(cls, owner, name)
+
+
+def _of_enum(cls: type[Enum]) -> Iterator[str]:
+    yield from _special(cls, ON_ENUMS)
+    members = list(cls)
+    for name, member in cls.__members__.items():
+        if not any(member is x for x in members):
+            yield f"the member {name}, a combination of flags"
+        elif member.name != name or [x for x in members if x == member] != [member]:
+            yield f"a member {name} that is not distinct from the others"
+
+
+def _of_metaclass(cls: type[Any]) -> Iterator[str]:
+    for _ in _special(type(cls), ON_METACLASSES):
+        yield f"the metaclass {type(cls).__name__}"
+
+
+def _special(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
+    """The special methods of a class that come from neither Python nor the language."""
+    accepted = HARMLESS.union(allowed)
+    trusted = [base for base in cls.__mro__ if _is_trusted(base)]
+    for name, (owner, value) in _attributes(cls).items():
+        if name[:2] == name[-2:] == "__" and name not in accepted and owner not in trusted:
+            # `enum` copies some methods of the base classes into each enumeration.
+            if not any(name in vars(base) and vars(base)[name] is value for base in trusted[:-1]):
+                yield _described(cls, owner, name)
+
+
+def _attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
+    """Each attribute that Python finds on a class, with the class that provides it."""
+    return {name: (base, x) for base in reversed(cls.__mro__) for name, x in vars(base).items()}
+
+
+def _is_trusted(cls: type[Any]) -> bool:
+    return cls is Protocol or cls.__module__ in _TRUSTED_MODULES
+
+
+def _described(cls: type[Any], owner: type[Any], name: str) -> str:
+    return f"its own {name}" if owner is cls else f"{name} from its base class {owner.__name__}"

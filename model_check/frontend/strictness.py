@@ -1,0 +1,40 @@
+"""Operands whose value is not needed. Python evaluates them anyway, and that can raise an error."""
+
+from __future__ import annotations
+
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from ..ir.walk import children, everything_in
+from .coercion import is_open, some
+
+__all__ = ["after_evaluating", "may_fail", "strict_test"]
+
+MAY_FAIL = (n.At, n.Slice, n.Div, n.Mod, n.Unwrap, n.Fold, n.Call)
+STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.Minus)
+
+
+def may_fail(e: n.Expr) -> bool:
+    """Whether evaluating an expression may be a run-time error."""
+    return any(isinstance(x, MAY_FAIL) for x in everything_in(e))
+
+
+def strict_test(e: n.Expr, test: n.Expr) -> n.Expr:
+    """A test of the sort of ``e`` that evaluates all of it: that of a tuple may skip parts."""
+    return after_evaluating(e, test) if isinstance(some(e.sort), ir.TupleSort) else test
+
+
+def after_evaluating(operand: n.Expr, result: n.Expr) -> n.Expr:
+    """``result``, with the run-time errors of ``operand``."""
+    if not may_fail(operand):
+        return result
+    if is_open(operand.sort):  # no variable can have such a sort
+        if isinstance(operand, STRICT):
+            for part in reversed(children(operand)):
+                result = after_evaluating(part, result)
+            return result
+        if isinstance(operand, n.If):
+            true = n.Literal(True, ir.BOOL, span=operand.span)
+            then, orelse = (after_evaluating(x, true) for x in (operand.then, operand.orelse))
+            operand = n.If(operand.test, then, orelse, ir.BOOL, span=operand.span)
+    inner = sum(isinstance(x, n.Bind) for x in everything_in(result))  # names are bound once
+    return n.Bind(f"unused {inner}", operand, result, result.sort, span=result.span)
