@@ -21,6 +21,7 @@ from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof, slug_of
 from ..induction.answer import FailedAnswer, failed, trace
+from ..induction.file_names import file_names
 from ..induction.minimise import Minimal
 from ..induction.prover import RESOURCES, CellResult, Settings, Status
 from ..induction.support import FORMS, Support, written
@@ -83,7 +84,7 @@ def proving(
 
     def work(one: FoundProof) -> Proved:
         return prove(
-            one.proof, settings_for(settings, one, alone=len(found) == 1),
+            one.proof, settings_for(settings, one, found),
             selection=options.cells, cache=options.cache, least=options.minimise,
             report=lambda done, of, name: progress.text(lambda: f"{done} of {of}: {name}"),
         )  # fmt: skip
@@ -139,11 +140,12 @@ def write(file: Path, graphs: Sequence[Support]) -> None:
         raise UsageError(f"{file} cannot be written: {error.strerror}") from error
 
 
-def settings_for(settings: Settings, one: FoundProof, *, alone: bool) -> Settings:
+def settings_for(settings: Settings, one: FoundProof, found: Sequence[FoundProof]) -> Settings:
     """Questions of several proofs are written to a folder each."""
-    if settings.smtlib is None or alone:
+    if settings.smtlib is None or len(found) == 1:
         return settings
-    return replace(settings, smtlib=settings.smtlib / slug_of(one.identity))
+    folders = file_names((f.identity for f in found), slug_of)
+    return replace(settings, smtlib=settings.smtlib / folders[one.identity])
 
 
 # ----------------------------------------------------------------------------------------- text
@@ -262,10 +264,10 @@ def matrix(p: Proved, paint: Paint) -> Iterator[str]:
     rows: dict[str, dict[str, Status]] = {}
     actions: dict[str, None] = {}
     defined = p.conditions.defined
+    steps = {c.row for c in p.conditions.cells if c.action is not None}
     for name, r in p.results.items():
         row, _, claim = name.partition("/")
-        is_action = row in {a.name for a in (p.conditions.spec.init, *p.conditions.spec.actions)}
-        if not is_action:
+        if row not in steps:
             row, claim = "any state", (row.removeprefix("claim ") if claim == defined else claim)
         actions[row] = None
         rows.setdefault(claim, {})[row] = r.status

@@ -23,11 +23,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from enum import Enum
-from functools import cached_property
+from functools import cached_property, partial
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import UsageError
+from ...spec.lang.errors import Unsupported, UsageError
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
@@ -62,8 +62,10 @@ class Part(Enum):
 class Cell:
     """One condition. ``action`` is None where a claim is evaluated, ``goal`` where an action is.
 
-    Answers are kept by name, so no two cells may share one: ``defined`` is a word that no claim is
-    called, and ``namesake`` says that an action is called like the claim, as ``restart`` can be.
+    Results are stored by name, so no two cells may share one, and :attr:`Conditions.cells` checks
+    that none do. ``defined`` is a word that no claim is called. ``namesake`` says that the plain
+    name is taken: a claim is called like an action, as ``restart`` can be, or an action is called
+    ``init``, which stands for the initial states.
     """
 
     part: Part
@@ -75,7 +77,14 @@ class Cell:
     @property
     def row(self) -> str:
         """The action, or what stands for it in the matrix."""
-        return "any state" if self.action is None else self.action.name
+        if self.action is None:
+            return "any state"
+        return f"{'action ' * self.namesake}{self.method}"
+
+    @property
+    def method(self) -> str:
+        """The name of the method that the action is written as; empty without an action."""
+        return "" if self.action is None else self.action.name
 
     @property
     def column(self) -> str:
@@ -89,9 +98,9 @@ class Cell:
     @property
     def name(self) -> str:
         """``accept/agreement``, ``accept/defined``, ``agreement/defined``."""
-        if self.part is Part.DEFINED:
-            return f"{'claim ' * self.namesake}{self.claim or self.row}/{self.defined}"
-        return f"{self.row}/{self.claim}"
+        if self.part is Part.DEFINED and self.action is None:
+            return f"{'claim ' * self.namesake}{self.claim}/{self.defined}"
+        return f"{self.row}/{self.column}"
 
 
 @dataclass(frozen=True)
@@ -113,18 +122,27 @@ class Conditions:
 
     @cached_property
     def cells(self) -> tuple[Cell, ...]:
-        """All conditions, by action, then by claim."""
+        """All conditions, by action, then by claim.
+
+        **Errors** Unsupported when their names would be ambiguous.
+        """
         made = [Cell(Part.INITIATION, self.spec.init, p) for p in self.invariants]
         made.append(Cell(Part.DEFINED, self.spec.init, None, self.defined))
         for action in self.spec.actions:
-            made += [Cell(Part.CONSECUTION, action, p) for p in self.invariants]
-            made += [Cell(Part.STEP, action, p) for p in self.steps]
-            made.append(Cell(Part.DEFINED, action, None, self.defined))
-        taken = {a.name for a in self.spec.actions}
+            cell = partial(Cell, defined=self.defined, namesake=action.name == self.spec.init.name)
+            made += [cell(Part.CONSECUTION, action, p) for p in self.invariants]
+            made += [cell(Part.STEP, action, p) for p in self.steps]
+            made.append(cell(Part.DEFINED, action, None))
+        taken = {a.name for a in (self.spec.init, *self.spec.actions)}
         made += [
             Cell(Part.DEFINED, None, p, self.defined, p.name in taken) for p in self.invariants
         ]
+        _check_names([*made, *map(self.implication, self.invariants)])
         return tuple(made)
+
+    def is_initial(self, cell: Cell) -> bool:
+        """Whether a condition is about the initial states, where no invariant may be assumed."""
+        return cell.part in (Part.INITIATION, Part.DEFINED) and cell.row == self.spec.init.name
 
     @cached_property
     def defined(self) -> str:
@@ -219,6 +237,19 @@ def conditions_of(proof: Proof) -> Conditions:
     )
 
 
+def _check_names(cells: Sequence[Cell]) -> None:
+    """Names that ``setattr`` gives to methods need not be identifiers. A slash separates the action
+    from the property, and a prime means the state after the step."""
+    seen: set[str] = set()
+    for cell in cells:
+        if cell.name in seen or cell.name.count("/") != 1 or "'" in cell.name:
+            raise Unsupported(
+                f"the name of the proof obligation `{cell.name}` is ambiguous; "
+                "give its action and its property names that are Python identifiers"
+            )
+        seen.add(cell.name)
+
+
 def _defined(spec: n.Spec) -> str:
     word = "defined"
     while any(p.name == word for p in spec.properties):
@@ -274,7 +305,7 @@ def _check_lemmas(
     actions = {extended.init.name, *(a.name for a in extended.actions)}
     claims = known | {p.name for p in steps} | {"defined", _defined(extended)}
     for cell, names in proof.lemmas.items():
-        action, _, claim = cell.removeprefix("claim ").rpartition("/")
+        action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
         wrong = [cell] if not fits else [x for x in names if x.removesuffix("'") not in known]
         if wrong:

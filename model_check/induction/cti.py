@@ -236,7 +236,7 @@ class _Replay:
         if cell.action is None or cell.part is Part.DEFINED:
             return self._mistake(found, state)
         arguments = self._arguments(found)
-        for step in self.system.execution.steps_of(cell.row, state):
+        for step in self.system.execution.steps_of(cell.method, state):
             if step.arguments == arguments:
                 taken = Transition(step.action, step.arguments, step.state)
                 called = self.system.show_arguments(taken)
@@ -285,7 +285,7 @@ class _Replay:
             if found.cell.goal is not None:
                 self.system.execution.holds(found.cell.claim, state)
             else:
-                list(self.system.execution.steps_of(found.cell.row, state))
+                list(self.system.execution.steps_of(found.cell.method, state))
         except SpecError as error:
             return Cti(found.cell, found.before, behaviour, None, error)
         raise self._disagree(found)

@@ -177,7 +177,7 @@ class Finite:
         return found
 
     def _encode(self, action: n.Action) -> Encoded:
-        if action.name == self.spec.init.name:
+        if action.name == self.spec.init.name and all(action is not a for a in self.spec.actions):
             before, outcomes = None, self.evaluator.initial()
         else:
             before = self.before
@@ -245,7 +245,7 @@ class Finite:
 
     def assumed(self, cell: Cell, names: Iterable[str] | None = None) -> dict[str, Literal]:
         """The hypotheses of a cell by name: all of them, or some."""
-        if cell.part is Part.INITIATION or cell.row == self.spec.init.name:
+        if self.conditions.is_initial(cell):
             return {}
         chosen = self.hypotheses if names is None else names
         return {x: self.hypotheses[x] for x in chosen}
@@ -292,7 +292,7 @@ class Finite:
     def found(self, cell: Cell) -> Found:
         """What breaks a cell, right after it was found to fail."""
         true = self.solver.true
-        if cell.part is Part.INITIATION or cell.row == self.spec.init.name:
+        if self.conditions.is_initial(cell):
             return Found(cell, None, ())
         before = self.free.read(self.before, true)
         if cell.action is None or cell.part is Part.DEFINED:

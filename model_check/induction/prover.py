@@ -21,6 +21,7 @@ from ..backends.fol.terms import Term, negate, parts
 from .cache import Known, Memory, digest
 from .conditions import Cell, Conditions, Part
 from .cores import NotInductive, OnDemand
+from .file_names import file_names
 from .question import Lowering, Question, unchanged
 from .strategies import (
     FIRST,
@@ -550,6 +551,12 @@ class Prover:
         )
         return done, self.settings.seeds
 
+    def file_name(self, cell: Cell) -> str:
+        """A name that no other condition has, also where file names ignore case."""
+        conditions = self.conditions
+        every = (*conditions.cells, *map(conditions.implication, conditions.invariants))
+        return file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[cell.name]
+
     def export(self, cell: Cell, strategy: Strategy) -> None:
         """The questions as files in SMT-LIB."""
         if self.settings.smtlib is None:
@@ -558,7 +565,7 @@ class Prover:
         self.settings.smtlib.mkdir(parents=True, exist_ok=True)
         for number, problem in enumerate(self.problems(lowering, cell, strategy)[0]):
             text = lowering.signature.text(problem)
-            name = re.sub("[/ ]", "-", cell.name) + (f"-{number}" if number else "")
+            name = self.file_name(cell) + (f"-{number}" if number else "")
             head = [
                 f"; {cell.name}, of {self.conditions.proof.protocol.__name__}",
                 f"; lemmas: {', '.join(strategy.lemmas) or 'none'}; expected: unsat",

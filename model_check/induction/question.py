@@ -32,13 +32,14 @@ R = TypeVar("R")
 @dataclass(frozen=True, slots=True)
 class Question:
     """``hypotheses`` and ``facts`` are assumed, ``goal`` is to follow. ``tests`` are conditions by
-    which a solver may distinguish cases."""
+    which a solver may distinguish cases; ``case`` is the position among the cases of the action."""
 
     name: str
     hypotheses: Mapping[str, Term]
     facts: tuple[Term, ...]
     goal: Term
     tests: tuple[Term, ...] = ()
+    case: int = 0
 
 
 def unchanged(cell: Cell) -> bool:
@@ -69,7 +70,7 @@ class Lowering:
             self.evaluator.definitions = self.definitions
             self.evaluator.before = self.before
         self._hypotheses: dict[str, Term] = {}
-        self._cases: dict[str, list[Case]] = {}
+        self._cases: dict[int, tuple[n.Action, list[Case]]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
@@ -100,9 +101,12 @@ class Lowering:
         return self._hypotheses[name]
 
     def cases(self, action: n.Action) -> list[Case]:
-        if action.name not in self._cases:
-            self._cases[action.name] = cases(self.evaluator, self._seal(action), self.before)
-        return self._cases[action.name]
+        """The action, once for each way of drawing its parameters. Actions are told apart by
+        identity: one may be called ``init``, like the initial states."""
+        if id(action) not in self._cases:
+            found = cases(self.evaluator, self._seal(action), self.before)
+            self._cases[id(action)] = action, found
+        return self._cases[id(action)][1]
 
     def questions(self, cell: Cell, lemmas: Iterable[str] | None = None) -> list[Question]:
         """The questions of a condition, with some of the invariants as hypotheses, or with all.
@@ -112,7 +116,7 @@ class Lowering:
         """
         hypotheses: dict[str, Term] = {}
         primed: list[str] = []
-        if cell.part is not Part.INITIATION and cell.action is not self.conditions.spec.init:
+        if not self.conditions.is_initial(cell):
             names = list(self.conditions.by_name if lemmas is None else lemmas)
             hypotheses = {x: self.hypothesis(x) for x in names if not x.endswith("'")}
             primed = [x for x in names if x.endswith("'")]
@@ -124,21 +128,26 @@ class Lowering:
             goal = self.hypothesis(cell.goal.name)
             return [Question(cell.name, hypotheses, self.assumptions, goal)]
         assert cell.action is not None
-        assert cell.goal is not None
         made = []
-        for case in self.cases(cell.action):
-            goal = self._once((cell.part, cell.name, id(case)), self._goal, cell, cell.goal, case)
-            goal = self._changed(cell, goal)
+        for i, case in enumerate(self.cases(cell.action)):
+            goal = self._changed(cell, self.goal(cell, case))
             if goal is t.TRUE:
                 continue
             name = f"{cell.name} {plain(case.label)}".strip()
             facts = (*case.facts, case.guard, *self.assumptions)
-            after = {x: self._once((x, id(case)), self._after, x[:-1], case) for x in primed}
-            made.append(Question(name, {**hypotheses, **after}, facts, goal, case.tests))
+            after = {x: self.after(x[:-1], case) for x in primed}
+            made.append(Question(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
-    def _after(self, name: str, case: Case) -> Term:
+    def goal(self, cell: Cell, case: Case) -> Term:
+        """The whole property of a condition, after one case of its action."""
+        return self._once((cell.part, cell.name, id(case)), self._goal, cell, cell.goal, case)
+
+    def after(self, name: str, case: Case) -> Term:
         """An invariant in the state after."""
+        return self._once(("after", name, id(case)), self._after, name, case)
+
+    def _after(self, name: str, case: Case) -> Term:
         return self.evaluator.formula(
             self._seal(self.conditions.by_name[name]).value, Env({}, case.fields)
         )
@@ -202,14 +211,17 @@ class Lowering:
             ev.collecting, ev.obligations = False, []
 
     # ---------------------------------------------------------------------------- as problems
+    def assumed(self, f: Term) -> Term:
+        """A hypothesis as the solver gets it."""
+        names = self.definitions
+        return f if names is None else self._once(("lemma", f), names.hypothesis, f)
+
     def problem(self, q: Question, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
         """The formulas that cannot all hold if the condition is true, each with a name."""
         hypotheses, facts, goal = q.hypotheses, (*q.facts, *extra), t.negate(q.goal)
         if self.definitions is not None:
             names = self.definitions
-            hypotheses = {
-                x: self._once(("lemma", f), names.hypothesis, f) for x, f in hypotheses.items()
-            }
+            hypotheses = {x: self.assumed(f) for x, f in hypotheses.items()}
             facts = tuple(map(names.unfolded, facts))
             goal = self._once(("goal", goal), names.goal, goal)
         made = [(f"lemma.{name}", f) for name, f in hypotheses.items()]

@@ -65,4 +65,4 @@ class Mutant:
         every = self.conditions.cells
         if self.claims or not self.kind.of_action:
             return every
-        return tuple(c for c in every if c.row in self.actions)
+        return tuple(c for c in every if c.method in self.actions)

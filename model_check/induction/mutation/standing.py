@@ -198,7 +198,7 @@ class Induction:
 
         def rests(cell: Cell) -> bool:
             result = self.results.get(cell.name)
-            if result is None or cell.row in mutant.actions or cell.claim in mutant.claims:
+            if result is None or cell.method in mutant.actions or cell.claim in mutant.claims:
                 return True
             if result.status is Status.IMPLIED:
                 return cell.claim in lost
