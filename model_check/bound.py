@@ -26,6 +26,7 @@ from .explore.search import Exploration, Limits, MistakeFound, Report, Why
 from .explore.system import Form, System
 from .frontend.read import read
 from .native.search.memory import machine_bytes, process_bytes
+from .validation.circuit import simulate_circuit
 
 __all__ = ["bound", "expected_within", "only_for_check"]
 
@@ -100,6 +101,10 @@ def bound(
             exploration.stopped = Why.SOLVER
         elif result.steps < steps:
             exploration.stopped = Why.TIME
+        if result.finding is None and result.unrolling is not None:
+            asked = Claims(system, names)
+            simulated = simulate_circuit(system, asked, result.unrolling, result.refuted)
+            examination.cross_check(system, asked, simulated)
         return exploration
 
     search = f"bounded, {shown} {version(using)}"

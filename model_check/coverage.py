@@ -9,7 +9,7 @@ from __future__ import annotations
 import linecache
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from itertools import combinations_with_replacement
 from typing import cast
 
@@ -48,12 +48,14 @@ LONGEST_TEXT = 60
 class Coverage:
     """The places in the text of a protocol, each with how often it was reached.
 
-    ``whole`` if what was not reached never is: every state was looked at.
+    ``whole`` if what was not reached never is: every state was looked at. ``witnesses`` has the
+    states from which a place was first reached, each with the actions that may have reached it.
     """
 
     places: tuple[Place, ...]
     states: int
     whole: bool
+    witnesses: Mapping[State, Sequence[str]] = field(default_factory=dict)
 
     @property
     def missed(self) -> list[Place]:
@@ -77,9 +79,10 @@ def coverage_of(
     states: Sequence[State] = (),
     *,
     total: int | None = None,
+    search: bool = True,
 ) -> Coverage:
     """What is reached from these ``states`` of a system of the model, which has ``total``; and if
-    they are not all and leave a line out, from every state, as long as these are few enough.
+    they are not all and leave a line out, from every state, if these are few and it may ``search``.
     Counts tell only whether a place was reached."""
     if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
         system = system_of(model, Engine.INTERPRET)
@@ -91,11 +94,11 @@ def coverage_of(
     for number, state in enumerate(strided, 1):
         marked.try_out(state)
         if marked.reached():
-            return Coverage(tuple(marked.counted()), number, whole=True)
+            return Coverage(tuple(marked.counted()), number, True, marked.witnesses)
     number, whole = len(states), len(states) == total
-    if not whole and (total or 0) <= MOST_STATES:
+    if search and not whole and (total or 0) <= MOST_STATES:
         number, whole = _look(marked, most=MOST_STATES)
-    return Coverage(tuple(marked.counted()), number, whole)
+    return Coverage(tuple(marked.counted()), number, whole, marked.witnesses)
 
 
 def whole_coverage(model: Model) -> Coverage:

@@ -44,6 +44,7 @@ from .explore.system import Form, LongRun, NoEffect, State, System
 from .frontend.unused import unused
 
 if TYPE_CHECKING:
+    from .coverage import Coverage
     from .explore.fairness import Account
 
 __all__ = ["Examination", "Mistake", "Walks", "versions"]
@@ -83,6 +84,8 @@ class Examination:
         self.walks = walks
         self.permutations: int | None = None
         self.covers = False  # whether to tell which lines were reached
+        self.cross_checked = 0
+        self._coverage: Coverage | None = None
         self.universe: Universe = universe_of(model)
         laws = laws_of(model.protocol, self.universe)
         self.growing: tuple[str, ...] | None = None  # nobody has looked yet
@@ -104,6 +107,8 @@ class Examination:
         except MistakeFound as mistake:
             behaviour = None if mistake.path is None else behaviour_of(system, mistake.path)
             raise Mistake(mistake.error, behaviour) from mistake
+        if found.expanded and not found.halted and found.stopped not in ABORTED:
+            with_deep_stack(self.cross_check, system, claims, found)
         evidence = self.evidence(system, claims, found)
         if found.findings:
             findings = found.findings
@@ -118,6 +123,36 @@ class Examination:
         if found.stopped is not None:
             return Unknown(evidence, found.stopped)
         return Holds(evidence)
+
+    def cross_check(self, system: System, claims: Claims, found: Exploration) -> None:
+        """Compare states of the run with plain Python, unless that was the engine.
+        **Errors** InternalError when they disagree."""
+        if self.engine is Engine.PYTHON:
+            return
+        from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
+        from .validation.search import validate_search  # noqa: PLC0415  # likewise
+
+        assert isinstance(system, Interpreter)
+        coverage = self.coverage(system, found)
+        witnesses = {} if coverage is None else coverage.witnesses
+        symmetry = None if self.permutations is None else system.symmetry()
+        self.cross_checked = validate_search(system, claims, found, witnesses, symmetry)
+
+    def coverage(self, system: System, found: Exploration) -> Coverage | None:
+        """The lines that the run reaches; None if the text, with its marks, nests too deeply."""
+        from .coverage import coverage_of  # noqa: PLC0415  # brings the interpreter
+
+        if self._coverage is None:
+            states = spread(found.expanded, STATES_FOR_GUARDS)
+            whole = self.covers and found.complete and found.states > 0
+            try:
+                self._coverage = coverage_of(
+                    self.model, system, states, total=found.states, search=whole
+                )
+            except (RecursionError, SpecError) as error:
+                if isinstance(error, SpecError) and error.code != Diagnostic.TOO_DEEP.code:
+                    raise
+        return self._coverage
 
     def watched(self, system: System, report: Report | None) -> Report | None:
         """The report, which says after some seconds what seems to have no bound."""
@@ -263,6 +298,7 @@ class Examination:
         return replace(
             evidence,
             states=found.states,
+            cross_checked=self.cross_checked,
             transitions=found.transitions,
             depth=found.depth or None,
             initial=found.initial,
@@ -326,20 +362,19 @@ class Examination:
         state was looked at."""
         if not self.covers or not found.complete or found.halted or not found.states:
             return 0, []
-        from .coverage import coverage_of, never_reached, own_places  # noqa: PLC0415  # brings the interpreter
+        from .coverage import never_reached, own_places  # noqa: PLC0415  # brings the interpreter
 
-        states = spread(found.expanded, STATES_FOR_GUARDS)
-        try:
-            coverage = coverage_of(self.model, system, states, total=found.states)
-        except (RecursionError, SpecError) as error:  # with its marks a text is deeper than without
-            if isinstance(error, SpecError) and error.code != Diagnostic.TOO_DEEP.code:
-                raise
+        coverage = self.coverage(system, found)
+        if coverage is None:
             said = "the text nests too deeply to tell which lines are reached"
             return 0, [NoEffect(said, class_span(self.model.protocol))]
         if coverage.whole:
             return 0, never_reached(self.model, coverage)
         return len(own_places(self.model, coverage)), []
 
+
+ABORTED = (Why.INTERRUPTED, Why.MEMORY, Why.DISK, Why.WORKERS)
+"""After these a run reports at once: its verdict is unknown, and resources are short."""
 
 LOOK_S = 3.0
 """After so many seconds a search looks for what has no bound."""
@@ -372,7 +407,7 @@ def properties_of(claims: Claims, *, long_run: bool) -> tuple[Property, ...]:
 
 def dead_actions(system: System, found: Exploration) -> tuple[DeadAction, ...]:
     """The actions that were enabled in no expanded state, with how far their guards got."""
-    if found.stopped in (Why.INTERRUPTED, Why.MEMORY, Why.DISK, Why.WORKERS):
+    if found.stopped in ABORTED:
         return tuple(DeadAction(n, 0, ()) for n, c in found.actions.items() if not c.enabled_in)
     most = STATES_FOR_GUARDS if found.complete else STATES_FOR_GUARDS_IN_HASTE
     states = spread(found.expanded, most)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 
@@ -13,6 +13,7 @@ from ..spec.lang.errors import Unsupported
 from ..spec.lang.proof import Proof
 from .answers.verdict import ExitCode
 from .backends.fol.fragment import Fragment, fragment_of
+from .backends.fol.signature import Style
 from .backends.fol.terms import Term
 from .induction.cache import Known, ProofMemory
 from .induction.conditions import Cell, Conditions, conditions_of
@@ -23,11 +24,14 @@ from .induction.question import unchanged
 from .induction.scope import Scope, scope_of
 from .induction.strategies import first_style, other_styles
 from .induction.witnesses import Witnesses, witnesses
+from .validation.proof import Validated, validate_proof
 
 __all__ = ["Proved", "processor_s", "prove"]
 
 KEEP_S = 5.0
 """So often what is proved is written down."""
+
+NOT_VALIDATED = Validated()
 
 Report = Callable[[int, int, str], None]
 """Told how many conditions are done, of how many, and the last one."""
@@ -40,6 +44,7 @@ class Proved:
     ``partial`` says that only some conditions were asked for; ``minimal`` is what is left without
     the lemmas that are not needed, if that was asked and all is proved. **Units** ``seconds`` is
     wall time, ``cpu_s`` processor time, that of processes which it started included.
+    ``validated`` says how far the formulas were compared with plain Python, if all is proved.
     """
 
     conditions: Conditions
@@ -51,6 +56,7 @@ class Proved:
     solver: str = "z3"
     minimal: Minimal | None = None
     cpu_s: float = 0.0
+    validated: Validated = NOT_VALIDATED
 
     @cached_property
     def open(self) -> tuple[CellResult, ...]:
@@ -118,7 +124,7 @@ def prove(
     lemmas that do, if all are proved.
 
     **Errors** SpecError for a mistake in the protocol or the proof; InternalError when solvers
-    disagree.
+    disagree, or the formulas and plain Python do.
     """
     start_s, before_s = time.monotonic(), processor_s()
     conditions = conditions_of(proof)
@@ -151,6 +157,9 @@ def prove(
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
+    validated = NOT_VALIDATED
+    if results and not selection and all(r.status.holds for r in results.values()):
+        validated = _validated(prover, results.values(), found)
     fragment = _fragment(prover, _asked(conditions, cells, results), results.values())
     return Proved(
         conditions,
@@ -162,7 +171,19 @@ def prove(
         solver=settings.solver,
         minimal=minimal,
         cpu_s=processor_s() - before_s,
+        validated=validated,
     )
+
+
+def _validated(prover: Prover, results: Collection[CellResult], found: Witnesses) -> Validated:
+    """Compare the formulas with plain Python, in each encoding that has proved something. Styles
+    with the same orders and sealing differ only in hints for the solver."""
+    used = [first_style(prover.conditions), *(r.known.style for r in results if r.known)]
+    styles: dict[tuple[str, bool], Style] = {}
+    for style in used:
+        styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
+    work = sum(r.work for r in results)
+    return validate_proof(prover.conditions, prover.lowering, list(styles.values()), found, work)
 
 
 def processor_s() -> float:

@@ -81,7 +81,8 @@ class Evidence:
     engine tell it. ``not_seen`` counts the blocks of the text that are reached from none of the
     states which were looked at, where these were not all. ``growing`` says in lines what seems to
     have no bound, so that the search would not end. ``cut_off``: a constraint allows no state
-    but the initial ones.
+    but the initial ones. ``cross_checked`` counts the states on which translation validation has
+    compared the engine with plain Python.
     """
 
     model: str
@@ -118,6 +119,7 @@ class Evidence:
     not_seen: int = 0
     growing: tuple[str, ...] = ()
     cut_off: bool = False
+    cross_checked: int = 0
     seed: int | None = None
     found_by_walk: int | None = None
     versions: Mapping[str, str] = field(default_factory=dict)

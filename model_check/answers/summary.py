@@ -182,6 +182,9 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
         if evidence.checkpoint is not None:
             lines.append(f"{INDENT}to go on: ballotproof resume {shlex.quote(evidence.checkpoint)}")
         lines.append(INDENT + f"{evidence.search}, {how(evidence)}")
+        if evidence.cross_checked:
+            states = count(evidence.cross_checked, "state")
+            lines.append(f"{INDENT}{states} cross-checked against plain Python")
         if evidence.fingerprint is not None:
             lines += hung(evidence.fingerprint.text(), INDENT, INDENT * 3, width)
         for text in checked(evidence):

@@ -234,10 +234,11 @@ class Codec:
     def encode_state(self, snapshot: Snapshot) -> State:
         """A snapshot of plain Python as a state."""
         return tuple(
-            self._encode_field(f, x) for f, x in zip(self.spec.fields, snapshot, strict=True)
+            self.encode_field(f, x) for f, x in zip(self.spec.fields, snapshot, strict=True)
         )
 
-    def _encode_field(self, f: n.FieldDecl, x: Any) -> Value:
+    def encode_field(self, f: n.FieldDecl, x: Any) -> Value:
+        """One field of a snapshot as a value."""
         match f.network:
             case None:
                 return self.encode(f.sort, x)
@@ -253,9 +254,10 @@ class Codec:
 
     def decode_state(self, state: State) -> Snapshot:
         """A state as the snapshot that plain Python would have of it."""
-        return tuple(self._decode_field(f, v) for f, v in zip(self.spec.fields, state, strict=True))
+        return tuple(self.decode_field(f, v) for f, v in zip(self.spec.fields, state, strict=True))
 
-    def _decode_field(self, f: n.FieldDecl, v: Value) -> Any:
+    def decode_field(self, f: n.FieldDecl, v: Value) -> Any:
+        """The value of one field as it stands in a snapshot."""
         x = self.decode(f.sort, v)
         match f.network:
             case None:
@@ -278,7 +280,7 @@ class Codec:
     def _field_object(self, f: n.FieldDecl, v: Value) -> Any:
         if f.network is not None:
             network: NetworkField[Any] = NetworkField()
-            bag, queues = self._decode_field(f, v)
+            bag, queues = self.decode_field(f, v)
             network._bag, network._queues = dict(bag), dict(queues)
             return network
         x = self.decode(f.sort, v)

@@ -50,12 +50,14 @@ class Place:
 class Marked:
     """The transition system of an interpreter, which counts the statements that it reaches.
 
-    Its states are those of the interpreter.
+    Its states are those of the interpreter. ``witnesses`` has the states from which a place was
+    first reached, each with the actions that may have reached it.
     """
 
     def __init__(self, of: Interpreter) -> None:
         self.of = of
         self.places: list[Place] = []
+        self.witnesses: dict[State, list[str]] = {}
         self._numbers: dict[Span, int] = {}
         spec = of.read
         called: dict[str, n.Function] = {}
@@ -86,7 +88,7 @@ class Marked:
         names_of.update(reached=self._reached, _reach=self._reach)
         self._initial, self._successors = names_of["initial"], names_of["successors"]
         self._open = [
-            (names_of[routine.name], _marks_of(action, marked))
+            (action.name, names_of[routine.name], _marks_of(action, marked))
             for routine, action in zip(emitted.actions, marked.actions, strict=True)
         ]
 
@@ -139,16 +141,20 @@ class Marked:
 
     def successors(self, state: State) -> list[Transition]:
         """Every step out of a state."""
+        unreached = self._reached.count(0)
         made: list[Transition] = self._successors(state)
+        if self._reached.count(0) < unreached:
+            self.witnesses[state] = list(self.of.actions)
         return made
 
     def try_out(self, state: State) -> None:
         """Take only those actions in a state that have a place left to reach."""
-        for action, marks in self._open:
-            while marks and self._reached[marks[-1]]:
-                marks.pop()
+        for name, action, marks in self._open:
             if marks:
                 action(state, [])
+                if any(map(self._reached.__getitem__, marks)):
+                    marks[:] = [mark for mark in marks if not self._reached[mark]]
+                    self.witnesses.setdefault(state, []).append(name)
 
     def counted(self) -> list[Place]:
         """The places, with how often each has been reached so far."""

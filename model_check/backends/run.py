@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast, get_origin
 
@@ -22,15 +22,20 @@ def run(model: Model) -> PlainPython:
     return PlainPython(model)
 
 
-def execution_of(protocol: type[Protocol], model: Model, universe: Universe) -> Execution:
+def execution_of(
+    protocol: type[Protocol],
+    model: Model,
+    universe: Universe,
+    make: Callable[[Model], Execution] = Execution,
+) -> Execution:
     """Plain Python for a protocol over a given universe: for the protocol of a model, or for one
     that it refines, which knows fewer constants and has no restarts of its own."""
     if protocol is model.protocol:
-        execution = Execution(model)
+        execution = make(model)
     else:
         known = constants_of(protocol)
         constants = {k: v for k, v in model.constants.items() if k in known}
-        execution = Execution(
+        execution = make(
             replace(
                 model,
                 protocol=protocol,
@@ -54,9 +59,10 @@ class PlainPython:
     ``require`` held.
     """
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, execution: Callable[[Model], Execution] = Execution) -> None:
         self.model = model
-        self.execution = Execution(model)
+        self._make_execution = execution
+        self.execution = execution(model)
         self.universe = self.execution.universe
         self.invariants = self._names("invariant")
         self.step_invariants = self._names("step_invariant")
@@ -88,7 +94,8 @@ class PlainPython:
 
     def _execution_of(self, name: str) -> Execution:
         method = methods_of(self.model.protocol, "refines")[name]
-        return execution_of(method.__abstract__, self.model, self.universe)  # type: ignore[attr-defined]  # set by @refines
+        abstract = method.__abstract__  # type: ignore[attr-defined]  # set by @refines
+        return execution_of(abstract, self.model, self.universe, self._make_execution)
 
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[State]:

@@ -104,6 +104,10 @@ class Symmetry:
         """The identity first, then every other permutation."""
         return tuple(self.permutations(self._free))
 
+    def size(self, sort: ElementSort) -> int:
+        """The number of elements of a sort."""
+        return self._codec.size(sort)
+
     @property
     def most_elements(self) -> int:
         """The size of the largest sort whose elements have no order."""

@@ -322,6 +322,13 @@ def figures(p: Proved) -> Iterator[str]:
     seconds = sum(r.seconds for r in results)
     said.append(f"{duration(seconds)} of processor time")
     yield "  " + ", ".join(said)
+    if p.validated.states:
+        sizes = ", ".join(f"{sort}={size}" for sort, size in p.validated.sizes.items())
+        said = [f"{count(p.validated.states, 'state')} cross-checked against plain Python"]
+        said += [f"up to {sizes}"] if sizes else []
+        if p.validated.undetermined:
+            said.append(f"without {count(p.validated.undetermined, 'formula')} too large for it")
+        yield "  " + ", ".join(said)
     if p.solver == "both":
         confirmed = [r for r in results if r.confirmed is not None]
         agreed = sum(bool(r.confirmed) for r in confirmed)
@@ -473,7 +480,8 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """One proof. ``fired`` says in which instance an action was seen to happen; ``covers``
     says for what it is proved, ``left_out`` are claims that are no part of it. ``not_needed`` are
     lemmas that ``--minimise`` leaves out, ``needed`` says what is lost without the others. All that
-    is ``broken`` is so after the behaviour ``broken_trace``, an ITF document."""
+    is ``broken`` is so after the behaviour ``broken_trace``, an ITF document. ``cross_checked``
+    counts the states on which the formulas were compared with plain Python."""
 
     module: str
     proof: str
@@ -492,6 +500,7 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     left_out: dict[str, str]
     not_needed: list[str] | None
     needed: dict[str, str] | None
+    cross_checked: int
     seconds: float
 
 
@@ -530,5 +539,6 @@ def answer(one: FoundProof, p: Proved) -> ProofAnswer:
         left_out={} if p.scope is None else p.scope.left_out,
         not_needed=None if p.minimal is None else p.minimal.left_out,
         needed=None if p.minimal is None else dict(p.minimal.needed),
+        cross_checked=p.validated.states,
         seconds=p.seconds,
     )

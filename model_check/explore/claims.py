@@ -56,6 +56,8 @@ class Claims:
         self.view: Callable[[State], Hashable] | None = view
         """The part of a state that the claims about steps read, if the system can tell."""
         self._unreached = list(self.reachables)
+        self.reachable_states: list[State] = []
+        """The first state that satisfied each ``@reachable`` property."""
         self._unspoken = [n for n in system.premises() if n in self.invariants]
 
     def anew(self) -> Claims:
@@ -100,6 +102,7 @@ class Claims:
         if self._unreached:
             for name in system.reached(state, tuple(self._unreached)):
                 self._unreached.remove(name)
+                self.reachable_states.append(state)
         if self._unspoken:
             for name in system.premise_true(state, tuple(self._unspoken)):
                 self._unspoken.remove(name)

@@ -57,6 +57,7 @@ class DepthFirst(Search):
         self._trail: list[State] = []  # from an initial state to the one being expanded
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded: list[State] = []
+        self._greatest_depth = 0
         self._cut: set[State] = set()  # expanded at the depth limit: not gone on from
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
@@ -119,6 +120,8 @@ class DepthFirst(Search):
         if self._shortest[number] == NEVER:
             self._judge(state, steps)
         self._shortest[number] = len(self._trail)
+        if len(self._trail) > self._greatest_depth:
+            self._greatest_depth, self.result.deepest = len(self._trail), (state,)
         if self.limits.depth is not None and len(self._trail) >= self.limits.depth:
             self._cut.add(state)
             return (step for step in steps if not self.system.within(step.target))  # only judged

@@ -65,6 +65,7 @@ class RandomWalks(Search):
         self._seen: dict[State, bool] = {}  # whether it lies within the constraint
         self._expanded: dict[State, None] = {}
         self._judged: set[tuple[State, State]] = set()
+        self._greatest_depth = 0
         initial = self.system.initial()
         self.result.initial = len(initial)
         while initial and self.result.walks < self.walks:
@@ -90,6 +91,8 @@ class RandomWalks(Search):
         for _ in range(self.length):
             self.beat()
             steps = list(self.system.successors(state))
+            if len(self._taken) > self._greatest_depth:
+                self._greatest_depth, self.result.deepest = len(self._taken), (state,)
             if state not in self._expanded:
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:

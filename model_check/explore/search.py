@@ -13,6 +13,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
 from .claims import Broken, Claims, Kind
 from .fingerprint import Fingerprint
+from .probe import Probe
 from .system import LongRun, State, System, Transition
 
 __all__ = [
@@ -148,6 +149,11 @@ class Exploration:
     lines, what seems to have no bound (:mod:`.growth`). ``sifter`` is left by a search that has
     only a sample in ``expanded``: given this and the names of claims, it helps with the long run.
     ``earlier_s`` is the part of ``seconds`` that was spent before a checkpoint was taken up.
+
+    For translation validation: ``deepest`` has expanded states at the greatest depth, where these
+    are not the last of ``expanded``; ``reachable_states`` satisfy the ``@reachable`` properties;
+    ``enabling`` has a state for each action in which it is enabled, where ``expanded`` is only a
+    sample; ``probe`` runs the native code of the search, if it used any.
     """
 
     states: int = 0
@@ -179,6 +185,10 @@ class Exploration:
     growing: tuple[str, ...] = ()
     sifter: Callable[[Exploration, Sequence[str]], Sift] | None = None
     earlier_s: float = 0.0
+    deepest: Sequence[State] = ()
+    reachable_states: Sequence[State] = ()
+    enabling: dict[str, State] = field(default_factory=dict)
+    probe: Probe | None = None
 
     @property
     def complete(self) -> bool:
@@ -281,6 +291,7 @@ class Search(ABC):
         self.finish()
         result.unreached = self.claims.unreached
         result.vacuous = self.claims.vacuous
+        result.reachable_states = self.claims.reachable_states
         if result.complete:
             result.findings += [Finding(Kind.REACHABLE, name, None) for name in result.unreached]
         result.seconds = self.elapsed_s()

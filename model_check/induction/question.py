@@ -59,8 +59,8 @@ class Lowering:
         self.conditions = conditions
         self.style = style
         self.signature = Signature(style)
-        self._seal = conditions.seal if style.sealed else Seal(frozenset())
-        fields = tuple(map(self._seal, conditions.spec.fields))
+        self.seal = conditions.seal if style.sealed else Seal(frozenset())
+        fields = tuple(map(self.seal, conditions.spec.fields))
         self.evaluator = Evaluator(replace(conditions.spec, fields=fields), self.signature)
         self.before: Fields = self.evaluator.state()
         self.definitions: Definitions | None = None
@@ -88,7 +88,7 @@ class Lowering:
             return ()
         env = Env({}, {})
         return tuple(
-            self.evaluator.formula(self._seal(p).value, env) for p in self.conditions.assumptions
+            self.evaluator.formula(self.seal(p).value, env) for p in self.conditions.assumptions
         )
 
     def hypothesis(self, name: str) -> Term:
@@ -96,7 +96,7 @@ class Lowering:
         if name not in self._hypotheses:
             p = self.conditions.by_name[name]
             self._hypotheses[name] = self.evaluator.formula(
-                self._seal(p).value, Env({}, self.before)
+                self.seal(p).value, Env({}, self.before)
             )
         return self._hypotheses[name]
 
@@ -104,7 +104,7 @@ class Lowering:
         """The action, once for each way of drawing its parameters. Actions are told apart by
         identity: one may be called ``init``, like the initial states."""
         if id(action) not in self._cases:
-            found = cases(self.evaluator, self._seal(action), self.before)
+            found = cases(self.evaluator, self.seal(action), self.before)
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
@@ -149,16 +149,16 @@ class Lowering:
 
     def _after(self, name: str, case: Case) -> Term:
         return self.evaluator.formula(
-            self._seal(self.conditions.by_name[name]).value, Env({}, case.fields)
+            self.seal(self.conditions.by_name[name]).value, Env({}, case.fields)
         )
 
     def _goal(self, cell: Cell, goal: n.Property, case: Case) -> Term:
         """The claim after the step; a step invariant has to be defined as well."""
         if cell.part is not Part.STEP:
-            return self.evaluator.formula(self._seal(goal).value, Env({}, case.fields))
+            return self.evaluator.formula(self.seal(goal).value, Env({}, case.fields))
         env = Env({}, self.before, case.fields)
         held, obligations = self._collected(
-            lambda: self.evaluator.formula(self._seal(goal).value, env)
+            lambda: self.evaluator.formula(self.seal(goal).value, env)
         )
         return t.both((*obligations, held))
 
@@ -186,12 +186,12 @@ class Lowering:
         if cell.action is not None:
             action = cell.action
             found, obligations = self._collected(
-                lambda: cases(self.evaluator, self._seal(action), self.before)
+                lambda: cases(self.evaluator, self.seal(action), self.before)
             )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = self._seal(cell.goal).value
+            body = self.seal(cell.goal).value
             _, obligations = self._collected(
                 lambda: self.evaluator.formula(body, Env({}, self.before))
             )

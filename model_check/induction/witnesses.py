@@ -16,7 +16,7 @@ from ...spec.lang.model import Model, laws_of
 from ..answers.counterexample import Behaviour, behaviour_of
 from ..backends.interpret import Interpreter
 from ..explore.search import Path
-from ..explore.system import System, Transition
+from ..explore.system import State, Transition
 from ..frontend.read import read
 from .conditions import Conditions
 
@@ -48,7 +48,8 @@ class Witnesses:
 
     ``false`` are assumptions that an instance contradicts, by instance; ``fired`` says in which
     instance an action was taken; ``dead`` are the actions never seen. ``broken`` is a reachable
-    state in which invariants are false: then these are wrong, not the proof.
+    state in which invariants are false: then these are wrong, not the proof. ``enabling`` has a
+    reachable state for each action in ``fired``, with the system that it belongs to.
     """
 
     instances: tuple[str, ...] = ()
@@ -56,6 +57,7 @@ class Witnesses:
     fired: dict[str, str] = field(default_factory=dict)
     dead: tuple[str, ...] = ()
     broken: Broken | None = None
+    enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
 
     @property
     def convincing(self) -> bool:
@@ -95,7 +97,7 @@ def _unbounded(model: Model, *, restarts: bool) -> Model:
 class _Walker:
     def __init__(
         self,
-        system: System,
+        system: Interpreter,
         model: Model,
         wanted: set[str],
         claims: frozenset[str],
@@ -136,7 +138,7 @@ class _Walker:
             if self.judged(paths[state]):
                 return
             for step in self.system.successors(state):
-                self.note(step)
+                self.note(state, step)
                 if step.target not in paths and len(states) < most:
                     paths[step.target] = paths[state].then(step)
                     states.append(step.target)
@@ -151,13 +153,15 @@ class _Walker:
             for step in self.system.successors(path.last):
                 if step.target != path.last:
                     by_action.setdefault(step.action, []).append(step)
-                self.note(step)
+                self.note(path.last, step)
             if not by_action:
                 return
             path = path.then(chance.choice(by_action[chance.choice(sorted(by_action))]))
 
-    def note(self, step: Transition) -> None:
-        self.found.fired.setdefault(step.action, self.model.name)
+    def note(self, source: State, step: Transition) -> None:
+        if step.action not in self.found.fired:
+            self.found.fired[step.action] = self.model.name
+            self.found.enabling[step.action] = self.system, source
 
     def judged(self, path: Path) -> bool:
         """Whether a state breaks invariants; then it is kept with the way there."""

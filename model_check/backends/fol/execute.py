@@ -49,7 +49,7 @@ class Case:
     ``label`` tells the way, ``parameters`` are their values in terms of constants that stand for
     anything; ``facts`` hold of those constants; the action is enabled where ``guard`` holds, and
     then leads to ``fields``. ``tests`` are the conditions of its branches, as the state before
-    decides them.
+    decides them. ``constants`` are those that stand for the parameters.
     """
 
     label: str
@@ -58,6 +58,7 @@ class Case:
     guard: Term
     fields: Fields
     tests: tuple[Term, ...]
+    constants: tuple[Term, ...] = ()
 
 
 def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
@@ -66,11 +67,11 @@ def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
     **Errors** Unsupported.
     """
     facts: list[Term] = []
-    names = {
-        p.name: _unknown(evaluator, p.name, p.sort, facts) for p in action.parameters if not p.drawn
-    }
+    constants: list[Term] = []
+    natural = (p for p in action.parameters if not p.drawn)
+    names = {p.name: _unknown(evaluator, p.name, p.sort, facts, constants) for p in natural}
     wanted = {p.name for p in action.parameters}
-    start = _Run(Env(names, fields), (), tuple(facts), (), ())
+    start = _Run(Env(names, fields), (), tuple(facts), (), (), tuple(constants))
     found = []
     for done in _Executor(evaluator).run(action.body, start):
         tests = dict.fromkeys(x for x in done.tests if x not in (t.TRUE, t.FALSE))
@@ -82,17 +83,22 @@ def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
                 t.both(done.guard),
                 done.env.fields,
                 tuple(tests),
+                done.constants,
             )
         )
     return found
 
 
-def _unknown(evaluator: Evaluator, name: str, sort: Sort, facts: list[Term]) -> Value:
+def _unknown(
+    evaluator: Evaluator, name: str, sort: Sort, facts: list[Term], constants: list[Term]
+) -> Value:
     """Any value of a sort, as a constant with its tag."""
     if isinstance(sort, OptionSort):
         some = evaluator.signature.constant(f"{name}.some", t.BOOL)
-        return Option(some, _unknown(evaluator, name, sort.of, facts))
+        constants.append(some)
+        return Option(some, _unknown(evaluator, name, sort.of, facts, constants))
     made = evaluator.signature.constant(name, evaluator.signature.sort(sort))
+    constants.append(made)
     facts += evaluator.signature.tags([(made, sort)])
     return made
 
@@ -106,6 +112,7 @@ class _Run:
     facts: tuple[Term, ...]
     labels: tuple[str, ...]
     tests: tuple[Term, ...]
+    constants: tuple[Term, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,6 +175,7 @@ class _Executor:
                 guard=(*run.guard, fixed),
                 facts=(*run.facts, *tags),
                 labels=(*run.labels, *shown[:1]),
+                constants=(*run.constants, *values.values()),
             )
 
     # --------------------------------------------------------------------------- statements

@@ -24,7 +24,7 @@ from ..cells import Cells
 from ..codec import Codec
 from ..interpret import Interpreter
 from .beyond import beyond
-from .circuit import FALSE, Circuit
+from .circuit import FALSE, Circuit, Literal
 from .solver import Answer, Name, solver_of
 from .unroll import Selected, Unrolling
 
@@ -36,7 +36,8 @@ class BoundedResult:
     """What is known after ``steps`` steps.
 
     ``finding`` is a violation, the shortest there is; ``unknown`` the reason why the solver gave
-    up at the next depth. ``gates`` is the size of the circuit.
+    up at the next depth. ``gates`` is the size of the circuit. ``unrolling`` is that circuit, and
+    ``refuted`` has for each depth the violations that the solver has shown to be impossible there.
     """
 
     steps: int = -1
@@ -45,6 +46,8 @@ class BoundedResult:
     finding: Finding | None = None
     unknown: str | None = None
     claims: list[str] = field(default_factory=list)
+    unrolling: Unrolling | None = None
+    refuted: list[dict[str, Literal]] = field(default_factory=list)
 
 
 def bounded(
@@ -82,7 +85,7 @@ def bounded(
         for p in plain.of_kind(kind)
         if properties is None or p.name in properties
     ]
-    result = BoundedResult(claims=[p.name for p in claims])
+    result = BoundedResult(claims=[p.name for p in claims], unrolling=unrolling)
     unrolling.evaluator.mistaken()
     for step in range(depth + 1):
         if step:
@@ -112,6 +115,7 @@ def bounded(
             result.steps = step
             return result
         solver.require([[solver.circuit.no(anything)]])
+        result.refuted.append({p.name: literal for p, literal in bad})
         result.steps = step
         if report is not None:
             report(result)

@@ -72,6 +72,10 @@ class Circuit:
                 self.room()
         return found
 
+    def parts(self, literal: Literal) -> tuple[Literal, ...] | None:
+        """The literals that a gate conjoins, all smaller than its own; None for an input."""
+        return self._gates[literal >> 1]
+
     def room(self) -> int | None:
         """The bytes that are left, if there is a limit. **Errors** MemoryError when none are."""
         left = None if self._spare is None else self._spare()

@@ -39,7 +39,7 @@ from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
 from .evaluate import State
 from .values import Cases, Guarded
 
-__all__ = ["COPIES", "FreeStates", "Typable"]
+__all__ = ["COPIES", "FreeStates", "Typable", "read_value"]
 
 COPIES = 2
 """So many copies of an element a bag of a free state holds at most."""
@@ -210,24 +210,27 @@ class FreeStates:
     # -------------------------------------------------------------------------- reading back
     def read(self, state: State, true: Callable[[Literal], bool]) -> StateValue:
         """The state that an assignment of literals means, as the interpreter has it."""
-        return tuple(self._read(f.sort, state[f.name], true) for f in self.spec.fields)
+        return tuple(read_value(f.sort, state[f.name], true) for f in self.spec.fields)
 
-    def _read(self, sort: Sort, x: Guarded, true: Callable[[Literal], bool]) -> Value:
-        def holds(literal: Literal) -> bool:
-            return literal == TRUE or (literal != FALSE and true(literal))
 
-        match sort:
-            case BoolSort():
-                return holds(x)
-            case SetSort():
-                return frozenset(v for v, c in x.items() if holds(c))
-            case BagSort():
-                counts = {v: _case(cases, holds) for v, cases in x.items()}
-                return frozenset((v, k) for v, k in counts.items() if k)
-            case MapSort():
-                return tuple(self._read(sort.value, entry, true) for entry in x)
-            case _:
-                return _case(x, holds)
+def read_value(sort: Sort, x: Guarded, true: Callable[[Literal], bool]) -> Value:
+    """The value that a guarded value has under an assignment of the literals."""
+
+    def holds(literal: Literal) -> bool:
+        return literal == TRUE or (literal != FALSE and true(literal))
+
+    match sort:
+        case BoolSort():
+            return holds(x)
+        case SetSort():
+            return frozenset(v for v, c in x.items() if holds(c))
+        case BagSort():
+            counts = {v: _case(cases, holds) for v, cases in x.items()}
+            return frozenset((v, k) for v, k in counts.items() if k)
+        case MapSort():
+            return tuple(read_value(sort.value, entry, true) for entry in x)
+        case _:
+            return _case(x, holds)
 
 
 def _case(cases: Cases, holds: Callable[[Literal], bool]) -> Value:

@@ -27,11 +27,13 @@ NO_CASES = (BoolSort, SetSort, BagSort, MapSort)
 
 @dataclass(frozen=True, slots=True)
 class Selected:
-    """One action with one choice of parameters, and the literal that says it is taken."""
+    """One action with one choice of parameters, with the literals that say that it is taken, and
+    that it is enabled."""
 
     action: str
     arguments: tuple[Value, ...]
     selector: Literal
+    enabled: Literal
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,7 +141,7 @@ class Unrolling:
         clauses = [[self.circuit.no(s), o.enabled] for s, _, o in chosen]
         self.solver.require([*clauses, *at_most_one(self.circuit, [s for s, _, _ in chosen])])
         state = self.evaluator.one_of([(s, o) for s, _, o in chosen], before)
-        choices = tuple(Selected(name, o.arguments, s) for s, name, o in chosen)
+        choices = tuple(Selected(name, o.arguments, s, o.enabled) for s, name, o in chosen)
         return Layer(choices, state, mistake)
 
     def taken(self) -> list[Selected]:

@@ -20,7 +20,7 @@ __all__ = [
     "Status",
 ]
 
-WALKS_EXPORTED = ("walks", "rehash")
+WALKS_EXPORTED = ("walks", "rehash", "all_successors", "within")
 """The functions of a program for random walks that are called from outside."""
 
 OF_GRAPH = ("graph_roots", "graph_steps", "graph_truth", "graph_reach", "graph_stop", "graph_cycle")
@@ -39,7 +39,7 @@ SHARED = ("accept", "collect", "home")
 
 LOOPS = ("area_filled", "area_spread", "area_inserted_1",
     "grouped", "taken", "moving", "ordered", "routed", "expanded", "probed", "doubtful", "entered",
-    "recognise", "screened", "passed", "one_by_one", "insert", "frozen_as",
+    "recognise", "screened", "passed", "one_by_one", "insert", "frozen_as", "all_successors",
 )  # fmt: skip
 """Functions that are never written out where they are called: each needs the registers."""
 SWITCHES = ("perform", "steps")

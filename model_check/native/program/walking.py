@@ -37,7 +37,7 @@ class Walk(IntEnum):
 
 
 WALKING = '''
-def expand(st, s, out, x, tag, cnt, tmp):
+def all_successors(st, s, out, x, tag, cnt, tmp):
     """Write all successors of a state, each with its action; how many there are."""
     a = 0
     while a < NA:
@@ -190,7 +190,7 @@ def walks(st, par, tab, meta, w, cnt, out, tag, rec, ini, trail, tmp):
         left = left - 1
         sto(meta, TARGET, 0)
         copy(trail, at * (W + 1), tmp, OLD)
-        e = expand(tmp, OLD, out, 0, tag, cnt, tmp)
+        e = all_successors(tmp, OLD, out, 0, tag, cnt, tmp)
         if e < 0:
             sto(meta, CODE, e)
             status = IS_FAILED

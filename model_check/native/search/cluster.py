@@ -361,6 +361,9 @@ class Clustered(Native):
     def _divide(self) -> None:
         pass
 
+    def _find_witnesses(self) -> None:
+        """The states are on other machines: validation makes do with the sample."""
+
     def _look_ahead(self) -> None:
         pass
 

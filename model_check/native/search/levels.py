@@ -38,6 +38,7 @@ from .home import home_bits, sampled
 from .interruption import interruptions
 from .judge import Judge
 from .memory import Budget, process_bytes
+from .probe import ActionWitnesses, SearchProbe
 from .reached import Reached, Rewriter
 from .room import TooNarrow
 from .sitting import Sitting
@@ -109,6 +110,7 @@ class Native(Search):
         self.judge = Judge(me, system, self.stored)
         self.sitting = Sitting(me, self.judge, self.disk, resources, symmetry)
         self._some: Sequence[State] = ()
+        self._witnesses = ActionWitnesses(self.stored)
         self._interrupted = False
 
     @property
@@ -146,6 +148,7 @@ class Native(Search):
             finally:
                 self.team.close()
                 self._some = self.stored.some()
+                self.result.deepest = self.stored.last_expanded()
                 self.result.disk_bytes = self.disk.used_bytes(self.shards)
                 if self.reached is None or self.reached.disk is not self.disk:
                     self.disk.close()  # else whoever has run this closes what is reached
@@ -201,9 +204,14 @@ class Native(Search):
                 rounds.account(self.result, self.shards, self._inside)
                 self._ended(*ended)
         self._settle()
+        self._find_witnesses()
         rounds.account(self.result, self.shards, self._inside)
         result.depth = len(result.levels)
         return sum(s.inside for s in self.shards) > self._inside
+
+    def _find_witnesses(self) -> None:
+        with self.disk.refusals():
+            self._witnesses.update()
 
     def _together(self) -> tuple[Shard, Status] | None:
         if self.archive is None:
@@ -433,3 +441,6 @@ class Native(Search):
             result.checkpoint = None
             self.archive.finish()
         result.expanded = self._some
+        actions = self.system.actions
+        result.enabling = {actions[i]: state for i, state in self._witnesses.found.items()}
+        result.probe = SearchProbe(self.stored, self.marks, actions)

@@ -17,6 +17,7 @@ from ...backends.interpret import Interpreter
 from ...explore.fairness import Concern, Demand, concerns_of, demands_of
 from ...explore.search import Exploration, Suspects
 from ...explore.system import Form, LongRun, State
+from ...validation.disagreement import Disagreement
 from ..lower.bounds import Bounds
 from ..machine.machine import Code
 from ..program.cycles import ROWS, Node, Tally
@@ -28,6 +29,9 @@ __all__ = ["Sifter"]
 
 ROUND = 1 << 14
 """States between two looks at the clock."""
+
+VALIDATED = 16
+"""About this many nodes of the graph are compared with the interpreter."""
 
 Look = Callable[[], None]
 
@@ -114,13 +118,16 @@ class _Graph:
             failed = failed or self.call("steps", *numbering, *self.links, v, v + ROUND, self.tmp)
         if failed or meta[Tally.STATES] != states:
             raise InternalError("engines disagree: the graph is not that of the search")
+        self.demands, self.validated = demands, set[int]()
         self.concerns = self.concerns_by_label(labels, demands)
 
     def concerns_by_label(self, labels: Any, demands: Sequence[Demand]) -> Any:
         bits: dict[Concern, int] = {}
         rows = [0] * (ROWS + 1)
+        self.met = [frozenset[Concern]()]
         for label in range(1, self.meta[Tally.LABELS]):
-            met = concerns_of(demands, self.program.step_of(self.row(labels, label)))
+            met = list(concerns_of(demands, self.program.step_of(self.row(labels, label))))
+            self.met.append(frozenset(met))
             rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
         rows[0] = sum(bit for (number, _), bit in bits.items() if demands[number].strong)
         wide = self.meta[Tally.WIDE] = len(bits) // 64 + 1
@@ -136,6 +143,7 @@ class _Graph:
             )
             if spoken < 0:  # a mistake, which the interpreter will meet
                 return Suspects(True, self.from_the_start([self.meta[Tally.AT]]))
+        self.validate(claim)
         anywhere = claim.form is Form.EVENTUALLY_ALWAYS
         sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
         listed = self.call("reach", *self.links, self.order, sources, int(anywhere))
@@ -148,6 +156,42 @@ class _Graph:
                 ways.add(v)
                 v = self.of(v, Node.BEFORE)
         return Suspects(bool(spoken), self.from_the_start(ways))
+
+    def validate(self, claim: LongRun) -> None:
+        """Compare some nodes with the interpreter: the property's values, and for the first
+        property their edges with the fairness conditions that these meet. **Errors** InternalError.
+        """
+        system, states = self.system, self.meta[Tally.STATES]
+        for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
+            state = self.state(v)
+            premise, conclusion = system.judge(claim, state)
+            if self.of(v, Node.TRUTH) != premise + 2 * conclusion:
+                raise self.disagreement(f"{claim.name} has another value", claim.name, state)
+            if v not in self.validated and self.edges(v) != self.expected_edges(state):
+                raise self.disagreement("a state has other steps", claim.name, state)
+            self.validated.add(v)
+
+    def edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
+        """The target of each edge, None beyond the constraint, and the concerns of its label."""
+        _, first, edge = self.links
+        pairs = ((edge[2 * e], edge[2 * e + 1]) for e in range(first[v], first[v + 1]))
+        return {(None if w < 0 else self.state(w), self.met[label]) for w, label in pairs}
+
+    def expected_edges(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
+        within = self.system.within
+        return {
+            (t.target if within(t.target) else None, frozenset(concerns_of(self.demands, t)))
+            for t in self.system.successors(state)
+            if t.target != state
+        }
+
+    def disagreement(self, what: str, name: str, state: State) -> InternalError:
+        span = next(p.span for p in self.system.spec.properties if p.name == name)
+        return Disagreement(f"in native code for liveness, {what}", span, self.system.show(state))
+
+    def state(self, v: int) -> State:
+        values = self.program.layout.unpack(self.row(self.states, v))
+        return self.system.cells.cut(values[: len(self.system.spec.fields)])
 
     def nearest_component(self, listed: int) -> list[int]:
         """A fair one among as few of the listed states as have one."""
@@ -172,6 +216,4 @@ class _Graph:
             while v not in found:
                 found.add(v)
                 v = self.of(v, Node.PARENT) if v >= self.initial else v
-        fields, unpack = len(self.system.spec.fields), self.program.layout.unpack
-        rows = (self.row(self.states, v) for v in sorted(found))
-        return [self.system.cells.cut(unpack(words)[:fields]) for words in rows]
+        return [self.state(v) for v in sorted(found)]

@@ -118,7 +118,7 @@ class States:
             return state == stored
         from ..lower.canonical import is_exact  # noqa: PLC0415  # only for a counterexample
 
-        if self._key(state) == self._key(stored):
+        if self.key(state) == self.key(stored):
             return True
         return not is_exact(self._symmetry) and self._symmetry.alike(state, stored)
 
@@ -181,7 +181,7 @@ class States:
         that is wanted, and the last one with the key."""
         assert self._marks is not None
         for state in states:
-            key = self._key(state)
+            key = self.key(state)
             if key is None or (at, state) in tried:
                 continue
             if at == len(wanted) - 1:
@@ -192,7 +192,7 @@ class States:
                 tried.add((at, state))
                 yield self.unpacked(self.source.packing.unpack(key))
 
-    def _key(self, state: State) -> bytes | None:
+    def key(self, state: State) -> bytes | None:
         """The key of a state, or of the one that stands for its orbit; None if it has no room."""
         try:
             words = self.source.layout.pack(self.whole(state))
@@ -213,6 +213,20 @@ class States:
                 for number in range(shard.first, shard.expanded, step)
                 if not shard.is_outside(number)
             ]
+
+    def last_expanded(self) -> list[State]:
+        """The state that was expanded last, which is among the deepest; none if it is gone."""
+        if self._marks is not None:
+            return self._kept[-1:]
+        try:
+            for level in range(len(self.starts) - 2, -1, -1):
+                for shard, start in zip(self.shards, self.starts[level], strict=True):
+                    for number in range(shard.expanded - 1, start - 1, -1):
+                        if not shard.is_outside(number):
+                            return [self.state(shard, number)]
+        except (OSError, CheckpointError):
+            pass
+        return []
 
     def some(self) -> Sequence[State]:
         """Some of the states that were expanded."""

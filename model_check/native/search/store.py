@@ -377,6 +377,13 @@ class Shard:
         if first < end:
             yield self.keys, self.parents, first, end
 
+    def whole_part(self, first: int, end: int) -> Part:
+        """The first part of these states with their whole keys. Where only marks are kept, they
+        must belong to the level that is expanded."""
+        if self.marks is None:
+            return next(self.parts(first, end))
+        return *self._front(), first - self.first, end - self.first
+
     def begin_with(self, initial: dict[bytes, int]) -> None:
         """Store the keys of initial states with their parents; they are not yet in the table."""
         if len(initial) + self.batch >= self.room:

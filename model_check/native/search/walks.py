@@ -38,6 +38,7 @@ from ..machine.machine import Code, Compiled
 from ..program.programs import made_program, selected_of
 from ..program.walking import Walk
 from .interruption import interruptions
+from .probe import WalkProbe
 from .room import TooNarrow, cells_of, sample
 
 __all__ = ["Plan", "native_walks"]
@@ -360,6 +361,20 @@ class NativeWalks(Search):
                     words = self.source.packing.unpack(bytes(view))
                 made.append(self.system.cells.cut(layout.unpack(words)))
         self.result.expanded = made
+        self.result.probe = WalkProbe(self.system, self.source, self.code)
+        if made and self.result.stopped in (Why.SAMPLED, Why.TIME):
+            self.result.deepest = self._deepest()
+
+    def _deepest(self) -> list[State]:
+        """The deepest state that a walk has expanded. Walks overwrite the trail from its start, and
+        each entry that was never written is still zero."""
+        size = self.source.words + 1
+        for at in range(self.plan.steps - 1, 0, -1):
+            if any(self.trail[(at + 1) * size + i] for i in range(size - 1)):
+                state = self._state(at)
+                with suppress(SpecError):
+                    return [state] if self.system.within(state) else []
+        return []
 
 
 MOST_SHOWN = 1000

@@ -1,0 +1,32 @@
+"""How a search by native code lets translation validation run that code on chosen states."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple, Protocol
+
+from .system import State
+
+__all__ = ["Expansion", "Probe"]
+
+
+class Expansion(NamedTuple):
+    """What native code makes of some states: the number of steps of each action, and the successors
+    that it would store, each with whether it satisfies the constraint."""
+
+    steps: Mapping[str, int]
+    targets: dict[State, bool]
+
+
+class Probe(Protocol):
+    """The native code of a finished search. States are those of the interpreter."""
+
+    def expand(self, states: Sequence[State]) -> Expansion | None:
+        """Expand different states of the search. None if the code stops at one of them: for a
+        violation, a run-time error, or a value that does not fit the state layout."""
+        ...
+
+    def representative(self, state: State) -> State | None:
+        """The state that is stored for this one: itself, unless symmetry is used. None if it does
+        not fit the state layout."""
+        ...

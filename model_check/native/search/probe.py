@@ -1,0 +1,149 @@
+"""Run the native code of a search on chosen states, for translation validation."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import Any
+
+from ...backends.interpret import Interpreter
+from ...explore.probe import Expansion
+from ...explore.system import State
+from ..lower.marks import Marks
+from ..machine.interface import NEVER, Meta, Status
+from ..machine.machine import Code
+from ..program.source import Source
+from .room import cells_of
+from .states import States
+from .store import Shard
+
+__all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
+
+
+class SearchProbe:
+    """A :class:`...explore.probe.Probe`. It runs one level of a search in an empty store, so the
+    very functions that made the verdict are tested: vectors, packing and symmetry included."""
+
+    def __init__(self, stored: States, marks: Marks | None, actions: Sequence[str]) -> None:
+        self._stored, self._marks, self._actions = stored, marks, actions
+
+    def expand(self, states: Sequence[State]) -> Expansion | None:
+        stored = self._stored
+        keys = {}
+        for state in states:
+            if (key := stored.key(state)) is None:
+                return None
+            keys[key] = 0
+        shard = Shard(stored.code, stored.source, marks=self._marks)
+        shard.begin_with(keys)
+        shard.meta[Meta.INSIDE] = len(keys)
+        shard.meta[Meta.BUDGET] = len(keys)
+        shard.reserve(shard.count)
+        shard.fill()
+        shard.level(0)
+        while shard.left:
+            if shard.tight:
+                shard.grown(NEVER)
+            if shard.expand() not in (Status.EDGE, Status.GROW):
+                return None
+        new = range(len(keys), shard.count)
+        return Expansion(
+            {action: shard.counts[i] for i, action in enumerate(self._actions)},
+            {stored.state(shard, number): not shard.is_outside(number) for number in new},
+        )
+
+    def representative(self, state: State) -> State | None:
+        key = self._stored.key(state)
+        return (
+            None if key is None else self._stored.unpacked(self._stored.source.packing.unpack(key))
+        )
+
+
+class WalkProbe:
+    """A :class:`...explore.probe.Probe` for the native code of random walks."""
+
+    def __init__(self, system: Interpreter, source: Source, code: Code) -> None:
+        self._system, self._source, self._code = system, source, code
+
+    def expand(self, states: Sequence[State]) -> Expansion | None:
+        source, memory, cells = self._source, self._code.memory, self._system.cells
+        successors, within = map(self._code.function, ("all_successors", "within"))
+        given, out = memory(source.words), memory(source.successors * source.words)
+        tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
+        scratch, steps, targets = memory(source.scratch), Counter[str](), {}
+        for state in states:
+            for i, word in enumerate(source.layout.pack(cells.whole(cells_of(state)))):
+                given[i] = word
+            if (number := successors(given, 0, out, 0, tags, counts, scratch)) < 0:
+                return None
+            for x in range(number):
+                start = x * source.words
+                words = [out[start + i] for i in range(source.words)]
+                if (inside := within(out, start, scratch)) < 0:
+                    return None
+                steps[self._system.actions[tags[x]]] += 1
+                targets[cells.cut(source.layout.unpack(words))] = bool(inside)
+        return Expansion(steps, {**targets})
+
+    def representative(self, state: State) -> State | None:
+        return state
+
+
+class ActionWitnesses:
+    """For each action, a stored state in which it is enabled, however rare these are.
+
+    The search counts the steps of each action. After a level in which a count has left zero, native
+    code bisects that level for the first state that adds to it.
+    """
+
+    def __init__(self, stored: States) -> None:
+        self._stored = stored
+        self.found: dict[int, State] = {}
+        """By the number of the action."""
+        self._level = 0
+
+    def update(self) -> None:
+        """Look for the missing ones in the levels that were expanded since the last call."""
+        stored = self._stored
+        missing = (a for a in range(stored.source.actions) if a not in self.found)
+        wanted = [a for a in missing if any(shard.counts[a] for shard in stored.shards)]
+        for shard, first in zip(stored.shards, stored.starts[self._level], strict=True):
+            if wanted:
+                self._search(shard, wanted, first)
+        self._level = len(stored.starts) - 1
+
+    def _search(self, shard: Shard, wanted: list[int], first: int) -> None:
+        stored, code = self._stored, self._stored.code
+        meta, scratch = code.memory(Meta.WITNESS), code.memory(stored.source.scratch)
+        counts, recount = code.memory(5 * stored.source.actions), code.function("recount")
+
+        def enables(action: int, keys: Any, parents: Any, start: int, last: int) -> bool:
+            meta[Meta.NEXT], counts[action] = start, 0
+            recount(keys, parents, meta, counts, scratch, last + 1)
+            return bool(counts[action])
+
+        for number, keys, parents, start, end in _chunks(shard, first):
+            before = [counts[action] for action in wanted]
+            meta[Meta.NEXT] = start
+            recount(keys, parents, meta, counts, scratch, end)
+            for action in [a for a, old in zip(wanted, before, strict=True) if counts[a] > old]:
+                has_one = partial(enables, action, keys, parents, start)
+                offset = bisect_left(range(start, end), True, key=has_one)
+                self.found[action] = stored.state(shard, number + offset)
+                wanted.remove(action)
+            if not wanted:
+                return
+
+
+CHUNK = 1024
+
+
+def _chunks(shard: Shard, first: int) -> Iterator[tuple[int, Any, Any, int, int]]:
+    """The expanded states from a number on: the number of a chunk's first state, the memories of
+    its keys and parents, and its range there. A chunk is valid until the next is asked for."""
+    while first < shard.expanded:
+        keys, parents, start, end = shard.whole_part(first, min(first + CHUNK, shard.expanded))
+        yield first, keys, parents, start, end
+        first += end - start

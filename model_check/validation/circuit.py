@@ -1,0 +1,165 @@
+"""Validate a bounded check: simulate its circuit on some behaviours and compare with plain Python.
+
+A bounded check visits no states. So behaviours are chosen here, step by step: each sets the
+circuit's inputs, the circuit is evaluated, and the states, enabled steps and property values that
+it computes are compared with the interpreter's, and those with plain Python's. All behaviours are
+simulated at once, one in each bit of an integer.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+
+from ...spec.lang.errors import SpecError
+from ..backends.interpret import Interpreter
+from ..backends.z3.circuit import Circuit, Literal
+from ..backends.z3.free import read_value
+from ..backends.z3.unroll import Layer, Selected, Unrolling
+from ..explore.claims import Claims
+from ..explore.search import Exploration
+from ..explore.system import State
+from .interpreter import InterpreterValidator
+
+__all__ = ["simulate_circuit"]
+
+BEHAVIOURS = 16
+
+ENGINE = "the formula"
+
+
+class _Simulation:
+    """The values of a circuit's nodes under several assignments; an input is false until set."""
+
+    def __init__(self, circuit: Circuit) -> None:
+        self._circuit = circuit
+        self._all = (1 << BEHAVIOURS) - 1
+        self._values = [0, self._all]  # by literal
+        self._inputs: dict[Literal, int] = {}
+
+    def set(self, literal: Literal, behaviour: int) -> None:
+        """Make an input true, before any later node is evaluated."""
+        self._inputs[literal] = self._inputs.get(literal, 0) | 1 << behaviour
+
+    def is_true(self, behaviour: int, literal: Literal) -> bool:
+        values, every = self._values, self._all
+        for node in range(len(values), literal + 1, 2):
+            parts = self._circuit.parts(node)
+            value = self._inputs.get(node, 0) if parts is None else every
+            for part in parts or ():
+                value &= values[part]
+            values += (value, value ^ every)
+        return bool(values[literal] >> behaviour & 1)
+
+
+def simulate_circuit(
+    system: Interpreter,
+    claims: Claims,
+    unrolling: Unrolling,
+    violated: Sequence[Mapping[str, Literal]],
+) -> Exploration:
+    """Compare the circuit with the interpreter, and return the states on which that was done, for
+    comparing the interpreter with plain Python. ``violated`` has, for each layer in which the
+    solver found no violation, the literal that says that a property is violated.
+
+    **Errors** Disagreement.
+    """
+    walks = _Walks(InterpreterValidator(system, claims), unrolling)
+    for depth, (layer, literals) in enumerate(zip(unrolling.layers, violated, strict=False)):
+        try:
+            walks.advance(layer, literals, first=not depth)
+        except SpecError as error:
+            raise walks.validator.reference.raised(error, ENGINE, None) from None
+    return Exploration(expanded=list(walks.expanded), transitions=walks.transitions)
+
+
+class _Walks:
+    """Behaviours that prefer the steps that were taken least."""
+
+    def __init__(self, validator: InterpreterValidator, unrolling: Unrolling) -> None:
+        self.validator, self.system = validator, validator.system
+        self.spec = unrolling.spec
+        self.simulation = _Simulation(unrolling.circuit)
+        self.at: dict[int, State] = {}
+        self.expanded: dict[State, None] = {}
+        self.transitions = 0
+        self.taken = Counter[str]()
+
+    def advance(self, layer: Layer, violated: Mapping[str, Literal], *, first: bool) -> None:
+        """Take a step in each behaviour. Every input is set before the layer's state is read."""
+        before = self.at
+        if first:
+            moves = {i: self._start(i, layer) for i in range(BEHAVIOURS)}
+        else:
+            moves = {i: self._step(i, layer, state) for i, state in before.items()}
+        self.at = {}
+        for i, move in moves.items():
+            if move is not None:
+                self.simulation.set(move[0].selector, i)
+        for i, move in moves.items():
+            if move is not None:
+                true = partial(self.simulation.is_true, i)
+                state = self._arrive(layer, true, before.get(i), *move)
+                self._compare_properties(violated, true, before.get(i), state)
+                if self.system.within(state):
+                    self.at[i] = state
+
+    def _enabled(self, behaviour: int, layer: Layer) -> list[Selected]:
+        return [x for x in layer.choices if self.simulation.is_true(behaviour, x.enabled)]
+
+    def _start(self, behaviour: int, layer: Layer) -> tuple[Selected, None] | None:
+        enabled = self._enabled(behaviour, layer)
+        if not behaviour and len(enabled) < len(self.system.initial()):
+            raise self._differs("an initial state is missing", "init", None)
+        return (self.validator.random.choice(enabled), None) if enabled else None
+
+    def _step(self, behaviour: int, layer: Layer, state: State) -> tuple[Selected, State] | None:
+        self.expanded[state] = None
+        steps = {(name, arguments): to for name, arguments, to in self.system.triples(state)}
+        self.transitions += len(steps)
+        enabled = {(x.action, x.arguments): x for x in self._enabled(behaviour, layer)}
+        for name, _ in steps.keys() ^ enabled.keys():
+            raise self._differs(f"{name} has other steps", name, state)
+        moving = [step for step, target in steps.items() if target != state] or list(steps)
+        if not moving:
+            return None
+        chance = self.validator.random
+        step = min(moving, key=lambda step: (1 + self.taken[step[0]]) * chance.random())
+        self.taken[step[0]] += 1
+        return enabled[step], steps[step]
+
+    def _arrive(
+        self,
+        layer: Layer,
+        true: Callable[[Literal], bool],
+        source: State | None,
+        choice: Selected,
+        target: State | None,
+    ) -> State:
+        """The state that the circuit computes, which must be the interpreter's."""
+        fields = tuple(read_value(f.sort, layer.state[f.name], true) for f in self.spec.fields)
+        state = self.system.cells.cut(fields)
+        if state not in (self.system.initial() if source is None else (target,)):
+            raise self._differs(f"{choice.action} leads to another state", choice.action, source)
+        return state
+
+    def _compare_properties(
+        self,
+        violated: Mapping[str, Literal],
+        true: Callable[[Literal], bool],
+        source: State | None,
+        state: State,
+    ) -> None:
+        """The solver has found no violation, so neither the circuit nor the interpreter may."""
+        broken = [*self.system.broken_invariants(state, violated)]
+        if source is not None:
+            broken += self.system.broken_step_invariants(source, state, violated)
+        for name, literal in violated.items():
+            if name in broken or true(literal):
+                raise self._differs(f"{name} has another value", name, state)
+
+    def _differs(self, what: str, member: str, state: State | None) -> Exception:
+        reference = self.validator.reference
+        fields = None if state is None else self.validator.fields(state)
+        return reference.disagreement(f"in {ENGINE}, {what}", reference.span(member), fields)

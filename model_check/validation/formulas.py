@@ -1,0 +1,215 @@
+"""Compare the first-order formulas of a proof with plain Python, state by state.
+
+The formulas are those that the solver is given: the axioms, each invariant as a hypothesis, each
+action as a guard and a successor, and the goal of each proof obligation. Where plain Python raises
+an error, a definedness obligation must be false; where one is false, values may differ.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from functools import cache
+
+from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.model import laws_of
+from ..backends.codec import State
+from ..backends.fol import terms as t
+from ..backends.fol.execute import Case
+from ..backends.fol.terms import Term
+from ..induction.conditions import Cell, Part
+from ..induction.question import Lowering, Question, unchanged
+from ..ir import nodes as n
+from .disagreement import Disagreement
+from .encoding import Encoding, Inconsistent
+from .reference import Arguments, Outcome, Reference
+from .structure import Assignment, Undetermined
+
+__all__ = ["FormulaValidator"]
+
+ENGINE = "the first-order formula"
+
+GOALS_PER_STEP = 4
+"""After a step of each action, the goals of this many proof obligations are compared."""
+
+Step = tuple[Case, Assignment, State]
+"""A case of an action, the values of its parameter constants, and the state it leads to."""
+
+
+class FormulaValidator:
+    """Compares one lowering of a proof with plain Python in one instance.
+
+    ``undetermined`` counts the formulas that could not be evaluated.
+    **Errors** every method raises Disagreement.
+    """
+
+    def __init__(self, lowering: Lowering, reference: Reference, chance: random.Random) -> None:
+        self.lowering, self.reference, self.conditions = lowering, reference, lowering.conditions
+        self.encoding = Encoding(lowering, reference.codec)
+        self.structure = self.encoding.structure
+        self.undetermined = 0
+        self._random = chance
+        self._state: State = ()
+        self._holds = cache(reference.holds)
+        self._hypothesis = cache(self._hypothesis_of)
+        self._goals: dict[tuple[str, Part, str], Mapping[Term, Term]] = {}
+        self._cells: dict[tuple[str, Part], list[Cell]] = {}
+        for cell in self.conditions.cells:
+            kind = Part.CONSECUTION if cell.part is Part.STEP else cell.part
+            self._cells.setdefault((cell.row, kind), []).append(cell)
+
+    def load(self, state: State) -> None:
+        """Go to a state, which all comparisons until the next call are about."""
+        self._state = state
+        with self._evaluating(None):
+            self.encoding.load(state)
+
+    @contextmanager
+    def _evaluating(self, span: Span | None) -> Iterator[None]:
+        try:
+            yield
+        except Undetermined:
+            self.undetermined += 1
+        except Inconsistent as error:
+            what = f"in the first-order encoding, {error}"
+            raise self.reference.disagreement(what, span, self._state) from None
+
+    # ------------------------------------------------------------------------------- axioms
+    def compare_axioms(self) -> None:
+        """The assumptions have Python's values, and where all are true, so are the axioms."""
+        reference, value = self.reference, self.structure.value
+        laws = laws_of(reference.model.protocol, reference.codec.universe)
+        for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
+            with self._evaluating(p.span):
+                self._require(p, laws[p.name], value(formula, {}), "")
+        signature = self.lowering.signature
+        for function, axioms in signature.laws.items() if all(laws.values()) else ():
+            with self._evaluating(None):
+                if not all(value(axiom, {}) for axiom in axioms):
+                    what = f"an axiom about {function.name} is false in an instance"
+                    raise reference.disagreement(what, None, None)
+
+    # --------------------------------------------------------------------------- invariants
+    def compare_invariants(self) -> None:
+        """Compare each invariant, as the solver gets it for a hypothesis."""
+        for p in self.conditions.invariants:
+            with self._evaluating(p.span):
+                found = self.structure.value(self._hypothesis(p.name), {})
+                expected = self._holds(p.name, self._state)
+                if expected != found and self._is_defined(None, p):
+                    self._require(p, expected, found, "")
+
+    def _hypothesis_of(self, name: str) -> Term:
+        question = Question(name, {name: self.lowering.hypothesis(name)}, (), t.FALSE)
+        return dict(self.lowering.problem(question)).get(f"lemma.{name}", t.TRUE)
+
+    def _require(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:
+        if isinstance(expected, SpecError):
+            raise self.reference.raised(expected, ENGINE, self._state)
+        if expected != found:
+            what = f"{p.name}{where} is {expected} in plain Python, but {found} in {ENGINE}"
+            raise self.reference.disagreement(what, p.span, self._state)
+
+    def _is_defined(self, action: n.Action | None, p: n.Property | None) -> bool:
+        """Whether the definedness obligation of an action or invariant is true in the state."""
+        cells = (c for c in self.conditions.cells if c.part is Part.DEFINED)
+        cell = next(c for c in cells if c.action is action and c.goal is p)
+        for question in self.lowering.questions(cell, ()):
+            for obligation in t.parts(question.goal):
+                unknowns = self.structure.unknowns(obligation)
+                tags = (x for x in question.facts if unknowns & self.structure.unknowns(x))
+                violated = t.both((*tags, t.negate(obligation)))
+                if self.structure.solutions(violated, _in_order(unknowns), {}):
+                    return False
+        return True
+
+    # ------------------------------------------------------------------------------ actions
+    def compare_initial(self) -> None:
+        """Compare the initial states, which the formulas compute from any state."""
+        init, reference = self.conditions.spec.init, self.reference
+        with self._evaluating(init.span):
+            try:
+                expected, complete = reference.initial()
+            except SpecError as error:
+                raise reference.raised(error, ENGINE, None) from None
+            if not complete:
+                raise Undetermined
+            steps = {step[2]: step for step in self._steps(init).values()}
+            for state in steps.keys() ^ set(expected):
+                what = f"a state is initial only in {ENGINE if state in steps else 'plain Python'}"
+                raise reference.disagreement(what, init.span, state)
+            if steps:
+                self._compare_goals(init, Part.INITIATION, self._random.choice([*steps.values()]))
+
+    def compare_action(self, action: n.Action) -> Mapping[Arguments, State] | None:
+        """Compare the steps of an action, and some goals after one of them. Returns the steps, or
+        None where the action is undefined."""
+        with self._evaluating(action.span):
+            try:
+                steps = self._steps(action)
+                targets = {arguments: step[2] for arguments, step in steps.items()}
+                try:
+                    self.reference.compare_steps(action, self._state, targets, ENGINE)
+                except SpecError as error:
+                    raise self.reference.raised(error, ENGINE, self._state) from None
+            except (Inconsistent, Disagreement):
+                if self._is_defined(action, None):
+                    raise
+                return None
+            moving = [step for step in steps.values() if step[2] != self._state]
+            if steps:
+                step = self._random.choice(moving or [*steps.values()])
+                self._compare_goals(action, Part.CONSECUTION, step)
+            return targets
+        return None
+
+    def _steps(self, action: n.Action) -> dict[Arguments, Step]:
+        steps: dict[Arguments, Step] = {}
+        read, sorts = self.encoding.read, self.lowering.seal(action).parameters
+        for case in self.lowering.cases(action):
+            enabled = t.both((*case.facts, case.guard))
+            for given in self.structure.solutions(enabled, case.constants, {}):
+                arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
+                target = self.encoding.read_state(dict(case.fields), self._state, given)
+                if steps.setdefault(arguments, (case, given, target))[2] != target:
+                    raise Inconsistent(f"one step of {action.name} has two successors")
+        return steps
+
+    def _compare_goals(self, action: n.Action, part: Part, step: Step) -> None:
+        """A goal must be false if the step breaks the property. It leaves out what is assumed to
+        hold before the step, so it may be true if the property was already false."""
+        case, given, target = step
+        cells = self._cells.get((action.name, part), [])
+        changed = [cell for cell in cells if not unchanged(cell)]
+        chosen = self._random.sample(changed, min(len(changed), GOALS_PER_STEP))
+        for cell in (*chosen, *self._random.sample(cells, min(len(cells), 1))):
+            p = cell.goal
+            assert p is not None
+            if cell.part is Part.STEP:
+                expected = self._holds(p.name, self._state, target)
+            else:
+                expected = self._holds(p.name, target)
+            if expected is True or (cell.part is not Part.STEP and expected is not False):
+                continue
+            if cell.part is Part.CONSECUTION and self._holds(p.name, self._state) is not True:
+                continue
+            if not self.structure.value(self._negated_goal(cell, case), given):
+                if cell.part is not Part.CONSECUTION or self._is_defined(None, p):
+                    self._require(p, expected, True, f" after {action.name}")
+
+    def _negated_goal(self, cell: Cell, case: Case) -> Term:
+        """What the solver must refute for a case; false where it is not asked."""
+        key = (cell.row, cell.part, cell.claim)
+        if key not in self._goals:
+            questions = [] if unchanged(cell) else self.lowering.questions(cell, ())
+            self._goals[key] = {
+                t.both(q.facts): dict(self.lowering.problem(q)).get("goal", t.TRUE)
+                for q in questions
+            }
+        facts = t.both((*case.facts, case.guard, *self.lowering.assumptions))
+        return self._goals[key].get(facts, t.FALSE)
+
+
+def _in_order(unknowns: Iterable[Term]) -> list[Term]:
+    return sorted(unknowns, key=lambda x: x.name)

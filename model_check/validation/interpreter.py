@@ -1,0 +1,219 @@
+"""Compare the interpreter with plain Python, state by state.
+
+The interpreter runs the IR, so this validates the front end and the passes. The other explicit
+engines are then compared with the interpreter on the same states.
+"""
+
+from __future__ import annotations
+
+import random
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from functools import partial
+from typing import cast
+
+from ...spec.lang.errors import SpecError
+from ...spec.lang.protocol import methods_of
+from ...spec.lang.source import class_span
+from ..answers.rendering import render
+from ..backends.codec import State as Fields
+from ..backends.interpret import Interpreter
+from ..explore.claims import Claims
+from ..explore.system import State
+from ..ir import nodes as n
+from .reference import Arguments, Outcome, Reference, outcome
+
+__all__ = ["InterpreterValidator"]
+
+ENGINE = "the translation"
+
+STEPS_PER_STATE = 2
+"""Step properties are compared on this many steps out of a state, unless all are asked for."""
+
+CHOICES_PER_STATE = 4
+"""A liveness property is compared for this many choices of its parameters in a state."""
+
+
+class InterpreterValidator:
+    """Compares the selected properties, and the steps, of one model.
+
+    ``holding`` names the properties that the run reports as holding on all states and steps:
+    agreeing on them is not enough, they must be true. ``states`` are those compared so far.
+
+    **Errors** every method raises Disagreement.
+    """
+
+    def __init__(self, system: Interpreter, claims: Claims, holding: Collection[str] = ()) -> None:
+        self.system, self.claims, self.holding = system, claims, holding
+        self.reference = Reference(system.model, system.codec)
+        self.states: dict[State, None] = {}
+        self.random = random.Random(0)
+        self._evaluated: set[State] = set()
+        self._actions = {action.name: action for action in system.spec.actions}
+        self._constraints = tuple(methods_of(system.protocol, "constraint"))
+        self._terminals = tuple(methods_of(system.protocol, "terminal"))
+        self._liveness = [system.long_run(name) for name in claims.liveness]
+        self._compare_names()
+
+    def fields(self, state: State) -> Fields:
+        """A state of the interpreter as the values of its fields."""
+        return self.system.cells.whole(cast("Fields", state))
+
+    def _compare_names(self) -> None:
+        """Nothing that plain Python has may be missing from the translation, nor added to it."""
+        system, python, spec = self.system, self.reference.python, self.system.spec
+        kinds = (
+            "actions",
+            "invariants",
+            "step_invariants",
+            "reachables",
+            "refinements",
+            "liveness",
+        )
+        pairs = [(getattr(python, kind), getattr(system, kind)) for kind in kinds] + [
+            (self._constraints, [p.name for p in spec.of_kind(n.PropertyKind.CONSTRAINT)]),
+            (self._terminals, [p.name for p in spec.of_kind(n.PropertyKind.TERMINAL)]),
+        ]
+        for expected, found in pairs:
+            for name in sorted({*expected} ^ {*found}):
+                what = f"only {'plain Python' if name in expected else ENGINE} has {name}"
+                raise self.reference.disagreement(what, class_span(system.protocol), None)
+
+    # ------------------------------------------------------------------------------- states
+    def compare_initial(self) -> None:
+        """Compare the sets of initial states."""
+        reference = self.reference
+        try:
+            python, complete = reference.initial()
+        except SpecError as error:
+            raise reference.raised(error, ENGINE, None) from None
+        found = dict.fromkeys(self.system.initial())
+        expected = dict.fromkeys(map(self.system.cells.cut, python))
+        missing = [("plain Python", x) for x in expected if x not in found]
+        extra = [(ENGINE, x) for x in found if x not in expected] if complete else []
+        for side, state in (*missing, *extra):
+            what = f"a state is initial only in {side}"
+            raise reference.disagreement(what, reference.span("init"), self.fields(state))
+        for state in list(found)[:STEPS_PER_STATE] if self.claims.refinements else ():
+            self._compare_refinements(state, None)
+
+    def compare(
+        self, state: State, actions: Iterable[str] | None = None, *, every_step: bool = False
+    ) -> None:
+        """Compare the steps out of a state within the constraint, and the properties. With
+        ``actions``, only the steps of these, and the properties of the states they lead to."""
+        self.states[state] = None
+        if actions is None:
+            self.compare_properties(state)
+        try:
+            triples = self.system.triples(state)
+            if list(map(tuple, self.system.successors(state))) != list(triples):
+                what = "the interpreter's cached steps differ from those it computes"
+                raise self.reference.disagreement(what, None, self.fields(state))
+        except SpecError as error:  # plain Python has explained it, so both agree
+            if not self.holding:
+                return
+            raise self.reference.raised(error, "the search", self.fields(state)) from None
+        steps: defaultdict[str, dict[Arguments, State]] = defaultdict(dict)
+        for name, arguments, target in triples:
+            steps[name][arguments] = target
+        names = list(self._actions if actions is None else actions)
+        for name in names:
+            self._compare_action(self._actions[name], state, steps[name])
+        targets = list(dict.fromkeys(x for name in names for x in steps[name].values()))
+        if not every_step and len(targets) > STEPS_PER_STATE:
+            targets = self.random.sample([x for x in targets if x != state], STEPS_PER_STATE)
+        for target in targets:
+            self._compare_step_properties(state, target)
+        for target in targets if every_step else targets[: actions is not None]:
+            self.compare_properties(target)
+        if not triples and self.claims.deadlock:
+            self._compare_terminal(state)
+
+    def _compare_action(
+        self, action: n.Action, state: State, steps: dict[Arguments, State]
+    ) -> None:
+        source = self.fields(state)
+        found = {x: source if to == state else self.fields(to) for x, to in steps.items()}
+        try:
+            self.reference.compare_steps(action, source, found, ENGINE)
+        except SpecError as error:
+            raise self.reference.raised(error, ENGINE, source) from None
+
+    # --------------------------------------------------------------------------- properties
+    def compare_properties(self, state: State) -> None:
+        """Compare the values of invariants, constraints, reachability and liveness in a state."""
+        if state in self._evaluated:
+            return
+        self._evaluated.add(state)
+        self.states[state] = None
+        system, reference, fields = self.system, self.reference, self.fields(state)
+        for name in self.claims.invariants:
+            found = outcome(lambda name=name: not system.broken_invariants(state, (name,)))  # type: ignore[misc]  # the default binds the loop variable
+            self._require(name, reference.holds(name, fields), found, state)
+        for name in (*self._constraints, *self.claims.reachables):
+            found = outcome(lambda name=name: bool(system.reached(state, (name,))))  # type: ignore[misc]  # likewise
+            self._require(name, reference.holds(name, fields), found, state)
+        for choices in self._liveness:
+            for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
+                arguments = tuple(system.show_choice(choice).values())
+                expected = reference.liveness_atoms(choice.name, arguments, fields)
+                found = outcome(partial(system.judge, choice, state))
+                self._require(choice.name, expected, found, state)
+
+    def _compare_terminal(self, state: State) -> None:
+        values = [self.reference.holds(name, self.fields(state)) for name in self._terminals]
+        expected = next((x for x in values if isinstance(x, SpecError)), True in values)
+        found = outcome(partial(self.system.is_terminal, state))
+        self._require("deadlock", expected, found, state, " freedom")
+
+    def _compare_step_properties(self, state: State, target: State) -> None:
+        source, after = self.fields(state), self.fields(target)
+        broken = partial(self.system.broken_step_invariants, state, target)
+        for name in self.claims.step_invariants:
+            found = outcome(lambda name=name: not broken((name,)))  # type: ignore[misc]  # the default binds the loop variable
+            expected = self.reference.holds(name, source, after)
+            if expected is not True or found is not True:
+                self._require(name, expected, found, state, self._on_step(state, target))
+        if self.claims.refinements:
+            self._compare_refinements(state, target)
+
+    def _compare_refinements(self, state: State, target: State | None) -> None:
+        system, fields = self.system, self.fields(state)
+        found: Sequence[str]
+        try:
+            if target is None:
+                found = system.broken_initial_refinements(state)
+            else:
+                found = system.broken_refinements(state, target)
+        except SpecError:
+            return  # plain Python has explained it; the refinement may not be selected
+        try:
+            after = None if target is None else self.fields(target)
+            expected = self.reference.broken_refinements(fields, after)
+        except SpecError as error:
+            raise self.reference.raised(error, ENGINE, fields) from None
+        for name in self.claims.refinements:
+            if expected is not None and (name in expected or name in found):
+                where = " initially" if target is None else self._on_step(state, target)
+                self._require(name, name not in expected, name not in found, state, where)
+
+    def _on_step(self, state: State, target: State) -> str:
+        before, after = self.system.show(state), self.system.show(target)
+        changes = [f"{x} = {render(v)}" for x, v in after.items() if v != before[x]]
+        return f" on the step to {', '.join(changes) or 'the same state'}"
+
+    def _require(
+        self, name: str, expected: Outcome, found: Outcome, state: State, where: str = ""
+    ) -> None:
+        """A property has the same outcome in both, and is true if the run says that it holds."""
+        failed = isinstance(expected, SpecError)
+        agree = isinstance(found, SpecError) if failed else expected == found
+        if agree and (expected is True or name not in self.holding):
+            return
+        engine, fields = "the search" if agree else ENGINE, self.fields(state)
+        if isinstance(expected, SpecError):
+            raise self.reference.raised(expected, engine, fields)
+        other = True if agree else found
+        what = f"{name}{where} is {expected} in plain Python, but {other} in {engine}"
+        raise self.reference.disagreement(what, self.reference.span(name), fields)

@@ -1,0 +1,81 @@
+"""Compare native code with the interpreter, on states where that agrees with plain Python."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from ...spec.lang.errors import SpecError
+from ..backends.symmetry import Symmetry
+from ..explore.probe import Probe
+from ..explore.system import State
+from .interpreter import InterpreterValidator
+
+__all__ = ["compare_native"]
+
+
+def compare_native(
+    validator: InterpreterValidator,
+    probe: Probe,
+    states: Sequence[State],
+    symmetry: Symmetry | None,
+    *,
+    complete: bool,
+) -> None:
+    """Let the native code of the run expand these states again, all at once as in the search.
+    After a ``complete`` search it must find nothing to stop at. **Errors** Disagreement."""
+    if _difference(validator, probe, states, symmetry, complete) is None:
+        return
+    reference = validator.reference
+    for some in (*([state] for state in states), states):  # find the one state, if there is one
+        if (found := _difference(validator, probe, some, symmetry, complete)) is not None:
+            name, what = found
+            raise reference.disagreement(what, reference.span(name), validator.fields(some[0]))
+    raise reference.disagreement("native code gives different answers each time", None, None)
+
+
+def _difference(
+    validator: InterpreterValidator,
+    probe: Probe,
+    states: Sequence[State],
+    symmetry: Symmetry | None,
+    complete: bool,
+) -> tuple[str, str] | None:
+    """The action on which native code differs, and how."""
+    system = validator.system
+    try:
+        steps = [step for state in states for step in system.triples(state)]
+        inside = {x: system.within(x) for x in dict.fromkeys(step[2] for step in steps)}
+    except SpecError:
+        return None  # the search stopped before it got there, or it would have raised this
+    expansion = probe.expand(states)
+    if expansion is None:
+        return ("", "native code stops where the search went on") if complete else None
+    counts = Counter(action for action, _, _ in steps)
+    for action in system.actions:
+        if counts[action] != expansion.steps[action]:
+            native = f"{expansion.steps[action]} in native code"
+            return action, f"{action} has {counts[action]} steps in plain Python, but {native}"
+
+    def among(state: State, others: Sequence[State]) -> bool:
+        return symmetry is not None and any(symmetry.alike(state, other) for other in others)
+
+    stored = dict.fromkeys(map(probe.representative, states), True) | expansion.targets
+    chosen = {target: probe.representative(target) for target in inside}
+    for action, _, target in steps:
+        if chosen[target] not in stored and not among(target, list(stored)):
+            return action, f"a state that {action} leads to is missing in native code"
+        if stored.get(chosen[target], inside[target]) != inside[target]:
+            return action, f"native code misjudges the constraint after {action}"
+    for target in expansion.targets.keys() - {*chosen.values(), *states}:
+        if not among(target, list(inside)):
+            return "", "native code has a successor that plain Python does not have"
+    moved = [(action, x) for action, _, x in steps if chosen[x] != x]
+    for action, target in moved[:: len(moved) // ORBITS + 1]:
+        if not among(target, [chosen[target]]):
+            return action, f"native code stores a state for another that differs, after {action}"
+    return None
+
+
+ORBITS = 3
+"""For about this many successors it is confirmed that the representative is in their orbit."""

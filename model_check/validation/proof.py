@@ -1,0 +1,268 @@
+"""Validate a proof's first-order encoding on reachable and arbitrary states of finite instances."""
+
+from __future__ import annotations
+
+import itertools
+import random
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple, cast
+
+from ...spec.lang.errors import SpecError
+from ...spec.lang.model import Model, constants_of, laws_of, sorts_of
+from ...spec.lang.protocol import fields_of, methods_of
+from ...spec.lang.values import SubsetOf
+from ..backends.codec import Codec, State
+from ..backends.fol.signature import Style
+from ..backends.interpret import Interpreter
+from ..explore.system import State as Cells
+from ..induction.conditions import Conditions
+from ..induction.finite import instance_of
+from ..induction.question import Lowering
+from ..induction.witnesses import Witnesses
+from ..ir import nodes as n
+from .arbitrary import ArbitraryStates
+from .formulas import FormulaValidator
+from .reference import Arguments, Reference
+
+__all__ = ["Validated", "validate_proof"]
+
+BASE_CALLS = 600
+"""Calls of plain Python that every proof may spend on further states."""
+
+SOLVER_WORK_PER_CALL = 2_000
+"""A harder proof may spend one more for this much of the solver's work."""
+
+BINDINGS_PER_CALL = 5
+"""Evaluating a formula takes the time of one call for this many bindings of its variables."""
+
+WALKS = 3
+STEPS_PER_ACTION = 3
+"""The larger instance is explored by walks of this many steps for each action."""
+
+MIN_LARGER = 3
+
+
+class Validated(NamedTuple):
+    """The number of states compared, the sizes of the larger instance, and how many formulas could
+    not be evaluated."""
+
+    states: int = 0
+    sizes: Mapping[str, int] = {}
+    undetermined: int = 0
+
+
+def validate_proof(
+    conditions: Conditions,
+    lowering: Callable[[Style], Lowering],
+    styles: Sequence[Style],
+    witnesses: Witnesses,
+    solver_work: int,
+) -> Validated:
+    """Compare a complete proof's formulas, in each of the ``styles`` it used, with plain Python.
+
+    The sample has a step of each action in the proof's own instances, and the initial and deepest
+    states of walks in an instance that is larger than all of them. Arbitrary states near these
+    follow while the budget lasts. **Errors** Disagreement.
+    """
+    chance = random.Random(0)
+    instances: dict[int, _Instance] = {}
+    reachable: list[tuple[_Instance, State]] = []
+    for name, (system, cells) in witnesses.enabling.items():
+        if id(system) not in instances:
+            instances[id(system)] = _Instance(conditions, system.model, lowering, chance)
+        instance = instances[id(system)]
+        if (state := instance.state_of(system, cells)) is not None:
+            instance.compare(state, styles[0], reachable=True, only=name)
+            reachable.append((instance, state))
+    larger = _larger_instance(conditions, lowering, chance)
+    if larger is not None:
+        instances[id(larger)] = larger
+        walks = list(larger.walks())
+        reachable += [(larger, state) for walk in walks for state in walk[:: len(walk) // 4 + 1]]
+        for walk in walks[:1]:
+            larger.require_invariants(walk[0])
+        for style in styles if walks else ():
+            larger.compare(max(walks, key=len)[-1], style, reachable=True)
+
+    def work() -> int:
+        return sum(instance.work for instance in instances.values())
+
+    budget = work() + BASE_CALLS + solver_work // SOLVER_WORK_PER_CALL
+    for turn in itertools.count() if reachable else ():
+        instance, state = reachable[-1] if not turn else chance.choice(reachable)
+        changes = (2, 0, 1, len(state))[turn % 4]
+        state = instance.arbitrary.near(state, changes)
+        instance.compare(state, styles[turn // 4 % len(styles)], reachable=not changes)
+        if work() + turn >= budget:
+            break
+    sizes = {} if larger is None else larger.model.sizes
+    return Validated(
+        sum(len(instance.states) for instance in instances.values()),
+        {sort.__name__: size for sort, size in sizes.items()},
+        sum(
+            x.undetermined for instance in instances.values() for x in instance.validators.values()
+        ),
+    )
+
+
+def _larger_instance(
+    conditions: Conditions, lowering: Callable[[Style], Lowering], chance: random.Random
+) -> _Instance | None:
+    """An instance with more elements of each sort than any of the proof's. It has their quorum
+    system if that fits, else majorities. None if constants need values and no instance has any."""
+    proof = conditions.proof
+    base = next(iter(proof.instances), Model(name=proof.name, protocol=proof.protocol))
+    sizes = {
+        sort: max([MIN_LARGER, *(model.sizes.get(sort, 0) + 1 for model in proof.instances)])
+        for sort in (*sorts_of(proof.protocol), *base.sizes)
+        if not issubclass(sort, SubsetOf)
+    }
+    models = []
+    for quorums in (base.quorums, {}):
+        model = replace(base, sizes=sizes, quorums=quorums)
+        try:
+            lawful = all(laws_of(model.protocol, model.universe()).values())
+        except SpecError:
+            continue
+        models.append(model)
+        if lawful:
+            break
+    return _Instance(conditions, models[-1], lowering, chance) if models else None
+
+
+class _Instance:
+    """The comparisons in one finite instance of a proof."""
+
+    def __init__(
+        self,
+        conditions: Conditions,
+        model: Model,
+        lowering: Callable[[Style], Lowering],
+        chance: random.Random,
+    ) -> None:
+        self.conditions, self._lowering, self._random = conditions, lowering, chance
+        self.model = replace(instance_of(conditions.proof, model), lengths=None, integers=None)
+        self.codec = Codec(conditions.spec, self.model)
+        self.reference = Reference(self.model, self.codec)
+        self.arbitrary = ArbitraryStates(self.codec, chance)
+        self.validators: dict[Style, FormulaValidator] = {}
+        self.states: set[State] = set()
+        self._lawful = all(laws_of(self.model.protocol, self.codec.universe).values())
+        self._original = self._without_ghosts()
+
+    @property
+    def work(self) -> int:
+        """In calls of plain Python."""
+        bindings = sum(x.structure.work for x in self.validators.values())
+        return self.reference.calls + bindings // BINDINGS_PER_CALL
+
+    def state_of(self, system: Interpreter, cells: Cells) -> State | None:
+        """A state of an interpreter without its count of restarts; None if it has another network
+        than the proof."""
+        fields = self.conditions.spec.fields
+        if [f.sort for f in system.spec.fields[: len(fields)]] != [f.sort for f in fields]:
+            return None
+        return system.cells.whole(cast("State", cells))[: len(fields)]
+
+    def compare(
+        self, state: State, style: Style, *, reachable: bool, only: str | None = None
+    ) -> None:
+        """Compare the formulas in a state: all of them, or those of ``only`` one action."""
+        first = style not in self.validators
+        if first:
+            lowering = self._lowering(style)
+            self.validators[style] = FormulaValidator(lowering, self.reference, self._random)
+        validator = self.validators[style]
+        self.states.add(state)
+        validator.load(state)
+        if only is None:
+            validator.compare_invariants()
+        for action in self.conditions.spec.actions:
+            if only in (None, action.name):
+                steps = validator.compare_action(action)
+                if reachable and steps is not None:
+                    self._compare_with_original(action, state, steps)
+        if reachable and only is None:
+            self.require_invariants(state)
+        if first:
+            validator.compare_initial()
+            validator.compare_axioms()
+
+    def require_invariants(self, state: State) -> None:
+        """What is proved must be true of a reachable state, and of the protocol without ghosts."""
+        proved = [(self.reference, name, state) for name in self.conditions.by_name]
+        if self._original is not None:
+            goals = (name for name in self.conditions.goals if name in self.conditions.by_name)
+            proved += [(self._original, name, self._erased(state)) for name in goals]
+        for reference, name, its_state in proved if self._lawful else ():
+            value = reference.holds(name, its_state)
+            if isinstance(value, SpecError):
+                raise reference.raised(value, "the proof", its_state)
+            if not value:
+                what = f"{name} was proved, but is False in a reachable state of {self._sizes()}"
+                raise reference.disagreement(what, reference.span(name), its_state)
+
+    def _sizes(self) -> str:
+        return ", ".join(f"{sort.__name__}={size}" for sort, size in self.model.sizes.items())
+
+    # -------------------------------------------------------------------------------- walks
+    def walks(self) -> Iterator[list[State]]:
+        """Behaviours that prefer the actions taken least. The interpreter only proposes these
+        states: the comparison does not rely on it."""
+        spec = replace(self.conditions.spec, properties=(), refinements=())
+        system = Interpreter(spec, replace(self.model, restarts=0))
+        taken, chance = Counter[str](), self._random
+        walk: list[Cells] = []
+        try:
+            for _ in range(WALKS if system.initial() else 0):
+                walk = [chance.choice(system.initial())]
+                while len(walk) <= STEPS_PER_ACTION * len(spec.actions):
+                    steps = [x for x in system.triples(walk[-1]) if x[2] not in walk]
+                    if not steps:
+                        break
+                    action, _, target = min(steps, key=lambda x: taken[x[0]] + chance.random())
+                    taken[action] += 1
+                    walk.append(target)
+                yield [system.cells.whole(cast("State", state)) for state in walk]
+        except SpecError as error:
+            if self._lawful:  # definedness was proved
+                state = system.cells.whole(cast("State", walk[-1])) if walk else None
+                raise self.reference.raised(error, "the proof", state) from None
+
+    # ------------------------------------------------------------------------------- ghosts
+    def _without_ghosts(self) -> Reference | None:
+        """Plain Python for the protocol that the proof is about, if it adds to that."""
+        proof, spec, codec = self.conditions.proof, self.conditions.spec, self.codec
+        if proof.of is proof.protocol:
+            return None
+        known = constants_of(proof.of)
+        constants = {name: x for name, x in self.model.constants.items() if name in known}
+        model = replace(self.model, protocol=proof.of, constants=constants, fairness=())
+        own = replace(spec, fields=tuple(map(spec.field, fields_of(proof.of))))
+        same = Codec(own, self.model, universe=codec.universe, records=codec.records)
+        return Reference(model, same)
+
+    def _erased(self, state: State) -> State:
+        assert self._original is not None
+        values = dict(zip((f.name for f in self.conditions.spec.fields), state, strict=True))
+        return tuple(values[f.name] for f in self._original.spec.fields)
+
+    def _compare_with_original(
+        self, action: n.Action, state: State, steps: Mapping[Arguments, State]
+    ) -> None:
+        """Ghosts change nothing: without them the protocol has the same steps."""
+        original = self._original
+        if original is None:
+            return
+        if action.added is None and action.name not in methods_of(
+            original.model.protocol, "action"
+        ):
+            return
+        erased = {arguments: self._erased(target) for arguments, target in steps.items()}
+        engine = f"{self.model.protocol.__name__}, which is what was proved"
+        try:
+            original.compare_steps(action, self._erased(state), erased, engine)
+        except SpecError as error:
+            raise original.raised(error, engine, self._erased(state)) from None

@@ -1,0 +1,294 @@
+"""Plain Python as the reference that engines are compared with, in the engines' own values.
+
+Work is counted in *calls* of the specification's methods and never in seconds, so that the sample
+of a run does not depend on the machine.
+"""
+
+from __future__ import annotations
+
+import inspect
+import math
+import random
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
+from itertools import islice
+from typing import Any, NamedTuple
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.execute import Execution, Snapshot, natural_domain
+from ...spec.lang.model import Model
+from ...spec.lang.protocol import Protocol
+from ...spec.lang.source import class_span, hints_of, member_span, span_of
+from ..answers.rendering import render, render_call
+from ..backends.codec import Codec, State, Value
+from ..backends.run import PlainPython
+from ..ir import nodes as n
+from ..ir.walk import statements_in
+from .disagreement import Disagreement
+
+__all__ = ["Arguments", "Outcome", "Reference", "Steps", "outcome"]
+
+MAX_CHOICES = 2_000
+"""An action with more parameter choices in one state is executed on a sample of them."""
+
+SAMPLED_CHOICES = 100
+
+PROPERTY_CALLS = 5
+"""Evaluating a property counts as this many calls: most choices of an action fail an early guard,
+while a property goes through the whole state."""
+
+Arguments = tuple[Value, ...]
+
+Outcome = bool | tuple[bool, bool] | SpecError
+"""The value of a property, or the run-time error that evaluating it raises."""
+
+
+class Steps(NamedTuple):
+    """The steps of one action out of one state. If they are a sample, ``tried`` has the arguments
+    that were tried; otherwise it is None."""
+
+    targets: Mapping[Arguments, State]
+    tried: frozenset[Arguments] | None = None
+
+
+def outcome(evaluate: Callable[[], Outcome]) -> Outcome:
+    """What a property evaluates to, a run-time error included."""
+    try:
+        return evaluate()
+    except SpecError as error:
+        return error
+
+
+@dataclass
+class _Meter:
+    calls: int = 0
+
+
+class _MeteredExecution(Execution):
+    """Counts calls, and samples the parameter choices of a method that has too many.
+
+    ``suggested`` are choices that an engine has found enabled. ``tried`` is set to the sample, if
+    one was taken.
+    """
+
+    def __init__(self, model: Model, *, meter: _Meter) -> None:
+        super().__init__(model)
+        self.meter = meter
+        self.may_sample = True
+        self.suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple
+        self.tried: list[tuple[Any, ...]] | None = None
+        self._random = random.Random(0)
+        self._domains: dict[Callable[..., Any], list[list[Any] | None]] = {}
+
+    def choices(
+        self, method: Callable[..., Any], state: Callable[[], Protocol]
+    ) -> Iterator[tuple[Any, ...]]:
+        if method not in self._domains:
+            hints, names = hints_of(method), list(inspect.signature(method).parameters)[1:]
+            self._domains[method] = [natural_domain(hints.get(name)) for name in names]
+        domains = self._domains[method]
+        every = super().choices(method, state)
+        if not self.may_sample:
+            return every
+        product = math.prod(len(domain) for domain in domains if domain is not None)
+        found = list(islice(every, MAX_CHOICES + 1)) if product <= MAX_CHOICES else []
+        if product > MAX_CHOICES or len(found) > MAX_CHOICES:
+            found = self.tried = self._sample(domains, found)
+        elif None in domains:
+            self.meter.calls += product  # each has computed what a parameter is drawn from
+        self.meter.calls += len(found)
+        return iter(found)
+
+    def _sample(
+        self, domains: Sequence[list[Any] | None], known: Sequence[tuple[Any, ...]]
+    ) -> list[tuple[Any, ...]]:
+        """Suggested choices, their neighbours, which an engine may have missed, and random ones."""
+        choice = self._random.choice
+        seeds = [choice(some) for some in (self.suggested(), known) if some for _ in range(25)]
+        finite = [(i, domain) for i, domain in enumerate(domains) if domain]
+        found = list(seeds)
+        for seed in seeds if finite else ():
+            i, domain = choice(finite)
+            found.append((*seed[:i], choice(domain), *seed[i + 1 :]))
+        if len(finite) == len(domains):
+            found += [tuple(choice(d) for _, d in finite) for _ in range(SAMPLED_CHOICES)]
+        return list(dict.fromkeys(found))
+
+
+class Reference:
+    """A model run by plain Python. States and arguments are values of ``codec``.
+
+    The codec is part of the translation, so every value is converted both ways and must survive.
+    If the codec's specification does not count restarts, any number of them is allowed.
+
+    **Errors** Disagreement when a value does not survive the conversion.
+    """
+
+    def __init__(self, model: Model, codec: Codec) -> None:
+        self.model, self.codec, self.spec = model, codec, codec.spec
+        self._meter = _Meter()
+        self._executions: list[_MeteredExecution] = []
+        self.python = PlainPython(model, execution=self._metered)
+        self._execution = self._executions[0]
+        self._execution.universe = self.python.universe = codec.universe
+        counted = len(self._execution.fields) + self._execution.counts_restarts
+        self._padding = (0,) * (counted - len(self.spec.fields))
+        self._snapshots: dict[State, Snapshot] = {}
+
+    def _metered(self, model: Model) -> Execution:
+        self._executions.append(_MeteredExecution(model, meter=self._meter))
+        return self._executions[-1]
+
+    @property
+    def calls(self) -> int:
+        """The work done so far."""
+        return self._meter.calls
+
+    # ------------------------------------------------------------------------------- states
+    def snapshot(self, state: State) -> Snapshot:
+        """The state as plain Python has it."""
+        if state not in self._snapshots:
+            fields = zip(self.spec.fields, state, strict=True)
+            self._snapshots[state] = (*(self._decoded(f, v) for f, v in fields), *self._padding)
+        return self._snapshots[state]
+
+    def _decoded(self, field: n.FieldDecl, value: Value) -> Any:
+        try:
+            decoded = self.codec.decode_field(field, value)
+            if self.codec.encode_field(field, decoded) == value:
+                return decoded
+            problem = f"becomes {render(decoded)}, which is another value"
+        except Exception as error:
+            problem = f"cannot be built ({type(error).__name__}: {error})"
+        what = f"the engine has a value of {field.name} that in plain Python {problem}"
+        raise Disagreement(what, field.span, None)
+
+    def _state(self, snapshot: Snapshot, source: State | None, method: Span | None) -> State:
+        """The state for a snapshot that ``method`` has made of ``source``."""
+        before = () if source is None else self.snapshot(source)
+        values = []
+        for i, (field, x) in enumerate(zip(self.spec.fields, snapshot, strict=False)):
+            if source is not None and type(x) is type(before[i]) and x == before[i]:
+                values.append(source[i])
+                continue
+            try:
+                hash(x)
+                values.append(self.codec.encode_field(field, x))
+                fits = self.codec.decode_field(field, values[-1]) == x
+            except Exception:
+                fits = False
+            if not fits:
+                what = f"plain Python stores {render(x)} in {field.name}, which is no {field.sort}"
+                raise self.disagreement(what, method, source)
+        return tuple(values)
+
+    def initial(self) -> tuple[list[State], bool]:
+        """The initial states, and whether these are all of them. **Errors** SpecError."""
+        execution = self._execution
+        execution.tried, execution.suggested = None, tuple
+        span = self.span("init")
+        found = [self._state(snapshot, None, span) for snapshot in list(execution.initial())]
+        return found, execution.tried is None
+
+    # -------------------------------------------------------------------------------- steps
+    def steps(self, action: n.Action, state: State, suggested: Sequence[Arguments] = ()) -> Steps:
+        """The steps of an action out of a state. ``suggested`` are the arguments of the engine's
+        steps, which guide the sample if there are too many choices. **Errors** SpecError."""
+        execution, sorts = self._execution, [p.sort for p in action.parameters]
+        execution.tried, execution.may_sample = None, action.added is None
+        execution.suggested = lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested]
+        try:
+            steps = list(execution.steps_of(action.name, self.snapshot(state)))
+        finally:
+            execution.may_sample = True
+        self._meter.calls += 1 + len(steps)
+
+        def encoded(arguments: tuple[Any, ...]) -> Arguments:
+            try:
+                return tuple(self.codec.encode(s, x) for s, x in zip(sorts, arguments, strict=True))
+            except Exception:
+                what = f"plain Python takes {render_call(action.name, arguments)}, whose arguments"
+                raise self.disagreement(f"{what} are not of their types", span, state) from None
+
+        span, tried = action.span, execution.tried
+        return Steps(
+            {encoded(step.arguments): self._state(step.state, state, span) for step in steps},
+            None if tried is None else frozenset(map(encoded, tried)),
+        )
+
+    def compare_steps(
+        self, action: n.Action, state: State, steps: Mapping[Arguments, State], engine: str
+    ) -> None:
+        """Require that an engine's steps of an action are those of plain Python.
+        **Errors** Disagreement; SpecError if plain Python raises one."""
+        expected, tried = self.steps(action, state, list(steps))
+        found = steps if tried is None else {x: steps[x] for x in steps if x in tried}
+        if found == expected:
+            return
+        arguments = next(x for x in (*expected, *found) if expected.get(x) != found.get(x))
+        decoded = map(self.codec.decode, (p.sort for p in action.parameters), arguments)
+        call, span = render_call(action.name, decoded), action.span
+        if arguments not in found:
+            what = f"{call} is enabled in plain Python, but not in {engine}"
+        elif arguments not in expected:
+            what = f"{call} is enabled in {engine}, but not in plain Python"
+        else:
+            values = zip(self.spec.fields, expected[arguments], found[arguments], strict=True)
+            field = next(f.name for f, python, other in values if python != other)
+            python, other = (render(self.show(x[arguments])[field]) for x in (expected, found))
+            what = f"after {call}, {field} is {python} in plain Python, but {other} in {engine}"
+            writes = (s for s in statements_in(action.body) if isinstance(s, n.Assign))
+            span = next((s.span for s in writes if s.field == field and s.span.line), span)
+        raise self.disagreement(what, span, state)
+
+    # --------------------------------------------------------------------------- properties
+    def holds(self, name: str, state: State, target: State | None = None) -> Outcome:
+        """The value of a property in a state, or on the step to ``target``."""
+        self._meter.calls += PROPERTY_CALLS
+        after = None if target is None else self.snapshot(target)
+        return outcome(partial(self._execution.holds, name, self.snapshot(state), after))
+
+    def liveness_atoms(self, name: str, arguments: tuple[Any, ...], state: State) -> Outcome:
+        """The premise and the conclusion of a liveness property in a state. The arguments are
+        Python objects."""
+        self._meter.calls += PROPERTY_CALLS
+        found = outcome(partial(self._execution.judge, name, arguments, self.snapshot(state)))
+        if isinstance(found, tuple):
+            return bool(found[0]), bool(found[1])
+        return found if isinstance(found, SpecError) else (True, bool(found))
+
+    def broken_refinements(self, state: State, target: State | None) -> Sequence[str] | None:
+        """The refinements that a step breaks, or without ``target`` an initial state. None if an
+        abstract protocol has too many parameter choices to tell. **Errors** SpecError."""
+        abstract, source = self._executions[1:], self.snapshot(state)
+        if any(execution.tried is not None for execution in abstract):
+            return None
+        self._meter.calls += PROPERTY_CALLS
+        if target is None:
+            broken = self.python.broken_initial_refinements(source)
+        else:
+            broken = self.python.broken_refinements(source, self.snapshot(target))
+        return None if any(execution.tried is not None for execution in abstract) else broken
+
+    # ---------------------------------------------------------------------------- reporting
+    def show(self, state: State) -> Mapping[str, Any]:
+        """The fields of a state as Python objects."""
+        return self.codec.show_state(state)
+
+    def span(self, member: str) -> Span | None:
+        """Where a method or field of the protocol is written."""
+        protocol = self.model.protocol
+        method = getattr(protocol, member, None)
+        if inspect.isfunction(method):
+            return span_of(method)
+        return member_span(protocol, member) or class_span(protocol)
+
+    def disagreement(self, what: str, span: Span | None, state: State | None) -> Disagreement:
+        """The error for a difference in this state."""
+        return Disagreement(what, span, None if state is None else self.show(state))
+
+    def raised(self, error: SpecError, engine: str, state: State | None) -> Disagreement:
+        """The error for a run-time error of plain Python that an engine does not have."""
+        what = f"plain Python raises an error ({error.message}), but {engine} does not"
+        return self.disagreement(what, error.span, state)

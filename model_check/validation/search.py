@@ -1,0 +1,98 @@
+"""Validate an explicit-state search or simulation on a sample of its own states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from ..backends.interpret import Interpreter
+from ..backends.symmetry import Symmetry
+from ..explore.claims import Claims
+from ..explore.search import Exploration
+from ..explore.system import State
+from .interpreter import InterpreterValidator
+from .native import compare_native
+from .symmetry import compare_permuted
+
+__all__ = ["validate_search"]
+
+BASE_CALLS = 1_500
+"""Calls of plain Python that every run may spend: some 30 ms. Small models are compared whole."""
+
+STEPS_PER_CALL = 200
+NATIVE_STEPS_PER_CALL = 50_000
+"""A longer run may spend one more call for this many of its steps: about 2 % of its time."""
+
+MAX_CALLS = 500_000
+
+SMALL_STEPS = 1_000
+"""In a run of at most this many steps, the properties of every step out of a state are compared."""
+
+
+def validate_search(
+    system: Interpreter,
+    claims: Claims,
+    found: Exploration,
+    witnesses: Mapping[State, Iterable[str]],
+    symmetry: Symmetry | None = None,
+) -> int:
+    """Compare a search with plain Python; return the number of states compared.
+
+    Always compared are the set of initial states, the first and the deepest state, the states that
+    satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
+    which some actions first reach a branch. Random states follow while the budget lasts.
+
+    **Errors** Disagreement.
+    """
+    validator = InterpreterValidator(system, claims, _holding(claims, found))
+    reference, probed = validator.reference, dict[State, None]()
+    checked = {*claims.invariants} - {finding.name for finding in found.findings}
+    every_step = found.transitions <= SMALL_STEPS
+
+    def compare(state: State, actions: Iterable[str] | None = None) -> None:
+        validator.compare(state, actions, every_step=every_step)
+        probed[state] = None
+        for name in system.broken_invariants(state, checked):
+            what = f"{name} is False in plain Python, but the search went on from this state"
+            raise reference.disagreement(what, reference.span(name), validator.fields(state))
+
+    validator.compare_initial()
+    whole = dict.fromkeys([*found.expanded[:1], *found.expanded[-1:], *found.deepest])
+    for state in whole:
+        compare(state)
+    for state in found.reachable_states:
+        validator.compare_properties(state)
+    covered = {action for actions in witnesses.values() for action in actions}
+    rest = [(state, [action]) for action, state in found.enabling.items() if action not in covered]
+    for state, actions in (*witnesses.items(), *rest):
+        if state not in whole:
+            compare(state, actions)
+    if symmetry is not None:
+        for state in list(whole)[-1:]:
+            compare_permuted(validator, symmetry, state)
+
+    per_call = STEPS_PER_CALL if found.probe is None else NATIVE_STEPS_PER_CALL
+    budget = min(MAX_CALLS, BASE_CALLS + found.transitions // per_call)
+    for state in _shuffled(found.expanded, validator):
+        if reference.calls >= budget:
+            break
+        if state not in whole:
+            compare(state)
+        if symmetry is not None:
+            compare_permuted(validator, symmetry, state)
+    if found.probe is not None and probed:
+        compare_native(validator, found.probe, list(probed), symmetry, complete=found.complete)
+    return len(validator.states)
+
+
+def _holding(claims: Claims, found: Exploration) -> set[str]:
+    """The properties that the search says are true of every state and step."""
+    if not found.complete:
+        return set()
+    names = {*claims.invariants, *claims.step_invariants, *claims.refinements, "deadlock"}
+    return names - {finding.name for finding in found.findings}
+
+
+def _shuffled(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
+    """The states in a random order, without a copy of all."""
+    for i in validator.random.sample(range(len(states)), min(len(states), MAX_CALLS // 50)):
+        yield states[i]

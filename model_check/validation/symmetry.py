@@ -1,0 +1,62 @@
+"""Validate symmetry reduction: a permuted state must behave like the state that stands for it."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable
+
+from ..backends.symmetry import Permutation, Symmetry
+from ..explore.system import State
+from .interpreter import InterpreterValidator
+
+__all__ = ["compare_permuted"]
+
+
+def compare_permuted(validator: InterpreterValidator, symmetry: Symmetry, state: State) -> None:
+    """Compare a random image of an explored state with plain Python. Its successors must be the
+    images of the state's own, and the properties must hold there too. **Errors** Disagreement."""
+    system = validator.system
+    permute = _permuter(validator, symmetry, _random_permutation(symmetry, validator.random))
+    image = permute(state)
+    if image == state:
+        return
+    validator.compare(image)
+    expected = {(action, permute(target)) for action, _, target in system.triples(state)}
+    found = {(action, target) for action, _, target in system.triples(image)}
+    different = sorted({action for action, _ in expected ^ found})
+    if not system.within(image):
+        different += [p.name for p in system.spec.properties if p.kind.value == "constraint"]
+    for name in different:
+        what = f"{name} treats interchangeable elements differently, but the search used symmetry"
+        reference = validator.reference
+        raise reference.disagreement(what, reference.span(name), validator.fields(state))
+
+
+def _random_permutation(symmetry: Symmetry, chance: random.Random) -> Permutation:
+    chosen: dict[str, list[int]] = {}
+    for factor in symmetry.factors:
+        if factor.members:
+            member = chance.choice(factor.members[1:])
+            chosen |= {sort.name: list(member[sort.name]) for sort in factor.sorts}
+            continue
+        (sort,) = factor.sorts
+        images = chosen[sort.name] = list(range(symmetry.size(sort)))
+        for block in factor.blocks:
+            for x, image in zip(block, chance.sample(block, len(block)), strict=True):
+                images[x] = image
+    permutation = symmetry.extended(chosen)
+    assert permutation is not None, "a product of members of the factors is in the group"
+    return permutation
+
+
+def _permuter(
+    validator: InterpreterValidator, symmetry: Symmetry, permutation: Permutation
+) -> Callable[[State], State]:
+    system = validator.system
+    moves = [symmetry.mover(field.sort, permutation) for field in system.spec.fields]
+
+    def permute(state: State) -> State:
+        values = zip(moves, validator.fields(state), strict=True)
+        return system.cells.cut(tuple(v if move is None else move(v) for move, v in values))
+
+    return permute
