@@ -327,7 +327,7 @@ def figures(p: Proved) -> Iterator[str]:
         said = [f"{count(p.validated.states, 'state')} cross-checked against plain Python"]
         said += [f"up to {sizes}"] if sizes else []
         if p.validated.undetermined:
-            said.append(f"without {count(p.validated.undetermined, 'formula')} too large for it")
+            said.append(f"but {count(p.validated.undetermined, 'formula')} could not be evaluated")
         yield "  " + ", ".join(said)
     if p.solver == "both":
         confirmed = [r for r in results if r.confirmed is not None]

@@ -20,8 +20,8 @@ class ArbitraryStates:
     def __init__(self, codec: Codec, chance: random.Random) -> None:
         self._codec, self._random = codec, chance
         spec = codec.spec
-        texts = (spec.init, *spec.actions, *spec.properties)
-        literals = (e for x in texts for e in everything_in(x.body) if isinstance(e, n.Literal))
+        bodies = [x.body for x in (spec.init, *spec.actions)] + [p.body for p in spec.properties]
+        literals = (e for body in bodies for e in everything_in(body) if isinstance(e, n.Literal))
         mentioned = {e.value for e in literals if e.sort == s.INT and type(e.value) is int}
         nearby = {x + step for x in mentioned if abs(x) < 100 for step in (-1, 0, 1)}
         self._integers = [0, 0, 1, 1, 2, 3, *sorted(nearby)]

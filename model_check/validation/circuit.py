@@ -89,6 +89,7 @@ class _Walks:
     def advance(self, layer: Layer, violated: Mapping[str, Literal], *, first: bool) -> None:
         """Take a step in each behaviour. Every input is set before the layer's state is read."""
         before = self.at
+        moves: dict[int, tuple[Selected, State | None] | None]
         if first:
             moves = {i: self._start(i, layer) for i in range(BEHAVIOURS)}
         else:

@@ -41,7 +41,7 @@ class Encoding:
         self._lowering, self._codec, self._signature = lowering, codec, lowering.signature
         self._tags = {record.name: tag for record, tag in codec.tags.items()}
         self._sorts = {f.name: f.sort for f in lowering.evaluator.spec.fields}
-        elements = [x for x in codec.spec.sorts if isinstance(x, s.ElementSort | s.SubsetSort)]
+        elements = codec.spec.sorts
         carriers = {
             tag.name: codec.size(sort)
             for sort in elements
@@ -85,16 +85,16 @@ class Encoding:
                 yield signature.first(sort), sort, 0
                 for a, b in itertools.combinations_with_replacement(values, 2):
                     # Through variables: of equal terms the constructor would fold it to true.
-                    x, y = (t.variable(name, signature.sort(sort)) for name in "xy")
-                    if (function := signature.at_most(sort, x, y).function) is not None:
+                    variables = (t.variable(name, signature.sort(sort)) for name in "xy")
+                    if (function := signature.at_most(sort, *variables).function) is not None:
                         terms = v.scalar(literal(sort, a)), v.scalar(literal(sort, b))
                         yield t.app(function, terms), s.BOOL, True
-        for name, sort in codec.spec.constants:
+        for name, declared in codec.spec.constants:
             try:
-                constant = signature.base(f"const.${name}", sort)
+                constant = signature.base(f"const.${name}", declared)
             except Unlowerable:
                 continue
-            yield constant, sort, codec.constant(name, sort)
+            yield constant, declared, codec.constant(name, declared)
         yield from self._sealed_records()
 
     def _sealed_records(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
@@ -118,8 +118,8 @@ class Encoding:
                 if value is not None:
                     self._write(inner, sort.of, value, given)
             case v.Tup(parts), s.TupleSort():
-                for part in zip(parts, sort.items, value, strict=True):
-                    self._write(*part, given)
+                for part, of, x in zip(parts, sort.items, value, strict=True):
+                    self._write(part, of, x, given)
             case v.SeqValue(length), s.SeqSort():
                 self._define(length, len(value), given)
                 for i, x in enumerate(value):
@@ -246,8 +246,8 @@ class Encoding:
                 if len(true) != 1:
                     raise Inconsistent(f"a value of {sort} is of {len(true)} record classes")
                 pairs = zip(true[0].parts, true[0].sort.fields, strict=True)
-                parts = (self.read(part, of, given) for part, (_, of) in pairs)
-                return (self._tags[true[0].sort.name], *parts)
+                values = (self.read(part, of, given) for part, (_, of) in pairs)
+                return (self._tags[true[0].sort.name], *values)
 
     def _read_set(
         self, symbolic: v.SetValue, sort: s.Sort, given: Assignment, old: frozenset[Value]
@@ -258,11 +258,13 @@ class Encoding:
             for family in self._once(symbolic, None, lambda: list(v.families(symbolic)))
             for solution in self.structure.solutions(family.guard, family.binders, given)
         )
+
+        def membership(x: Value) -> Term:
+            return self._once(symbolic, (x,), lambda: v.contains(symbolic, self.literal(sort, x)))
+
         for x in found ^ old:
             try:
-                test = self._once(
-                    symbolic, (x,), lambda x=x: v.contains(symbolic, self.literal(sort, x))
-                )  # type: ignore[misc]  # the default binds the loop variable
+                test = membership(x)
             except Unlowerable:
                 continue
             if self.structure.value(test, given) != (x in found):

@@ -57,7 +57,7 @@ class FormulaValidator:
         self._cells: dict[tuple[str, Part], list[Cell]] = {}
         for cell in self.conditions.cells:
             kind = Part.CONSECUTION if cell.part is Part.STEP else cell.part
-            self._cells.setdefault((cell.row, kind), []).append(cell)
+            self._cells.setdefault((cell.method, kind), []).append(cell)
 
     def load(self, state: State) -> None:
         """Go to a state, which all comparisons until the next call are about."""
@@ -145,6 +145,7 @@ class FormulaValidator:
     def compare_action(self, action: n.Action) -> Mapping[Arguments, State] | None:
         """Compare the steps of an action, and some goals after one of them. Returns the steps, or
         None where the action is undefined."""
+        compared = None
         with self._evaluating(action.span):
             try:
                 steps = self._steps(action)
@@ -161,8 +162,8 @@ class FormulaValidator:
             if steps:
                 step = self._random.choice(moving or [*steps.values()])
                 self._compare_goals(action, Part.CONSECUTION, step)
-            return targets
-        return None
+            compared = targets
+        return compared
 
     def _steps(self, action: n.Action) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}

@@ -38,7 +38,8 @@ class InterpreterValidator:
     """Compares the selected properties, and the steps, of one model.
 
     ``holding`` names the properties that the run reports as holding on all states and steps:
-    agreeing on them is not enough, they must be true. ``states`` are those compared so far.
+    agreeing on them is not enough, they must be true. ``states`` are those compared so far, and
+    ``actions_taken`` the actions of which a step was compared.
 
     **Errors** every method raises Disagreement.
     """
@@ -47,6 +48,7 @@ class InterpreterValidator:
         self.system, self.claims, self.holding = system, claims, holding
         self.reference = Reference(system.model, system.codec)
         self.states: dict[State, None] = {}
+        self.actions_taken: set[str] = set()
         self.random = random.Random(0)
         self._evaluated: set[State] = set()
         self._actions = {action.name: action for action in system.spec.actions}
@@ -134,6 +136,8 @@ class InterpreterValidator:
         self, action: n.Action, state: State, steps: dict[Arguments, State]
     ) -> None:
         source = self.fields(state)
+        if steps:
+            self.actions_taken.add(action.name)
         found = {x: source if to == state else self.fields(to) for x, to in steps.items()}
         try:
             self.reference.compare_steps(action, source, found, ENGINE)
@@ -148,11 +152,8 @@ class InterpreterValidator:
         self._evaluated.add(state)
         self.states[state] = None
         system, reference, fields = self.system, self.reference, self.fields(state)
-        for name in self.claims.invariants:
-            found = outcome(lambda name=name: not system.broken_invariants(state, (name,)))  # type: ignore[misc]  # the default binds the loop variable
-            self._require(name, reference.holds(name, fields), found, state)
-        for name in (*self._constraints, *self.claims.reachables):
-            found = outcome(lambda name=name: bool(system.reached(state, (name,))))  # type: ignore[misc]  # likewise
+        for name in (*self.claims.invariants, *self._constraints, *self.claims.reachables):
+            found = outcome(partial(self._is_true, name, state))
             self._require(name, reference.holds(name, fields), found, state)
         for choices in self._liveness:
             for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
@@ -160,6 +161,14 @@ class InterpreterValidator:
                 expected = reference.liveness_atoms(choice.name, arguments, fields)
                 found = outcome(partial(system.judge, choice, state))
                 self._require(choice.name, expected, found, state)
+
+    def _is_true(self, name: str, state: State, target: State | None = None) -> bool:
+        """The interpreter's value of a property, by the function that a search calls."""
+        if target is not None:
+            return not self.system.broken_step_invariants(state, target, (name,))
+        if name in self.claims.invariants:
+            return not self.system.broken_invariants(state, (name,))
+        return bool(self.system.reached(state, (name,)))
 
     def _compare_terminal(self, state: State) -> None:
         values = [self.reference.holds(name, self.fields(state)) for name in self._terminals]
@@ -169,9 +178,8 @@ class InterpreterValidator:
 
     def _compare_step_properties(self, state: State, target: State) -> None:
         source, after = self.fields(state), self.fields(target)
-        broken = partial(self.system.broken_step_invariants, state, target)
         for name in self.claims.step_invariants:
-            found = outcome(lambda name=name: not broken((name,)))  # type: ignore[misc]  # the default binds the loop variable
+            found = outcome(partial(self._is_true, name, state, target))
             expected = self.reference.holds(name, source, after)
             if expected is not True or found is not True:
                 self._require(name, expected, found, state, self._on_step(state, target))

@@ -81,6 +81,10 @@ class _MeteredExecution(Execution):
         self._random = random.Random(0)
         self._domains: dict[Callable[..., Any], list[list[Any] | None]] = {}
 
+    def reset(self, suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple) -> None:
+        """Prepare for another method."""
+        self.suggested, self.tried = suggested, None
+
     def choices(
         self, method: Callable[..., Any], state: Callable[[], Protocol]
     ) -> Iterator[tuple[Any, ...]]:
@@ -186,7 +190,7 @@ class Reference:
     def initial(self) -> tuple[list[State], bool]:
         """The initial states, and whether these are all of them. **Errors** SpecError."""
         execution = self._execution
-        execution.tried, execution.suggested = None, tuple
+        execution.reset()
         span = self.span("init")
         found = [self._state(snapshot, None, span) for snapshot in list(execution.initial())]
         return found, execution.tried is None
@@ -196,8 +200,8 @@ class Reference:
         """The steps of an action out of a state. ``suggested`` are the arguments of the engine's
         steps, which guide the sample if there are too many choices. **Errors** SpecError."""
         execution, sorts = self._execution, [p.sort for p in action.parameters]
-        execution.tried, execution.may_sample = None, action.added is None
-        execution.suggested = lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested]
+        execution.may_sample = action.added is None
+        execution.reset(lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested])
         try:
             steps = list(execution.steps_of(action.name, self.snapshot(state)))
         finally:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import islice
 
 from ..backends.interpret import Interpreter
 from ..backends.symmetry import Symmetry
@@ -61,11 +62,13 @@ def validate_search(
         compare(state)
     for state in found.reachable_states:
         validator.compare_properties(state)
-    covered = {action for actions in witnesses.values() for action in actions}
-    rest = [(state, [action]) for action, state in found.enabling.items() if action not in covered]
-    for state, actions in (*witnesses.items(), *rest):
+    for state, actions in witnesses.items():
         if state not in whole:
             compare(state, actions)
+    for action, count in found.actions.items():
+        if count.enabled_in and action not in validator.actions_taken:
+            for state in islice(_enabling(system, found, action), 1):
+                compare(state, [action])
     if symmetry is not None:
         for state in list(whole)[-1:]:
             compare_permuted(validator, symmetry, state)
@@ -90,6 +93,15 @@ def _holding(claims: Claims, found: Exploration) -> set[str]:
         return set()
     names = {*claims.invariants, *claims.step_invariants, *claims.refinements, "deadlock"}
     return names - {finding.name for finding in found.findings}
+
+
+def _enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[State]:
+    """States of the run in which an action is enabled."""
+    if action in found.enabling:
+        yield found.enabling[action]
+    for state in found.expanded:
+        if any(name == action for name, _, _ in system.triples(state)):
+            yield state
 
 
 def _shuffled(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:

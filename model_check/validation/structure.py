@@ -12,6 +12,7 @@ import operator
 import zlib
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from ..backends.fol import terms as t
@@ -96,7 +97,7 @@ class Structure:
         if found is None:
             found = frozenset({term} if _is_unknown(term) else ())
             found = found.union(*map(self.unknowns, term.args)).difference(term.binders)
-            if term.function in self._definitions:
+            if term.function is not None and term.function in self._definitions:
                 variables, meaning = self._definitions[term.function]
                 found |= self.unknowns(meaning).difference(variables)
             self._unknowns[term] = found
@@ -119,20 +120,21 @@ class Structure:
         if term.op in ("number", "member"):
             return _constant(term.value if term.op == "number" else self.members[term])
         parts = [self._compile(x) for x in term.args]
-        match term.op, *parts:
-            case "not", a:
+        if term.op == "app":
+            return self._application(term, parts)
+        if term.op in ("and", "or"):
+            return _connective(parts, decisive=term.op == "or")
+        match parts:
+            case [a]:
                 return lambda given: not a(given)
-            case "implies", a, b:
+            case [a, b] if term.op == "implies":
                 return lambda given: not a(given) or b(given)
-            case "ite", a, b, c:
-                return lambda given: b(given) if a(given) else c(given)
-            case "and" | "or", *_:
-                return _connective(parts, decisive=term.op == "or")
-            case op, a, b if op in OPERATORS:
+            case [a, b]:
                 apply = OPERATORS[term.op]
                 return lambda given: apply(a(given), b(given))
             case _:
-                return self._application(term, parts)
+                test, then, orelse = parts
+                return lambda given: then(given) if test(given) else orelse(given)
 
     def _is_hint(self, term: Term) -> bool:
         return term.op == "app" and term.name.startswith(HINTS) and term.name not in self._carriers
@@ -212,10 +214,13 @@ class Structure:
                     return variables, self._rows(atom, variables, unbound)
         for x in unbound:
             if x.sort != t.INT:
-                return [x], lambda _, sort=x.sort: zip(self.universe[sort])  # type: ignore[misc]  # the default binds the loop variable
+                return [x], partial(self._elements, x.sort)
             if (values := self._range(x, unbound, conjuncts)) is not None:
                 return [x], values
         raise Undetermined
+
+    def _elements(self, sort: str, _: Assignment) -> Iterable[tuple[Hashable]]:
+        return zip(self.universe[sort])
 
     def _rows(self, atom: Term, variables: list[Term], unbound: list[Term]) -> Compiled:
         assert atom.function is not None

@@ -7,6 +7,7 @@ from collections.abc import Callable
 
 from ..backends.symmetry import Permutation, Symmetry
 from ..explore.system import State
+from ..ir.nodes import PropertyKind
 from .interpreter import InterpreterValidator
 
 __all__ = ["compare_permuted"]
@@ -25,7 +26,7 @@ def compare_permuted(validator: InterpreterValidator, symmetry: Symmetry, state:
     found = {(action, target) for action, _, target in system.triples(image)}
     different = sorted({action for action, _ in expected ^ found})
     if not system.within(image):
-        different += [p.name for p in system.spec.properties if p.kind.value == "constraint"]
+        different += [p.name for p in system.spec.of_kind(PropertyKind.CONSTRAINT)]
     for name in different:
         what = f"{name} treats interchangeable elements differently, but the search used symmetry"
         reference = validator.reference

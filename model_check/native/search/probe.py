@@ -72,7 +72,7 @@ class WalkProbe:
         successors, within = map(self._code.function, ("all_successors", "within"))
         given, out = memory(source.words), memory(source.successors * source.words)
         tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
-        scratch, steps, targets = memory(source.scratch), Counter[str](), {}
+        scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
         for state in states:
             for i, word in enumerate(source.layout.pack(cells.whole(cells_of(state)))):
                 given[i] = word
@@ -85,7 +85,7 @@ class WalkProbe:
                     return None
                 steps[self._system.actions[tags[x]]] += 1
                 targets[cells.cut(source.layout.unpack(words))] = bool(inside)
-        return Expansion(steps, {**targets})
+        return Expansion(steps, targets)
 
     def representative(self, state: State) -> State | None:
         return state
