@@ -95,3 +95,4 @@ class ProveOptions:
     details: bool = False
     json: bool = False
     quiet: bool = False
+    certify: str | None = None

@@ -90,6 +90,13 @@ from .shell import main
     help="Not with --bounded: write every question as a file in SMT-LIB 2.6.",
 )
 @click.option(
+    "--certify",
+    type=click.Path(file_okay=False, writable=True),
+    metavar="DIR",
+    help="Not with --bounded: write a certificate for every proof obligation, and a checker that "
+    "needs no solver: python -I -S DIR/check.py. Earlier certificates in DIR are replaced.",
+)
+@click.option(
     "--cache/--no-cache",
     default=True,
     help="Not with --bounded: whether a condition whose text has not changed is taken as proved. "
@@ -135,8 +142,9 @@ def prove(**given: Any) -> int:
 
     \b
     Exit codes: 0 proved; 12 an invariant is false in a reachable state; 10 an instance contradicts
-    an assumption; 14 a condition is open, or was not asked about; 15 proved of nothing: an action
-    never happens; 64 wrong usage; 65 a mistake in the proof; 70 solvers disagree.
+    an assumption; 14 a condition is open, was not asked about, or is not certified; 15 proved of
+    nothing: an action never happens; 64 wrong usage; 65 a mistake in the proof; 70 solvers
+    disagree.
 
     \b
     Examples:
@@ -145,6 +153,7 @@ def prove(**given: Any) -> int:
       ballotproof prove mine.py::MyProof --cell accept
       ballotproof prove --bounded mine.py --cell accept/agreement
       ballotproof prove voting --smtlib questions
+      ballotproof prove paxos.single_decree --certify certificates
       ballotproof prove raft.election --minimise --graph election.svg
     """
     elsewhere = EVERY_SIZE if given["bounded"] else FINITE
@@ -177,6 +186,7 @@ FINITE = {
 EVERY_SIZE = {
     "seeds": "--seeds is of proofs for every size; leave out --bounded",
     "smtlib": "--smtlib writes questions about every size; leave out --bounded",
+    "certify": "--certify is for proofs for every size; leave out --bounded",
     "cache": "finite instances are asked about anew each time; leave out --cache and --no-cache, "
     "or --bounded",
     "minimise": "--minimise is of proofs for every size; leave out --bounded",

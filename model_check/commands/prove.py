@@ -27,6 +27,7 @@ from ..induction.prover import RESOURCES, CellResult, Settings, Status
 from ..induction.support import FORMS, Support, written
 from ..prove import Proved, prove
 from .attempts import Attempt, attempted, named_proofs
+from .certify import CertificateAnswer, Certifier
 from .common import say, say_json
 from .options import ProveOptions
 
@@ -44,7 +45,10 @@ def run_prove(options: ProveOptions) -> int:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
         raise UsageError("--minimise is of a whole proof; leave out --cell")
+    if options.certify is not None and options.cells:
+        raise UsageError("--certify needs every proof obligation; leave out --cell")
     graph = graph_file(options, len(found))
+    certifier = None if options.certify is None else Certifier(Path(options.certify), found)
     if options.smtlib is not None:
         make_folder(Path(options.smtlib))
     settings = Settings(
@@ -57,17 +61,27 @@ def run_prove(options: ProveOptions) -> int:
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     attempts: list[Attempt[Proved]] = []
-    for attempt in proving(found, settings, options, progress):
+    for attempt in proving(found, settings, options, progress, certifier):
         if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
                 say("")
             say(list(told(attempt.found, attempt.made, options, paint)))
+            if certifier is not None:
+                say(list(certifier.lines(attempt.found.identity, paint)))
         attempts.append(attempt)
     code = worst(a.code for a in attempts)
     if graph is not None:
         write(graph, [support(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
         answers = [answer(a.found, a.made) for a in attempts if a.made is not None]
+        if certifier is not None:
+            tried = [a for a in attempts if a.made is not None]
+            answers = [
+                msgspec.structs.replace(
+                    x, exit_code=int(a.code), certificate=certifier.answers[a.found.identity]
+                )
+                for x, a in zip(answers, tried, strict=True)
+            ]
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
         errors = [failed(a.found, a.error, a.code) for a in attempts if a.error is not None]
         made = ProveAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
@@ -78,18 +92,31 @@ def run_prove(options: ProveOptions) -> int:
 
 
 def proving(
-    found: Sequence[FoundProof], settings: Settings, options: ProveOptions, progress: Progress
+    found: Sequence[FoundProof],
+    settings: Settings,
+    options: ProveOptions,
+    progress: Progress,
+    certifier: Certifier | None = None,
 ) -> Iterator[Attempt[Proved]]:
-    """One proof after another, as :func:`.attempts.attempted` gives them."""
+    """One proof after another, as :func:`.attempts.attempted` gives them. With a ``certifier``, a
+    proof that holds and is not certified is inconclusive."""
+
+    def report(done: int, of: int, name: str) -> None:
+        progress.text(lambda: f"{done} of {of}: {name}")
 
     def work(one: FoundProof) -> Proved:
-        return prove(
+        made = prove(
             one.proof, settings_for(settings, one, found),
-            selection=options.cells, cache=options.cache, least=options.minimise,
-            report=lambda done, of, name: progress.text(lambda: f"{done} of {of}: {name}"),
+            selection=options.cells, cache=options.cache, least=options.minimise, report=report,
         )  # fmt: skip
+        if certifier is not None:
+            certifier.certify(one.identity, made, settings, report)
+        return made
 
-    return attempted(found, work, lambda made: made.code, progress, keep_errors=options.json)
+    for a in attempted(found, work, lambda made: made.code, progress, keep_errors=options.json):
+        held = a.code is ExitCode.HOLDS
+        lacking = held and certifier and not certifier.answers[a.found.identity].verified
+        yield replace(a, code=ExitCode.INCONCLUSIVE) if lacking else a
 
 
 def graph_file(options: ProveOptions, proofs: int) -> Path | None:
@@ -434,7 +461,7 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
         if seeded:
             tried = [r.stable for r in results if r.stable is not None]
             row.append(f"{sum(n == of for n, of in tried):,} of {len(tried):,}")
-        row += [duration(a.made.cpu_s), WORDS.get(a.code, "open")]
+        row += [duration(a.made.cpu_s), verdict_word(a.code, a.made)]
         rows.append(row)
         fragment = a.made.fragment
         fragments.append("  " + (fragment.text() if fragment is not None else "unknown"))
@@ -450,6 +477,11 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
         closing = paint("bad", f"{len(attempts) - good} of {len(attempts)} proofs to look at "
                                f"(exit code {int(code)})")  # fmt: skip
     return [*lines, "", closing]
+
+
+def verdict_word(code: ExitCode, p: Proved) -> str:
+    """The verdict in the table. Only a missing certificate changes the code of a proof."""
+    return WORDS.get(code, "open") if code is p.code else "not certified"
 
 
 WORDS = {
@@ -502,6 +534,8 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     needed: dict[str, str] | None
     cross_checked: int
     seconds: float
+    certificate: CertificateAnswer | None = None
+    """Null without ``--certify``."""
 
 
 class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):

@@ -21,7 +21,7 @@ from .absence import absences
 from .conditions import Cell, Conditions, Part
 from .question import Lowering, Question
 
-__all__ = ["Scope", "scope_of"]
+__all__ = ["Scope", "relies_on_stuttering", "scope_of"]
 
 TRIED = 10
 """Up to so many elements of a sort it is tried whether an assumption can be true."""
@@ -92,6 +92,13 @@ def scope_of(conditions: Conditions) -> Scope:
         left_out=dict(_left_out(conditions)),
         network=str(proof.network) if sends and not keeps else None,
     )
+
+
+def relies_on_stuttering(conditions: Conditions, scope: Scope) -> bool:
+    """Whether a proof covers networks that lose messages, for which its step invariants have to
+    hold of a step that changes nothing."""
+    sends = any(f.network is not None for f in conditions.spec.fields)
+    return sends and scope.network is None and not scope.absences
 
 
 def _against_standing_still(conditions: Conditions) -> Iterator[n.Property]:

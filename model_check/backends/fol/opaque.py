@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import cache
+from itertools import count
 
 from . import terms as t
 from .terms import BOOL, Function, Term
@@ -20,12 +21,17 @@ __all__ = ["closed"]
 
 Problem = list[tuple[str, Term]]
 
+_numbers = count()
+
 
 def closed(
-    problem: Iterable[tuple[str, Term]], sorts: frozenset[str] | None = None
+    problem: Iterable[tuple[str, Term]],
+    sorts: frozenset[str] | None = None,
+    meanings: dict[Function, tuple[tuple[Term, ...], Term]] | None = None,
 ) -> Problem | None:
     """The formulas with such parts closed, the largest ones; None if there are none. With ``sorts``
-    only parts that quantify over one of these.
+    only parts that quantify over one of these. ``meanings`` collects, over any number of calls, the
+    variables and the formula that each relation stands for.
 
     If they cannot all hold, then neither can those given.
     """
@@ -43,6 +49,9 @@ def closed(
     if not shared:
         return None
     relations = {k: f"closed.{i}" for i, k in enumerate(shared)}
+    if meanings is not None:
+        known = {formula: f.name for f, (_, formula) in meanings.items()}
+        relations = {k: known.get(k) or f"closed.{next(_numbers)}" for k in shared}
 
     @cache
     def go(x: Term) -> Term:
@@ -50,10 +59,18 @@ def closed(
             name = relations.get(_key(x))
             leaves = _leaves(x)
             if name is not None and leaves:
-                return t.app(Function(name, tuple(a.sort for a in leaves), BOOL), leaves)
+                relation = Function(name, tuple(a.sort for a in leaves), BOOL)
+                if meanings is not None:
+                    meanings[relation] = _variables(leaves), _key(x)
+                return t.app(relation, leaves)
         return t.rebuild(x, go) if x.args else x
 
     return [(name, go(f)) for name, f in formulas]
+
+
+def _variables(leaves: Iterable[Term]) -> tuple[Term, ...]:
+    """What stands for the leaves in a key."""
+    return tuple(t.variable(f"leaf!{i}", x.sort) for i, x in enumerate(leaves))
 
 
 def _key(part: Term) -> Term:

@@ -125,7 +125,8 @@ class Shape:
 class Signature:
     """The symbols of one specification in one style; functions are declared when first used.
 
-    ``unsaid`` are those whose laws the style leaves out, ``subsets`` the sorts of quorums.
+    ``unsaid`` are those whose laws the style leaves out, ``subsets`` the sorts of quorums,
+    ``constants`` those that :meth:`constant` has made, in order.
     """
 
     style: Style
@@ -135,6 +136,7 @@ class Signature:
     unsaid: set[Function] = field(default_factory=set)
     subsets: set[str] = field(default_factory=set)
     lookups: dict[Function, Function] = field(default_factory=dict)
+    constants: list[Function] = field(default_factory=list)
     _sequences: set[str] = field(default_factory=set)
     _functions: dict[str, Function] = field(default_factory=dict)
     _counter: Iterator[int] = field(default_factory=itertools.count)
@@ -168,7 +170,8 @@ class Signature:
 
     def constant(self, name: str, sort: str) -> Term:
         """A constant that is used nowhere else; it stands for something unknown."""
-        return t.app(Function(self.numbered(name), (), sort))
+        self.constants.append(Function(self.numbered(name), (), sort))
+        return t.app(self.constants[-1])
 
     def numbered(self, name: str) -> str:
         """A name that is used nowhere else."""

@@ -79,7 +79,7 @@ def _is_settled(reply: Reply, most: int, resources: int) -> bool:
 
 
 @cache
-def _keep_freed_memory() -> None:
+def keep_freed_memory() -> None:
     """Each question has a context of its own, so that its work depends on no other. That takes some
     16 MB, which glibc gives back and fetches again, page by page, unless it has once seen a larger
     block freed (mallopt(3), M_MMAP_THRESHOLD)."""
@@ -87,7 +87,7 @@ def _keep_freed_memory() -> None:
 
 
 def _by_z3(text: str, problem: Problem, resources: int, seed: int, models: bool) -> Reply:
-    _keep_freed_memory()
+    keep_freed_memory()
     context = z3.Context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set(mbqi=models, random_seed=seed, rlimit=resources, **({} if models else BY_RELEVANCE))

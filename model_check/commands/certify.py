@@ -1,0 +1,89 @@
+"""``ballotproof prove --certify``: certify each proof that holds, and report the outcome."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+import msgspec
+
+from ...spec.lang.errors import Unsupported
+from ..answers.paint import Paint
+from ..answers.verdict import ExitCode
+from ..answers.words import count
+from ..frontend.discover import FoundProof, slug_of
+from ..induction.file_names import file_names
+from ..induction.prover import Settings
+from ..prove import Proved, Report
+
+__all__ = ["CertificateAnswer", "Certifier"]
+
+LONGEST_STEM = 120
+"""The name of a user's proof begins with its path; file systems limit the length of a name."""
+
+
+class CertificateAnswer(msgspec.Struct, frozen=True, kw_only=True):
+    """The certificate of one proof. It is ``verified`` if the checker has accepted it; if not,
+    ``reason`` says why, and ``missing`` names the proof obligations that have no refutation."""
+
+    directory: str
+    verified: bool
+    obligations: int = 0
+    missing: tuple[str, ...] = ()
+    reason: str = ""
+
+
+class Certifier:
+    """Writes the certificates of one run. ``answers`` has the outcome for each proof, by name.
+
+    **Errors** UsageError when the directory cannot be used.
+    """
+
+    def __init__(self, path: Path, found: Sequence[FoundProof]) -> None:
+        from ..induction.certificates.directory import CertificateDirectory  # noqa: PLC0415  # slow
+
+        names = [f.identity for f in found]
+        stems = file_names(names, lambda x: slug_of(x)[-LONGEST_STEM:].lstrip("-") or "proof")
+        self.directory = CertificateDirectory(path, stems)
+        self.answers: dict[str, CertificateAnswer] = {}
+
+    def certify(self, name: str, p: Proved, settings: Settings, report: Report) -> None:
+        """**Errors** InternalError when the checker rejects a complete certificate."""
+        from ..induction.certificates.produce import produce  # noqa: PLC0415  # slow to load
+
+        if p.code is not ExitCode.HOLDS or p.scope is None:
+            self.refuse(name, f"the verdict is not `proved` (exit code {int(p.code)})")
+            return
+        try:
+            made = produce(name, p.conditions, p.results, p.scope, settings, report)
+        except Unsupported as error:
+            self.refuse(name, str(error))
+            return
+        self.directory.add(name, made)
+        lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
+        self.answers[name] = CertificateAnswer(
+            directory=str(self.directory.path),
+            verified=not made.missing,
+            obligations=made.obligations,
+            missing=made.missing,
+            reason=lacking if made.missing else "",
+        )
+
+    def refuse(self, name: str, reason: str) -> None:
+        self.directory.refuse(name, reason)
+        place = str(self.directory.path)
+        self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
+
+    def lines(self, name: str, paint: Paint) -> Iterator[str]:
+        """What is said of the certificate of a proof."""
+        answer = self.answers[name]
+        if answer.verified:
+            command = f"python -I -S {shlex.quote(str(self.directory.path / 'check.py'))}"
+            done = count(answer.obligations, "proof obligation")
+            yield f"  {paint('good', 'certified')}: {done}; to check again: {command}"
+            return
+        yield f"  {paint('open', 'not certified')}: {answer.reason}"
+        yield from (f"    {obligation}" for obligation in answer.missing)
+        if answer.missing:
+            yield "  A larger --resources may help; certificates have no nonlinear arithmetic."

@@ -1,0 +1,1 @@
+"""Proof certificates: producing them (untrusted) and checking them without a solver."""

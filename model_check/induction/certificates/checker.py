@@ -1,0 +1,599 @@
+"""Check ballotproof's proof certificates, with no solver and only the standard library.
+
+    python -I -S check.py [DIRECTORY]           exit code 0 if every proof is verified, else 1
+    python -I -S check.py [DIRECTORY] --show    print the formulas that the proofs are about
+
+``manifest.json`` lists the proofs, with the SHA-256 of two files for each. ``NAME.system.json`` is
+the statement: a transition system in many-sorted first-order logic with integers. It is trusted.
+``NAME.certificate.json`` is the evidence. Nothing in it is trusted.
+
+TERMS are rows ``[operator, label, argument, ...]``, numbered from 1. A row refers to earlier rows
+only. A formula is a term of sort Bool, and -n is the negation of formula n. Sorts are not empty.
+
+    apply f             the declared function, constant or enumeration member f
+    number k            the integer k
+    and, =, ite         as usual, with the label null; ``and`` without arguments is true
+    <=, +, *, div, mod  on integers, as in SMT-LIB, with the label null
+    variable [i, sort]  a variable
+    parameter [i, sort] a placeholder for argument i (from 0) of a quantifier
+    forall b            formula b holds for all values of its variables, where its parameters stand
+                        for the arguments. Nothing else in b is visible outside: no capture occurs.
+    witness [b, v]      with the arguments of a ``forall b``: the value of variable v in one fixed
+                        counterexample to it, if there is one (Hilbert's epsilon). So each Skolem
+                        function belongs to one quantifier, and is fresh by construction.
+
+A SYSTEM has ``sorts`` (with the members of enumerations), ``functions`` (argument sorts, then the
+result sort), ``terms``, ``axioms``, ``invariants``, ``step_invariants``, an ``initial`` action and
+``actions``. All its formulas are closed and speak about one arbitrary state. An action has
+``cases``, whose parameters are constants. A case gives its ``guard`` and, for every property, the
+formula that says it holds ``after`` the step (its weakest precondition). ``defined`` says that
+evaluating an action or invariant raises no error. ``stuttering`` has step invariants for a step
+that changes nothing, where the verdict relies on that.
+
+The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
+
+    initiation   I holds after each initial case   its guard; other invariants after it (*)
+    consecution  I holds after each case           its guard; invariants before; others after (*)
+    step         S holds of each case              its guard; invariants before and after
+    definedness, stuttering                        invariants, except for the initial action
+    implication  I holds                           other invariants (*)
+
+An implication for I replaces initiation and consecution of I: since the state is arbitrary, I holds
+wherever its premises do. The uses marked (*) must not form a cycle. Then, by induction on the
+number of steps and within a step on that order, all invariants hold in every reachable state.
+
+A REFUTATION proves one case of one obligation. It has further ``terms``, numbered on from those of
+the system, and ``steps``. Each step derives a clause (a disjunction); clauses are numbered from 0,
+and the last must be empty. A variable or parameter that is free here is an arbitrary constant.
+
+    ["assume", name]            a premise of the obligation, or the "negated goal"
+    ["instance", q, t, ...]     not q, or the body of the forall q with t, ... for its variables
+    ["witness", q]              q, or not its body with the witnesses for its variables
+    ["meaning", t, i]           clause i of those that define the operator and the sort of t
+    ["equality", l, ...]        l or ..., if congruence closure refutes the negations
+    ["linear", [c, l], ...]     l or ..., if the negations, weighted by c, sum to 0 < 0 (Farkas)
+    ["resolve", [l, ...], [n, ...]]  l or ..., if unit propagation through the earlier clauses
+                                n, ... refutes the negations (as in LRAT)
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import sys
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from graphlib import CycleError, TopologicalSorter
+from pathlib import Path
+from typing import Any
+
+FORMAT = "ballotproof certificates 1"
+BOOL, INT = "Bool", "Int"
+TRUE = 1  # the first term of every table is the empty conjunction
+CONSTANT = 0  # the key of the constant in a linear combination; no term has this number
+ARITHMETIC = {"<=": BOOL, "+": INT, "*": INT, "div": INT, "mod": INT}
+
+Clause = Sequence[int]
+Linear = dict[int, int]  # the coefficient of each term
+Obligation = tuple[str, str, str]  # kind, action, property
+Premises = dict[str, int]  # formulas by name that cannot all be true
+
+
+class Rejected(Exception):
+    """The files do not prove what they claim."""
+
+
+def require(condition: object, complaint: str) -> None:
+    if not condition:
+        raise Rejected(complaint)
+
+
+def integer(value: object) -> int:
+    if type(value) is not int:
+        raise Rejected(f"{value!r} is not an integer")
+    return value
+
+
+# ------------------------------------------------------------------------------------------ terms
+class Terms:
+    """Well-sorted terms. Equal terms have the same number (hash-consing)."""
+
+    def __init__(self, sorts: dict[str, list[str]], functions: dict[str, list[str]]) -> None:
+        require(BOOL not in sorts and INT not in sorts, "a built-in sort is declared")
+        for sort, members in sorts.items():
+            require(all(functions[m] == [sort] for m in members), f"a member is not of {sort}")
+        self.members, self.functions = {s: list(ms) for s, ms in sorts.items()}, functions
+        self.rows: dict[int, tuple[str, Any, tuple[int, ...]]] = {}
+        self.sort: dict[int, str] = {}  # has -n only if n is a formula
+        self.free: dict[int, frozenset[int]] = {}  # variables and parameters
+        self.numbers: dict[tuple[str, Any, tuple[int, ...]], int] = {}
+        self.make("and", None)
+
+    def make(self, operator: str, label: Any, *arguments: int) -> int:
+        """The number of a term. Every term is made here, so every term is sort-checked."""
+        row = (operator, label, arguments)
+        term = self.numbers.get(row)
+        if term is None:
+            sort = self.sort_of(operator, label, [self.sort[a] for a in arguments])
+            term = self.numbers[row] = len(self.rows) + 1
+            own = [term] if operator in ("variable", "parameter") else []
+            free = frozenset(own).union(*[self.free[a] for a in arguments])
+            self.rows[term], self.sort[term], self.free[term] = row, sort, free
+            if sort == BOOL:
+                self.sort[-term], self.free[-term] = sort, free
+        return term
+
+    def sort_of(self, operator: str, label: Any, given: list[str]) -> str:
+        """The sort of a term whose arguments have the given sorts."""
+        if operator == "apply":
+            *wanted, result = self.functions[label]
+        elif operator in ("forall", "witness"):
+            body = label if operator == "forall" else label[0]
+            require(self.sort[body] == BOOL, "the body of a quantifier is not a formula")
+            for i, sort in self.leaves(body, "parameter").values():
+                require(0 <= i < len(given) and given[i] == sort, "ill-sorted quantifier")
+            if operator == "forall":
+                return BOOL
+            require(label[1] in self.leaves(body, "variable"), "a witness for no variable")
+            return self.sort[label[1]]
+        elif operator in ("variable", "parameter"):
+            wanted, result = [], label[1]
+        elif operator == "number":
+            wanted, result = [], INT
+        elif operator == "and":
+            wanted, result = [BOOL] * len(given), BOOL
+        elif operator == "=":
+            wanted, result = [given[0], given[0]], BOOL
+        elif operator == "ite":
+            wanted, result = [BOOL, given[1], given[1]], given[1]
+        else:
+            wanted, result = [INT, INT], ARITHMETIC[operator]
+        require(given == wanted, f"ill-sorted arguments of {operator}")
+        return str(result)
+
+    def read(self, rows: Iterable[list[Any]], known: dict[int, int], first: int) -> None:
+        """Make the terms of a file. ``known`` maps the file's numbers to those of this table."""
+        for number, (operator, written, *arguments) in enumerate(rows, first):
+            label: Any = None
+            if operator == "apply":
+                label = written
+            elif operator == "forall":
+                label = known[written]
+            elif operator == "witness":
+                label = (known[written[0]], known[written[1]])
+            elif operator in ("variable", "parameter"):
+                label = (integer(written[0]), str(written[1]))
+            elif operator == "number":
+                label = integer(written)
+            term = known[number] = self.make(operator, label, *[known[a] for a in arguments])
+            if self.sort[term] == BOOL:
+                known[-number] = -term
+
+    def leaves(self, body: int, operator: str) -> dict[int, tuple[int, str]]:
+        """The variables or the parameters of a body, with their labels."""
+        return {x: self.rows[x][1] for x in self.free[body] if self.rows[x][0] == operator}
+
+    def variables(self, body: int) -> list[int]:
+        """The variables of a body, in the order of their labels."""
+        found = self.leaves(body, "variable")
+        return sorted(found, key=found.__getitem__)
+
+    def substitute(self, term: int, values: dict[int, int]) -> int:
+        """Replace all free leaves at once. ``values`` also remembers the results for subterms."""
+        if not self.free[term]:
+            return term
+        if term < 0:
+            return -self.substitute(-term, values)
+        if term not in values:
+            operator, label, arguments = self.rows[term]
+            replaced = [self.substitute(a, values) for a in arguments]
+            values[term] = self.make(operator, label, *replaced)
+        return values[term]
+
+    # -------------------------------------------------------------------------------- the rules
+    def body(self, quantifier: int, chosen: Sequence[int] | None) -> int:
+        """The body of a forall for the chosen values of its variables, or for its witnesses."""
+        operator, body, arguments = self.rows[quantifier]
+        require(operator == "forall", "only a quantifier can be instantiated")
+        variables = self.variables(body)
+        if chosen is None:
+            chosen = [self.make("witness", (body, v), *arguments) for v in variables]
+        sorts = [self.sort[v] for v in variables]
+        require([self.sort[t] for t in chosen] == sorts, "ill-sorted instantiation")
+        values = {v: chosen[i] for i, v in enumerate(variables)}
+        values.update({p: arguments[i] for p, (i, _) in self.leaves(body, "parameter").items()})
+        return self.substitute(body, values)
+
+    def meaning(self, t: int) -> list[Clause]:
+        """Valid clauses that define a term's operator (as in Tseitin's encoding) and its sort."""
+        operator, _, arguments = self.rows[t]
+        clauses: list[Clause] = []
+        if operator == "and":
+            clauses = [[t, *[-a for a in arguments]], *[[-t, a] for a in arguments]]
+        elif operator == "=":
+            a, b = arguments
+            if self.sort[a] == BOOL:
+                clauses = [[-t, -a, b], [-t, a, -b], [t, a, b], [t, -a, -b]]
+            elif self.sort[a] == INT:
+                clauses = [[t, -self.make("<=", None, a, b), -self.make("<=", None, b, a)]]
+        elif operator == "ite":
+            test, a, b = arguments
+            if self.sort[t] == BOOL:
+                clauses = [[-test, -t, a], [-test, t, -a], [test, -t, b], [test, t, -b]]
+            else:
+                clauses = [[-test, self.make("=", None, t, a)], [test, self.make("=", None, t, b)]]
+        elif operator in ("div", "mod"):
+            a, k = arguments
+            if self.rows[k][0] == "number" and self.rows[k][1] > 0:
+                whole = self.make("*", None, k, self.make("div", None, a, k))
+                rest = self.make("mod", None, a, k)
+                clauses = [
+                    [self.make("=", None, a, self.make("+", None, whole, rest))],
+                    [self.make("<=", None, self.make("number", 0), rest)],
+                    [-self.make("<=", None, k, rest)],
+                ]
+        members = self.members.get(self.sort[t])
+        if members:
+            clauses.append([self.make("=", None, t, self.make("apply", m)) for m in members])
+        return clauses
+
+    def is_value(self, term: int) -> bool:
+        """Whether a term is a number or a member of an enumeration: no two of these are equal."""
+        operator, label, _ = self.rows[term]
+        members = self.members.get(self.sort[term], ())
+        return operator == "number" or (operator == "apply" and label in members)
+
+    def congruence_refutes(self, facts: Sequence[int]) -> bool:
+        """Whether the facts contradict each other by the laws of equality alone."""
+        parent: dict[int, int] = {}
+
+        def find(x: int) -> int:
+            while x in parent:
+                x = parent[x]
+            return x
+
+        def merge(x: int, y: int) -> bool:
+            x, y = find(x), find(y)
+            if x != y:
+                parent[x] = y
+            return x != y
+
+        different = []
+        for fact in facts:
+            merge(fact, TRUE)
+            merge(-fact, -TRUE)
+            operator, _, sides = self.rows[abs(fact)]
+            if operator == "=" and fact > 0:
+                merge(*sides)
+            elif operator == "=":
+                different.append(sides)
+        subterms = self.subterms(facts)
+        changed = True
+        while changed:
+            changed = False
+            seen: dict[tuple[Any, ...], int] = {}
+            for term in subterms:
+                operator, label, arguments = self.rows[term]
+                if arguments:
+                    twin = seen.setdefault((operator, label, *map(find, arguments)), term)
+                    changed |= twin != term and merge(term, twin)
+        values = [TRUE, -TRUE, *filter(self.is_value, subterms)]
+        collapsed = len(set(map(find, values))) < len(values)
+        return collapsed or any(find(a) == find(b) for a, b in different)
+
+    def subterms(self, roots: Iterable[int]) -> list[int]:
+        """The roots and their subterms, innermost first, without looking into and or ite."""
+        found: set[int] = set()
+        work = list(roots)
+        while work:
+            term = abs(work.pop())
+            if term not in found:
+                found.add(term)
+                if self.rows[term][0] not in ("and", "ite"):
+                    work += self.rows[term][2]
+        return sorted(found)
+
+    def add_to(self, total: Linear, factor: int, term: int) -> None:
+        """Add a multiple of an integer term to a sum. What is not linear counts as an unknown."""
+        operator, label, arguments = self.rows[term]
+        if operator == "number":
+            total[CONSTANT] = total.get(CONSTANT, 0) + factor * label
+        elif operator == "+":
+            self.add_to(total, factor, arguments[0])
+            self.add_to(total, factor, arguments[1])
+        elif operator == "*" and self.rows[arguments[0]][0] == "number":
+            self.add_to(total, factor * self.rows[arguments[0]][1], arguments[1])
+        elif operator == "*" and self.rows[arguments[1]][0] == "number":
+            self.add_to(total, factor * self.rows[arguments[1]][1], arguments[0])
+        else:
+            total[term] = total.get(term, 0) + factor
+
+    def weighted_sum(self, facts: Iterable[tuple[int, int]]) -> Linear:
+        """A sum that is at most 0 if the facts hold. Each fact comes after its weight."""
+        total = {CONSTANT: 0}
+        for weight, fact in facts:
+            operator, _, (a, b) = self.rows[abs(fact)]
+            equation = operator == "=" and fact > 0 and self.sort[a] == INT
+            require(equation or (operator == "<=" and weight >= 0), "not a linear constraint")
+            if fact < 0:  # on integers, not a <= b means b - a + 1 <= 0
+                a, b = b, a
+                total[CONSTANT] += weight
+            self.add_to(total, weight, a)
+            self.add_to(total, -weight, b)
+        return total
+
+
+# ------------------------------------------------------------------------------------ refutations
+def propagation_refutes(clause: Clause, hints: Iterable[Clause]) -> bool:
+    """Whether the hints, one after another, contradict the negation of the clause."""
+    false = set(clause)
+    for hint in hints:
+        left = set(hint) - false
+        if len(left) != 1:
+            return not left
+        false.add(-left.pop())
+    return False
+
+
+def check_refutation(system: System, premises: Premises, refutation: dict[str, Any]) -> set[str]:
+    """Verify that the premises are contradictory. Returns the names of those that were used."""
+    terms, known = system.terms, dict(system.known)
+    terms.read(refutation["terms"], known, system.size + 1)
+    used: set[str] = set()
+    clauses: dict[int, Clause] = {}
+    clause: Clause = [TRUE]
+    for number, (rule, *given) in enumerate(refutation["steps"]):
+        valid = True
+        if rule == "meaning":
+            clause = terms.meaning(known[given[0]])[given[1]]
+        elif rule == "resolve":
+            clause = [known[x] for x in given[0]]
+            valid = propagation_refutes(clause, [clauses[n] for n in given[1]])
+        elif rule == "assume":
+            require(given[0] in premises, f"`{given[0]}` may not be assumed here")
+            used.add(given[0])
+            clause = [premises[given[0]]]
+        elif rule == "instance":
+            quantifier, *chosen = [known[x] for x in given]
+            clause = [-quantifier, terms.body(quantifier, chosen)]
+        elif rule == "witness":
+            (quantifier,) = [known[x] for x in given]
+            clause = [quantifier, -terms.body(quantifier, None)]
+        elif rule == "equality":
+            clause = [known[x] for x in given]
+            valid = terms.congruence_refutes([-x for x in clause])
+        elif rule == "linear":
+            clause = [known[x] for _, x in given]
+            total = terms.weighted_sum((integer(weight), -known[x]) for weight, x in given)
+            valid = total.pop(CONSTANT) > 0 and not any(total.values())
+        else:
+            valid = False
+        if not valid or not all(terms.sort[x] == BOOL for x in clause):
+            raise Rejected(f"step {number} ({rule}) does not follow")
+        clauses[number] = clause
+    require(not clause, "the last step is not a contradiction")
+    return used
+
+
+# ------------------------------------------------------------------------------ proof obligations
+class System:
+    """A transition system, and the proof obligations that make its invariants inductive."""
+
+    def __init__(self, data: dict[str, Any]) -> None:
+        self.data, self.size = data, len(data["terms"])
+        self.terms = Terms(data["sorts"], data["functions"])
+        self.known: dict[int, int] = {}
+        require(all(row[0] != "witness" for row in data["terms"]), "a witness in the system")
+        self.terms.read(data["terms"], self.known, 1)
+        self.invariants = {name: x["holds"] for name, x in data["invariants"].items()}
+        properties = [*self.invariants, *data["step_invariants"]]
+        require(len(set(properties)) == len(properties), "two properties have the same name")
+        require(data["goals"] and set(data["goals"]) <= set(properties), "a goal is not stated")
+
+    def formula(self, number: int) -> int:
+        term = self.known[number]
+        require(self.terms.sort[term] == BOOL and not self.terms.free[term], "not a closed formula")
+        return term
+
+    def named(self, prefix: str, formulas: dict[str, int]) -> Premises:
+        return {f"{prefix} {name}": self.formula(f) for name, f in formulas.items()}
+
+    def obligations(self) -> Iterator[tuple[Obligation, list[Premises]]]:
+        """Every obligation, with the premises of each of its cases; implications are optional."""
+        data = self.data
+        axioms = self.named("axiom", data["axioms"])
+        before = {**axioms, **self.named("invariant", self.invariants)}
+
+        def denied(premises: Premises, goal: int) -> Premises:
+            return {**premises, "negated goal": -self.formula(goal)}
+
+        def cases(action: dict[str, Any], start: Premises) -> list[tuple[Premises, dict[str, int]]]:
+            made = []
+            for case in action["cases"]:
+                after = self.named("after", {x: case["after"][x] for x in self.invariants})
+                premises = {**start, **after, "guard": self.formula(case["guard"])}
+                made.append((premises, case["after"]))
+            return made
+
+        initial = cases(data["initial"], axioms)
+        yield (
+            ("definedness of initial states", "", ""),
+            [denied(axioms, data["initial"]["defined"])],
+        )
+        for name, invariant in data["invariants"].items():
+            yield ("implication", "", name), [denied(before, invariant["holds"])]
+            yield ("initiation", "", name), [denied(p, after[name]) for p, after in initial]
+            yield ("definedness", "", name), [denied(before, invariant["defined"])]
+        for action, description in data["actions"].items():
+            steps = cases(description, before)
+            yield ("definedness", action, ""), [denied(before, description["defined"])]
+            for name in [*self.invariants, *data["step_invariants"]]:
+                kind = "consecution" if name in self.invariants else "step"
+                yield (kind, action, name), [denied(p, after[name]) for p, after in steps]
+        for name, goal in data["stuttering"].items():
+            yield ("stuttering", "", name), [denied(before, goal)]
+
+
+def title(obligation: Obligation) -> str:
+    kind, *names = obligation
+    return f"{kind} {'/'.join(filter(None, names))}".strip()
+
+
+def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
+    """Verify every obligation of a system. Returns a report, line by line."""
+    given = {tuple(entry["obligation"]): entry["refutations"] for entry in certificate}
+    require(len(given) == len(certificate), "an obligation has two certificates")
+    implied = {name for kind, _, name in given if kind == "implication"}
+    rests_on: dict[str, set[str]] = {name: set() for name in system.invariants}
+    verified: Counter[str] = Counter()
+    axioms: set[str] = set()
+    missing = []
+    for obligation, cases in system.obligations():
+        kind, _, name = obligation
+        inductive = kind in ("initiation", "consecution")
+        if kind == "implication" and name not in implied:
+            continue
+        if inductive and name in implied:
+            verified["covered by an implication"] += 1
+            continue
+        refutations = given.pop(obligation, None)
+        if refutations is None or len(refutations) != len(cases):
+            missing.append(title(obligation))
+            continue
+        for i, premises in enumerate(cases):
+            try:
+                used = check_refutation(system, premises, refutations[i])
+            except DAMAGE as error:
+                raise Rejected(f"{title(obligation)}: {explained(error)}") from None
+            for source, _, lemma in (x.partition(" ") for x in used):
+                if source == "axiom":
+                    axioms.add(lemma)
+                elif (inductive and source == "after") or (kind, source) == IMPLIED_BY:
+                    rests_on[name].add(lemma)
+        verified[kind.split()[0]] += 1
+    require(not missing, f"no certificate for {', '.join(missing)}")
+    require(not given, f"certificates for no obligation: {list(given)}")
+    try:
+        TopologicalSorter(rests_on).prepare()
+    except CycleError as error:
+        raise Rejected(f"circular use of lemmas: {' -> '.join(error.args[1])}") from None
+    kinds = ", ".join(f"{number} {kind}" for kind, number in sorted(verified.items()))
+    return [
+        f"hold in every reachable state or step: {', '.join(system.data['goals'])}",
+        f"{sum(verified.values())} proof obligations: {kinds}",
+        *(f"trusted axiom: {name}" for name in sorted(axioms)),
+    ]
+
+
+IMPLIED_BY = ("implication", "invariant")
+
+
+# ------------------------------------------------------------------------------------------ files
+DAMAGE = (Rejected, OSError, LookupError, TypeError, ValueError, AttributeError, RecursionError)
+TRUSTED = """Still trusted:
+  the translation of the Python specification to the formulas that --show prints, including that
+    ghost fields change nothing and that the modelled network covers the networks in the verdict
+  the axioms named above
+  this checker, and the Python interpreter that runs it"""
+
+
+def explained(error: Exception) -> str:
+    return str(error) if isinstance(error, Rejected) else f"damaged or missing data ({error!r})"
+
+
+def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    require(len(dict(pairs)) == len(pairs), "a JSON object has a key twice")
+    return dict(pairs)
+
+
+def load(file: Path, sha256: str) -> Any:
+    content = file.read_bytes()
+    require(hashlib.sha256(content).hexdigest() == sha256, f"{file.name} has been altered")
+    return json.loads(content, object_pairs_hook=unique_keys)
+
+
+def listed_proofs(directory: Path) -> list[dict[str, str]]:
+    """The entries of the manifest, which must account for exactly the files that are there."""
+    manifest = json.loads((directory / "manifest.json").read_bytes(), object_pairs_hook=unique_keys)
+    require(manifest["format"] == FORMAT, f"the manifest is not in the format `{FORMAT}`")
+    proofs: list[dict[str, str]] = manifest["proofs"]
+    require(proofs and all(p["proof"] for p in proofs), "the manifest lists no proof")
+    for suffix in (".system.json", ".certificate.json"):
+        listed = sorted(p["files"] + suffix for p in proofs if "failure" not in p)
+        there = sorted(file.name for file in directory.glob("*" + suffix))
+        require(listed == there, f"the manifest lists {listed}, but the directory has {there}")
+    return proofs
+
+
+def load_system(directory: Path, entry: dict[str, str]) -> System:
+    require("failure" not in entry, str(entry.get("failure")))
+    system = System(load(directory / f"{entry['files']}.system.json", entry["system"]))
+    require(system.data["proof"] == entry["proof"], "the system belongs to another proof")
+    return system
+
+
+def check_entry(directory: Path, entry: dict[str, str]) -> list[str]:
+    certificate_file = directory / f"{entry.get('files')}.certificate.json"
+    system = load_system(directory, entry)
+    report = check_proof(system, load(certificate_file, entry["certificate"]))
+    return [*report, f"SHA-256 of the system: {entry['system']}"]
+
+
+def show(terms: Terms, term: int, arguments: Sequence[str] = (), depth: int = 0) -> str:
+    """A term in prefix notation, for reading only. ``depth`` keeps nested variables apart."""
+    operator, label, parts = terms.rows[abs(term)]
+    shown = [show(terms, part, arguments, depth) for part in parts]
+    if operator == "forall":
+        variables = [terms.rows[v][1] for v in terms.variables(label)]
+        binders = " ".join(f"(x{depth + 1}.{i} {sort})" for i, sort in variables)
+        text = f"(forall ({binders}) {show(terms, label, shown, depth + 1)})"
+    elif operator in ("variable", "parameter"):
+        text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[label[0]]
+    else:
+        head = "true" if abs(term) == TRUE else operator if label is None else str(label)
+        text = f"({head} {' '.join(shown)})" if shown else head
+    return text if term > 0 else f"(not {text})"
+
+
+def statement(system: System, part: Any, path: str) -> Iterator[str]:
+    """Every formula of a part of the system, after its path in the file."""
+    if isinstance(part, int):
+        yield f"{path}: {show(system.terms, system.formula(part))}"
+    elif not isinstance(part, str):
+        for key, inner in part.items() if isinstance(part, dict) else enumerate(part):
+            yield from statement(system, inner, f"{path}/{key}") if key != "terms" else ()
+
+
+def main(arguments: Sequence[str]) -> int:
+    places = [x for x in arguments if x != "--show"]
+    if len(places) > 1 or any(x.startswith("-") for x in places):
+        print("usage: python -I -S check.py [DIRECTORY] [--show]")
+        return 2
+    directory = Path(places[0]) if places else Path(__file__).parent
+    try:
+        proofs = listed_proofs(directory)
+    except DAMAGE as error:
+        print(f"NOT VERIFIED: {explained(error)}")
+        return 1
+    failures = 0
+    for entry in proofs:
+        try:
+            if "--show" in arguments:
+                system = load_system(directory, entry)
+                verdict, lines = "states (unchecked)", list(statement(system, system.data, ""))
+            else:
+                verdict, lines = "verified", check_entry(directory, entry)
+        except DAMAGE as error:
+            failures += 1
+            verdict, lines = "NOT VERIFIED", [explained(error)]
+        text = "\n  ".join([f"{entry['proof']}: {verdict}", *lines])
+        print(text.encode("ascii", "backslashreplace").decode())
+    if failures:
+        print(f"NOT VERIFIED: {failures} of {len(proofs)} proofs")
+    elif "--show" not in arguments:
+        print(TRUSTED)
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,104 @@
+"""The directory that ``prove --certify`` writes: a manifest, the checker, and two files per proof.
+
+The manifest lists every proof as a failure from the start, and an entry changes only when its files
+are complete. So the checker never accepts the directory of a run that failed or was interrupted.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+from ....spec.lang.errors import InternalError, UsageError
+from . import checker
+from .produce import Certificate
+
+__all__ = ["CertificateDirectory"]
+
+MANIFEST, CHECKER = "manifest.json", "check.py"
+
+
+class CertificateDirectory:
+    """Replaces the certificates in a directory. ``stems`` has a file name for each proof.
+
+    **Errors** UsageError when a file cannot be written, or is there and is not a certificate's.
+    """
+
+    def __init__(self, path: Path, stems: Mapping[str, str]) -> None:
+        self.path, self._stems = path, stems
+        self._entries = {
+            name: {"proof": name, "failure": "the run did not finish"} for name in stems
+        }
+        with self._writing():
+            path.mkdir(parents=True, exist_ok=True)
+            earlier = self._earlier_files()
+            self._write_manifest()
+            for file in earlier:
+                file.unlink()
+            (path / CHECKER).write_bytes(Path(checker.__file__).read_bytes())
+
+    def refuse(self, name: str, reason: str) -> None:
+        """Record why a proof has no certificate."""
+        self._entries[name] = {"proof": name, "failure": reason}
+        with self._writing():
+            self._write_manifest()
+
+    def add(self, name: str, certificate: Certificate) -> None:
+        """Write the files of a proof and, if no obligation is missing, run the checker on them.
+
+        **Errors** InternalError when the checker rejects them.
+        """
+        stem = self._stems[name]
+        entry = self._entries[name] = {"proof": name, "files": stem}
+        system = [f"{_compact(k)}:{_compact(v)}" for k, v in certificate.system.items()]
+        texts = {
+            "system": "{\n" + ",\n".join(system) + "\n}\n",
+            "certificate": "[\n" + ",\n".join(map(_compact, certificate.entries)) + "\n]\n",
+        }
+        with self._writing():
+            for kind, text in texts.items():
+                (self.path / f"{stem}.{kind}.json").write_bytes(text.encode())
+                entry[kind] = hashlib.sha256(text.encode()).hexdigest()
+            self._write_manifest()
+        if not certificate.missing:
+            try:
+                checker.check_entry(self.path, entry)
+            except checker.DAMAGE as error:
+                why = checker.explained(error)
+                raise InternalError(
+                    f"the checker rejects the certificate of {name}: {why}"
+                ) from None
+
+    def _earlier_files(self) -> Sequence[Path]:
+        """The files of an earlier run, which are recognised by its manifest or its checker."""
+        patterns = (CHECKER, "*.system.json", "*.certificate.json", MANIFEST)
+        found = [file for pattern in patterns for file in self.path.glob(pattern)]
+        for file in (self.path / MANIFEST, self.path / CHECKER):
+            with suppress(FileNotFoundError):
+                if b'"ballotproof certificates ' in file.read_bytes():
+                    return [x for x in found if x.name != MANIFEST]
+        if found:
+            raise UsageError(
+                f"{found[0]} is not part of a certificate, and --certify would replace it; "
+                "name a new or empty directory"
+            )
+        return []
+
+    def _write_manifest(self) -> None:
+        manifest = {"format": checker.FORMAT, "proofs": list(self._entries.values())}
+        (self.path / MANIFEST).write_bytes(json.dumps(manifest, indent=1).encode() + b"\n")
+
+    @contextmanager
+    def _writing(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            raise UsageError(f"nothing can be written to {self.path}: {error.strerror}") from error
+
+
+def _compact(value: Any) -> str:
+    return json.dumps(value, separators=(",", ":"))
