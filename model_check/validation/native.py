@@ -24,6 +24,10 @@ def compare_native(
 ) -> None:
     """Let the native code of the run expand these states again, all at once as in the search.
     After a ``complete`` search it must find nothing to stop at. **Errors** Disagreement."""
+    stored = dict.fromkeys(map(probe.representative, states))
+    if None in stored:
+        raise validator.reference.disagreement("native code cannot store a state", None, None)
+    states = list(stored)
     if _difference(validator, probe, states, symmetry, complete) is None:
         return
     reference = validator.reference
@@ -60,7 +64,7 @@ def _difference(
     def among(state: State, others: Sequence[State]) -> bool:
         return symmetry is not None and any(symmetry.alike(state, other) for other in others)
 
-    stored = dict.fromkeys(map(probe.representative, states), True) | expansion.targets
+    stored = dict.fromkeys(states, True) | expansion.targets
     chosen = {target: probe.representative(target) for target in inside}
     for action, _, target in steps:
         if chosen[target] not in stored and not among(target, list(stored)):

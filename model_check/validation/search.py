@@ -38,7 +38,7 @@ def validate_search(
 ) -> int:
     """Compare a search with plain Python; return the number of states compared.
 
-    Always compared are the set of initial states, the first and the deepest state, the states that
+    Always compared are the set of initial states, an initial and the deepest state, the states that
     satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
     which some actions first reach a branch. Random states follow while the budget lasts.
 
@@ -57,7 +57,8 @@ def validate_search(
             raise reference.disagreement(what, reference.span(name), validator.fields(state))
 
     validator.compare_initial()
-    whole = dict.fromkeys([*found.expanded[:1], *found.expanded[-1:], *found.deepest])
+    first = filter(system.within, system.initial()) if found.complete else found.expanded
+    whole = dict.fromkeys([*islice(first, 1), *found.expanded[-1:], *found.deepest])
     for state in whole:
         compare(state)
     for state in found.reachable_states:

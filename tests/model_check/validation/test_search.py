@@ -1,0 +1,256 @@
+"""Faults planted in each explicit engine end the run with a disagreement, and not with "holds"."""
+
+import json
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check import check as checking
+from ballotproof.model_check.backends.interpret import Interpreter
+from ballotproof.model_check.backends.z3 import unroll
+from ballotproof.model_check.bound import bound
+from ballotproof.model_check.check import Order, Walks, check, simulate
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.native.program import kernel, long_run
+from ballotproof.model_check.validation.disagreement import Disagreement
+from ballotproof.model_check.validation.interpreter import InterpreterValidator
+from ballotproof.spec.commit.transaction_commit import MODELS as COMMIT
+from ballotproof.spec.lang import (
+    Const,
+    Map,
+    Model,
+    Protocol,
+    Sort,
+    action,
+    eventually,
+    fill,
+    invariant,
+    require,
+    weakly_fair,
+)
+
+from ...soundness.mutants import MUTANTS
+from ...soundness.rewriting import rewritten
+
+
+class Node(Sort): ...
+
+
+class Grid(Protocol):
+    """Many states, in just one of which ``rare`` is enabled, and in few of which a branch is."""
+
+    side = Const[int]()
+    x: int
+    y: int
+    marked: bool
+
+    def init(self) -> None:
+        self.x = 0
+        self.y = 0
+        self.marked = False
+
+    @action
+    def right(self) -> None:
+        require(self.x < self.side)
+        self.x += 1
+
+    @action
+    def up(self) -> None:
+        require(self.y < self.side)
+        if self.x == 23 and self.y == 5:
+            self.y += 2
+        else:
+            self.y += 1
+
+    @action
+    def rare(self) -> None:
+        require(self.x == 37 and self.y == 11 and not self.marked)
+        self.marked = True
+
+    @invariant
+    def inside(self) -> bool:
+        return self.x <= self.side
+
+
+def grid(side, **more):
+    return Model(name="grid", protocol=Grid, constants={"side": side}, **more)
+
+
+def compared(model, **options):
+    """The states whose steps were compared, as (x, y)."""
+    seen, compare = set(), InterpreterValidator.compare
+
+    def noting(self, state, *given, **named):
+        seen.add(state[:2])
+        compare(self, state, *given, **named)
+
+    with patch.object(InterpreterValidator, "compare", noting):
+        assert check(model, **options)
+    return seen
+
+
+@pytest.mark.parametrize("order", Order)
+def test_the_sample_has_both_ends_and_every_branch(order):
+    seen = compared(grid(70), engine=Engine.INTERPRET, order=order)
+    assert seen >= {(0, 0), (70, 70), (37, 11), (23, 5)}
+    assert len(seen) < 200
+
+
+@pytest.mark.parametrize(
+    "resources",
+    [Resources(), Resources(threads=2), Resources(fingerprint=1, fingerprint_bits=32)],
+    ids=["one thread", "two threads", "fingerprints"],
+)
+def test_the_sample_of_a_native_search_has_a_step_of_a_rare_action(resources):
+    seen = compared(grid(300), engine=Engine.NATIVE, resources=resources)
+    assert seen >= {(0, 0), (300, 300), (37, 11)}
+
+
+def test_a_small_model_is_compared_whole_and_python_is_not_compared_with_itself():
+    assert check(grid(5)).evidence.cross_checked == 36
+    assert check(grid(5), engine=Engine.PYTHON).evidence.cross_checked == 0
+
+
+def test_the_sample_is_the_same_in_each_run():
+    assert compared(grid(70)) == compared(grid(70))
+
+
+class Wide(Protocol):
+    """A million parameter choices, which plain Python only samples."""
+
+    on: Map[Node, bool]
+
+    def init(self) -> None:
+        self.on = fill(Node, False)
+
+    @action
+    def pick(self, a: Node, b: Node, c: Node, d: Node, e: Node, f: Node) -> None:
+        require(not any(self.on[n] for n in Node))
+        require(a == b and b == c and c == d and d == e and e == f)
+        self.on[a] = True
+
+    @invariant
+    def one(self) -> bool:
+        return sum(1 for n in Node if self.on[n]) <= 1
+
+
+def test_an_action_with_very_many_choices_is_sampled():
+    model = Model(name="wide", protocol=Wide, sizes={Node: 10})
+    assert check(model).evidence.cross_checked == 11
+    triples = Interpreter.triples
+
+    def stuttering(self, state):
+        return [(name, arguments, state) for name, arguments, _ in triples(self, state)]
+
+    with (
+        patch.object(Interpreter, "triples", stuttering),
+        patch.object(Interpreter, "successors", stuttering),
+        pytest.raises(Disagreement, match="after pick"),
+    ):
+        check(model, engine=Engine.INTERPRET)
+
+
+# -------------------------------------------------------------------------------- native code
+class Overflowing(Grid):
+    @invariant
+    def inside(self) -> bool:
+        return self.x + self.y < 2 * self.side
+
+
+def natively(model):
+    return check(model, engine=Engine.NATIVE, cache=False)
+
+
+def test_native_code_that_loses_an_action():
+    def lost():
+        return rewritten(kernel._Builder, "perform", "a == {i}", "a == {i} and a != 1")
+
+    with lost(), pytest.raises(Disagreement, match="up has 1 steps in plain Python, but 0"):
+        natively(grid(9))
+    with lost(), pytest.raises(Disagreement, match="up has 1 steps"):
+        simulate(grid(9), Walks(seed=1, number=5), engine=Engine.NATIVE, cache=False)
+
+
+def test_native_code_that_drops_successors():
+    dropping = rewritten(kernel, "EXPANSION", "if STILL else differs)", "if STILL else 0)")
+    with dropping, pytest.raises(Disagreement, match="right leads to is missing"):
+        natively(grid(9))
+
+
+def test_native_code_that_ignores_invariants():
+    model = replace(grid(60), protocol=Overflowing)
+    assert not natively(model)
+    blind = rewritten(kernel._Builder, "asking", "if c.written.constant == 1:", "if True:")
+    with blind, pytest.raises(Disagreement, match="inside is False in plain Python"):
+        natively(model)
+
+
+def test_native_symmetry_that_merges_different_states():
+    merging = "def canonical(p, i, tmp):\n    return sto(p, i, 0)"
+    with patch.object(kernel, "canonical", return_value=merging), pytest.raises(Disagreement):
+        natively(replace(COMMIT[0], symmetry=True, expect=None, properties=["agreement"]))
+
+
+class Stalling(Grid):
+    @eventually
+    def beyond(self) -> bool:
+        return self.x > self.side
+
+
+def test_native_liveness_with_wrong_truth_values():
+    model = replace(grid(9, fairness=[weakly_fair("right")]), protocol=Stalling)
+    with patch.object(checking, "WORTH_SIFTING", 0):
+        assert not natively(model)
+        always = rewritten(long_run, "_truth", "either(p.value, 3, 1)", "either(p.value, 3, 3)")
+        with always, pytest.raises(Disagreement, match="beyond has another value"):
+            natively(model)
+
+
+# ------------------------------------------------------------------------------ bounded checks
+@pytest.mark.parametrize(
+    ("function", "old", "new", "message"),
+    [
+        ("step", "in self.spec.actions", "in self.spec.actions[1:]", "right has other steps"),
+        ("_layer", "Layer(choices, state,", "Layer(choices, before or state,", "another state"),
+        ("broken", "self.circuit.no(self.evaluator.truth(p.value, self.state))", "FALSE", "inside"),
+    ],
+)
+def test_a_wrong_circuit(function, old, new, message):
+    model = replace(grid(2), protocol=Overflowing)
+    assert not bound(model, 4)
+    assert bound(model, 3).evidence.cross_checked == 6 + 2
+    with (
+        rewritten(unroll.Unrolling, function, old, new),
+        pytest.raises(Disagreement, match=message),
+    ):
+        bound(model, 4)
+
+
+# ------------------------------------------------------------------------------- the commands
+@pytest.mark.parametrize("command", ["check", "bound", "simulate", "sweep", "prove"])
+def test_a_disagreement_is_exit_code_70_with_the_state_and_the_line(command, tmp_path):
+    case, reverted = MUTANTS["or_of_sets"]
+    file = tmp_path / f"{command}_sets.py"
+    file.write_text(case.read_text(encoding="utf-8"), encoding="utf-8")
+    with reverted():
+        result = CliRunner().invoke(main, [command, str(file)])
+    assert result.exit_code == 70, result.output
+    assert f"{file.name}:28:9: translation validation failed: same_members" in result.output
+    assert "in the state\n    old = {n1" in result.output
+
+
+def test_the_verdict_and_its_json_count_the_states():
+    target = "commit.transaction_commit/3-resource-managers"
+    assert "34 states cross-checked against plain Python" in (
+        CliRunner().invoke(main, ["check", target]).output
+    )
+    (answer,) = json.loads(CliRunner().invoke(main, ["check", target, "--json"]).stdout)["models"]
+    assert answer["cross_checked"] == 34
+    (proof,) = json.loads(CliRunner().invoke(main, ["prove", "consensus", "--json"]).stdout)[
+        "proofs"
+    ]
+    assert proof["cross_checked"] > 10

@@ -1,0 +1,309 @@
+"""With a soundness fix reverted, translation validation alone must stop the green result.
+
+The mutants of the front end are in :mod:`.mutants`. Those of the first-order encoding are here:
+first the faults that earlier releases had, then planted ones.
+"""
+
+import itertools
+from contextlib import contextmanager
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check import prove as proving
+from ballotproof.model_check.backends.fol import counting, evaluate, execute, terms, values
+from ballotproof.model_check.backends.fol.signature import Signature
+from ballotproof.model_check.check import check
+from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.examination import Examination
+from ballotproof.model_check.induction import question
+from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.validation.disagreement import Disagreement
+from ballotproof.spec.lang import (
+    Map,
+    Model,
+    Proof,
+    Protocol,
+    Set,
+    Sort,
+    TotalOrder,
+    action,
+    fill,
+    invariant,
+    record,
+    require,
+)
+from ballotproof.spec.lang.errors import BallotproofError
+
+from ..model_check.induction import test_once_proved as earlier
+from .mutants import MUTANTS, load
+from .rewriting import rewritten
+
+NEVER_GREEN = {"called_node", "early_return"}
+"""These faults ended in an internal error even without validation."""
+
+
+NOT_STOPPED = {"other_text"}
+"""With this fix reverted, the reference itself runs a text that is not the function's."""
+
+
+def is_green(run):
+    try:
+        return bool(run())
+    except BallotproofError:
+        return False
+
+
+def searched(name):
+    (model,) = load(MUTANTS[name].case).MODELS
+    if name == "guard_in_loop":  # its fault is that the loop is taken for symmetric
+        model = replace(model, symmetry=True)
+    return check(model, engine=Engine.INTERPRET)
+
+
+@pytest.mark.parametrize("name", MUTANTS)
+def test_a_search_is_stopped(name):
+    with MUTANTS[name].reverted():
+        with patch.object(Examination, "cross_check"):
+            assert is_green(lambda: searched(name)) is (name not in NEVER_GREEN)
+        if name not in NEVER_GREEN | NOT_STOPPED:
+            with pytest.raises(Disagreement):
+                searched(name)
+
+
+def closes(proof):
+    """Whether every proof obligation is discharged."""
+    proved = proving.prove(proof, Settings(resources=50_000), cache=False)
+    return bool(proved.results) and not proved.open
+
+
+def unvalidated():
+    return patch.object(proving, "_validated", return_value=proving.NOT_VALIDATED)
+
+
+def test_proofs_are_stopped():
+    """Some mutants have no first-order form, or no inductive invariant; the others are counted."""
+    stopped = []
+    for name in sorted(MUTANTS.keys() - NOT_STOPPED):
+        case, reverted = MUTANTS[name]
+        with reverted():
+            (model,) = load(case).MODELS
+            proof = Proof(
+                name="p",
+                protocol=model.protocol,
+                of=model.protocol,
+                instances=[model],
+                restarts=model.restarts > 0,
+            )
+            with unvalidated():
+                if not is_green(lambda: closes(proof)):  # noqa: B023  # called at once
+                    continue
+            with pytest.raises(Disagreement):
+                closes(proof)
+            stopped.append(name)
+    assert len(stopped) >= 25, stopped
+
+
+# ------------------------------------------------------------------------------- the encoding
+class Node(Sort): ...
+
+
+class Round(TotalOrder): ...
+
+
+@record
+class Ask:
+    node: Node
+
+
+@record
+class Tell:
+    node: Node
+
+
+class OnlyAsks(Protocol):
+    sent: Set[Ask | Tell]
+
+    def init(self) -> None:
+        self.sent = Set()
+
+    @action
+    def tell(self, n: Node) -> None:
+        self.sent.add(Tell(n))
+
+    @invariant
+    def all_are_asks(self) -> bool:
+        return all(m in self.sent.of(Ask) for m in self.sent)
+
+
+class Silent(Protocol):
+    log: tuple[int, ...]
+
+    def init(self) -> None:
+        self.log = ()
+
+    @action
+    def look(self) -> None:
+        for _ in Node:
+            first = self.log[0]  # noqa: F841  # evaluating it is the point
+
+    @invariant
+    def short(self) -> bool:
+        return len(self.log) < 1
+
+
+class Rows(earlier.Rows):
+    @invariant
+    def no_one(self) -> bool:
+        return all(len(row) == 1 and row[0] == 0 for row in self.rows)
+
+
+class Crowd(Protocol):
+    """Needs more nodes than its instance has to go wrong."""
+
+    inside: Set[Node]
+
+    def init(self) -> None:
+        self.inside = Set()
+
+    @action
+    def enter(self, n: Node) -> None:
+        require(len(self.inside) <= 2)
+        self.inside.add(n)
+
+    @invariant
+    def room(self) -> bool:
+        return len(self.inside) < 3
+
+
+class Rounds(Protocol):
+    at: Map[Node, Round]
+    again: bool
+
+    def init(self) -> None:
+        self.at = fill(Node, Round.first())
+        self.again = False
+
+    @action
+    def advance(self, n: Node, r: Round) -> None:
+        require(self.at[n] <= r)
+        self.again = r == self.at[n] and r != Round.first()
+        self.at[n] = r
+
+    @invariant
+    def never_again(self) -> bool:
+        return not self.again
+
+
+class Dormant(Protocol):
+    """The wrong branch is never reached in a small instance: only arbitrary states show it."""
+
+    n: int
+    alarm: bool
+
+    def init(self) -> None:
+        self.n = 0
+        self.alarm = False
+
+    @action
+    def tick(self) -> None:
+        if self.n >= 40:
+            self.alarm = True
+        self.n += 1
+
+    @invariant
+    def quiet(self) -> bool:
+        return not self.alarm
+
+
+@contextmanager
+def capturing():
+    """Equality of sequences names its variable as the signature does."""
+    with rewritten(terms, "fresh", "?0{", "?{"), patch.object(terms, "_numbers", itertools.count()):
+        yield
+
+
+def sequences_equal_by_length():
+    def same_length(a, b):
+        return isinstance(b, values.SeqValue) and a.length is b.length
+
+    return patch.object(values.SeqValue, "__eq__", same_length)
+
+
+Evaluator = evaluate.Evaluator
+ENCODING = {
+    "of takes all classes": (
+        OnlyAsks,
+        lambda: rewritten(Evaluator, "_set", "_is_a(v, record), ", "t.TRUE, "),
+    ),
+    "sequence equality captures": (earlier.Logs, capturing),
+    "sequences equal by length": (Rows, sequences_equal_by_length),
+    "None has the stored value": (
+        earlier.Leases,
+        lambda: rewritten(Evaluator, "_unwrapped", "known.issuperset(t.parts(given.some))", "True"),
+    ),
+    "an appended item is everywhere": (
+        earlier.Beyond,
+        lambda: rewritten(
+            values,
+            "followed",
+            "right.at(t.add(i, left.length, -1))",
+            "right.at(t.number(0) if right.length is t.number(1) else t.add(i, left.length, -1))",
+        ),
+    ),
+    "an empty prefix is dropped": (
+        earlier.Before,
+        lambda: rewritten(
+            Evaluator,
+            "_sequence",
+            "isinstance(e.left, n.Seq) and not e.left.items",
+            "left.length is t.number(0)",
+        ),
+    ),
+    "a loop without effect is defined": (
+        Silent,
+        lambda: rewritten(execute._Executor, "block", "if self.ev.collecting and", "if False and"),
+    ),
+    "counting is off by one": (
+        Crowd,
+        lambda: rewritten(counting, "compared_count", "k + isinstance(e, n.Le)", "k"),
+    ),
+    "at most is strict": (
+        Rounds,
+        lambda: rewritten(Evaluator, "_comparison", "if isinstance(e, n.Lt) else", "if True else"),
+    ),
+    "a branch is dropped": (
+        Dormant,
+        lambda: rewritten(
+            execute._Executor, "branch", "choice(test, v, orelse.fields[f])", "orelse.fields[f]"
+        ),
+    ),
+    "framing ignores a write": (
+        Dormant,
+        lambda: rewritten(question, "unchanged", "walk.fields_written(cell.action.body)", "set()"),
+    ),
+    "the changed part of a goal is dropped": (
+        Dormant,
+        lambda: rewritten(question.Lowering, "_changed", "t.renamed(f) not in before", "False"),
+    ),
+    "the order axioms contradict each other": (
+        Rounds,
+        lambda: rewritten(
+            Signature, "_order", "every((x,), holds(x, x))", "every((x,), t.negate(holds(x, x)))"
+        ),
+    ),
+}
+
+
+@pytest.mark.parametrize("name", ENCODING)
+def test_a_fault_in_the_encoding_is_stopped(name):
+    protocol, fault = ENCODING[name]
+    small = Model(name="small", protocol=protocol, sizes={Node: 1, Round: 1})
+    instances = [small] if protocol in (Crowd, Rounds) else []
+    proof = Proof(name="p", protocol=protocol, of=protocol, instances=instances)
+    assert not closes(proof)
+    with fault(), unvalidated():
+        assert closes(proof)
+    with fault(), pytest.raises(Disagreement):
+        closes(proof)
