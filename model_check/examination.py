@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.errors import InternalError, SpecError
@@ -44,6 +44,7 @@ from .explore.system import Form, LongRun, NoEffect, State, System
 from .frontend.unused import unused
 
 if TYPE_CHECKING:
+    from ..spec.lang.execute import Snapshot
     from .coverage import Coverage
     from .explore.fairness import Account
 
@@ -333,6 +334,7 @@ class Examination:
                 *unused(self.model),
                 *lines,
                 *self.cut_off(found),
+                *self.blind_spots(system, claims, found),
                 *(self.impossible(a) for a in dead if found.complete and a.name not in written),
             ),
             cut_off=any(self.cut_off(found)),
@@ -347,6 +349,20 @@ class Examination:
                 yield NoEffect(
                     said, span_of(method), "widen it, or the claims say nothing of steps"
                 )
+
+    def blind_spots(self, system: System, claims: Claims, found: Exploration) -> list[NoEffect]:
+        """Where "holds" covers less than it seems to; looked for along with unreached lines."""
+        if not self.covers or not found.complete or found.findings or not found.states:
+            return []
+        from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
+        from .blind_spots import blind_spots  # noqa: PLC0415  # likewise
+
+        if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
+            system = system_of(self.model, Engine.INTERPRET)
+            assert isinstance(system, Interpreter)
+            states = cast("Sequence[Snapshot]", found.expanded)
+            found = replace(found, expanded=[system.encode(state) for state in states])
+        return list(blind_spots(system, claims, found))
 
     def impossible(self, fault: DeadAction) -> NoEffect:
         """A fault that the model allows and that never happens."""

@@ -102,11 +102,19 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
     narrowing: tuple[str, ...] = ()
 
     @property
+    def dropped(self) -> list[str]:
+        """The properties that the base keeps and the variant does not state."""
+        kept = (name for name, fate in self.base.claims.items() if not fate.broken)
+        return [name for name in kept if name not in self.mine.claims]
+
+    @property
     def code(self) -> ExitCode:
         codes = [self.mine.claims[name].code for name in self.mine.loses(self.base)]
         refused = any(fate.code is ExitCode.ASSUMPTION for fate in self.mine.claims.values())
         if not self.mine.complete:
             codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
+        if self.dropped:
+            codes.append(ExitCode.INCONCLUSIVE)
         return worst(codes)
 
 
@@ -234,6 +242,9 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield paint("bad", f"{said}; `ballotproof check` shows how.")
         elif self.code is ExitCode.ASSUMPTION:
             yield "An instance was not checked, since an assumption is false of it."
+        elif self.code is ExitCode.INCONCLUSIVE:
+            names = ", ".join(dict.fromkeys(x for one in self.instances for x in one.dropped))
+            yield paint("open", f"Unknown: {self.mine} drops {names}, so that was not checked.")
         elif self.code:
             yield f"Unknown: not every state of {self.mine} was seen; --time looks further."
         elif reworded := dict.fromkeys(x for one in self.instances for x in one.reworded):

@@ -11,10 +11,11 @@ import click
 from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model
+from ...spec.lang.protocol import methods_of
 from ..answers.bounds import bounds_of
 from ..answers.verdict import ExitCode
 from ..answers.words import count
-from ..frontend.discover import find
+from ..frontend.discover import SPEC, find
 from ..frontend.overrides import Overrides, apply
 from ..observed.logs.explain import Unexplained, check_unseen, explain
 from ..observed.logs.read import Head, read_logs
@@ -22,8 +23,11 @@ from ..observed.logs.read import Head, read_logs
 __all__ = ["model_of", "run_conform"]
 
 
-def run_conform(files: Sequence[str], spec: str | None, hidden: int) -> int:
-    """Print the verdict; the exit code.
+def run_conform(
+    files: Sequence[str], spec: str | None, hidden: int, invariants: bool | None = None
+) -> int:
+    """Print the verdict; the exit code. By default ``invariants`` are checked unless the protocol
+    is a shipped one, where they are checked already and cost much on a long log.
 
     **Errors** UsageError when a file is no log, or no log of this specification; SpecError.
     """
@@ -35,7 +39,10 @@ def run_conform(files: Sequence[str], spec: str | None, hidden: int) -> int:
     except UsageError as error:
         said = str(error).removeprefix("--size ").removeprefix("--const ")
         raise UsageError(f"{head.place}: {said}") from None
-    found = explain(model, lines, hidden, head.unseen)
+    if invariants is None:
+        module = model.protocol.__module__
+        invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
+    found = explain(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, held against {model.protocol.__name__}")
     click.echo(f"  {_instance(model, head)}")
@@ -43,7 +50,8 @@ def run_conform(files: Sequence[str], spec: str | None, hidden: int) -> int:
         click.echo(f"  {place}: the last line is cut off, and not read")
     click.echo()
     if isinstance(found, Unexplained):
-        click.echo(f"  {found.line.place}: this cannot be explained (line {found.number} in order)")
+        what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
+        click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
         click.echo(
             f"    {' or '.join(found.line.steps) or 'a state'} {_said(found.line.arguments)}"
         )
@@ -61,6 +69,10 @@ def run_conform(files: Sequence[str], spec: str | None, hidden: int) -> int:
         click.echo(f"  {found.taken[name]:>8}  {name}")
     if found.taken["restart"]:
         click.echo(f"  {found.taken['restart']:>8}  restart")
+    kinds = ("invariant", "step_invariant")
+    if names := [name for kind in kinds for name in methods_of(model.protocol, kind)]:
+        checked = f"kept along the way: {', '.join(names)}"
+        click.echo(f"  {checked if invariants else 'invariants not checked; --invariants does it'}")
     return int(ExitCode.HOLDS)
 
 

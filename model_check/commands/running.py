@@ -89,8 +89,13 @@ def linearize(
     metavar="N",
     help="So many steps in a row may have left no line.",
 )
+@click.option(
+    "--invariants/--no-invariants",
+    default=None,
+    help="Check the invariants after each line. On by default, except for shipped protocols.",
+)
 @DEBUG
-def conform(files: tuple[str, ...], spec: str | None, unseen: int) -> int:
+def conform(files: tuple[str, ...], spec: str | None, unseen: int, invariants: bool | None) -> int:
     """Could the run that FILES are logs of be a behaviour of the specification?
 
     Each line of a log is a JSON object: a step that was taken, something of the state after it, or
@@ -99,8 +104,8 @@ def conform(files: tuple[str, ...], spec: str | None, unseen: int) -> int:
     lines are ordered by their logical clock, "at". The answer names the instance that was judged.
 
     \b
-    Exit codes: 0 explained; 12 not; 64 a file is no log of this specification: it has a key,
-    a name or a value that there is not.
+    Exit codes: 0 explained; 12 not, or only by violating an invariant; 64 a file is no log of this
+    specification: it has a key, a name or a value that there is not.
 
     \b
     Examples:
@@ -109,4 +114,4 @@ def conform(files: tuple[str, ...], spec: str | None, unseen: int) -> int:
     """
     from .conform import run_conform  # noqa: PLC0415  # keeps --help quick
 
-    return run_conform(files, spec, unseen)
+    return run_conform(files, spec, unseen, invariants)

@@ -124,6 +124,8 @@ def closing(grid: Grid, swept: Swept, code: ExitCode) -> Iterator[str]:
         yield f"{grid.model.protocol.__name__} keeps {claims} in {instances}{within}."
         if any(e.outside for e in seen) and all(e.states == e.initial for e in seen):
             yield "warning: every step was cut off; only initial states were explored"
+        states = count(sum(e.cross_checked for e in seen), "state")
+        yield f"{states} cross-checked against plain Python."
         if len(swept.covered) > 1 and least:
             yield f"The table has the largest; they begin with {least}."
     else:
@@ -159,6 +161,7 @@ def document(grid: Grid, swept: Swept, missed: Sequence[Found], code: ExitCode) 
         "instances": [
             where(point)
             | {"verdict": word_of(v), "states": v.evidence.states, "seconds": v.evidence.seconds}
+            | {"cross_checked": v.evidence.cross_checked}
             for point, v in swept.verdicts.items()
         ],
         "skipped": [where(point) | {"reason": why} for point, why in swept.skipped.items()],

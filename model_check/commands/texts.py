@@ -82,8 +82,8 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     With --size and the like, only the first instance is taken, changed as they say.
 
     \b
-    Exit codes: 0 the variant keeps every claim; 10 to 13 it breaks one that BASE does not
-    break; 20 the time ended before that was known.
+    Exit codes: 0 the variant keeps every property, as it words it; 10 to 13 it breaks one that
+    BASE does not break; 14 it drops one; 20 the time ended before that was known.
 
     \b
     Examples:

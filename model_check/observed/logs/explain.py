@@ -3,11 +3,13 @@
 The states in which the specification may be are kept, all of them: a log does not say everything.
 Each line then narrows them down to those that a step as told leads to. Where no step fits, some may
 have gone unseen: up to so many are tried, fewer first. The first line after which no state is left
-cannot be explained, and neither can the log.
+cannot be explained, and neither can the log. If invariants are checked, only behaviours that keep
+them count as explanations.
 
 **Cost** Of a line, the same however long the log is, if it says which message it is about and the
 specification does not look at all that was sent. It grows with the states that remain possible, and
-with the steps that may go unseen, to the power of how many in a row.
+with the steps that may go unseen, to the power of how many in a row. Checking
+invariants costs what they cost, in each of these states.
 """
 
 from __future__ import annotations
@@ -48,11 +50,13 @@ class Explained:
 
 @dataclass(frozen=True, slots=True)
 class Unexplained:
-    """The first line that cannot be explained, and why not: what comes nearest."""
+    """The first line that cannot be explained, and why not: what comes nearest. ``violated`` names
+    an invariant, if behaviours fit the line but none of them keeps the invariants."""
 
     line: Line
     number: int
     why: tuple[str, ...]
+    violated: str | None = None
 
 
 Way = tuple[Any, ...]
@@ -67,6 +71,10 @@ class Search:
     model: Model
     hidden: int
     unseen: Sequence[str] | None
+    invariants: Sequence[str] = ()
+    step_invariants: Sequence[str] = ()
+    violated: str | None = None
+    """The invariant that last ruled out a state or step."""
     execution: Follower = field(init=False)
     names: dict[str, list[str]] = field(init=False)
     known: frozenset[str] = field(init=False)
@@ -80,6 +88,15 @@ class Search:
         self.known = frozenset((*self.execution.actions, "restart"))
         if self.unseen is None:
             self.unseen = list(self.execution.actions)
+
+    def is_safe(self, before: Snapshot | None, state: Snapshot) -> bool:
+        """Whether a step, or an initial state, keeps the invariants that are checked."""
+        holds = self.execution.holds
+        broken = [name for name in self.invariants if not holds(name, state)]
+        if before is not None:
+            broken += [name for name in self.step_invariants if not holds(name, before, state)]
+        self.violated = broken[0] if broken else self.violated
+        return not broken
 
     def sensible(self, line: Line) -> None:
         """**Errors** UsageError when a line says what can be so in no state, and of no step."""
@@ -207,10 +224,15 @@ def check_actions(model: Model, names: Iterable[str], place: str) -> None:
 
 
 def explain(
-    model: Model, lines: Iterable[Line], hidden: int = 3, unseen: Sequence[str] | None = None
+    model: Model,
+    lines: Iterable[Line],
+    hidden: int = 3,
+    unseen: Sequence[str] | None = None,
+    *,
+    invariants: bool = False,
 ) -> Explained | Unexplained:
     """Look for a behaviour of the model that fits the log. ``hidden`` is how many steps in a row
-    may have gone unseen.
+    may have gone unseen. With ``invariants``, it must keep the invariants and step invariants.
 
     **Errors** UsageError for names and values that the specification does not have, whatever stands
     before them, and if too many states remain possible; SpecError when the specification makes a
@@ -218,14 +240,24 @@ def explain(
     """
     check_unseen(model, unseen)
     search = Search(model, hidden, unseen)
-    states: Reached = [(state, ()) for state in search.execution.initial()]
+    if invariants:
+        search.invariants = list(methods_of(model.protocol, "invariant"))
+        search.step_invariants = list(methods_of(model.protocol, "step_invariant"))
+    initial = list(search.execution.initial())
+    states: Reached = [(state, ()) for state in initial if search.is_safe(None, state)]
     lines = list(lines)
     for line in lines:
         search.sensible(line)
     count = 0
     for count, line in enumerate(lines, 1):
+        search.violated = search.violated if count == 1 else None
         found, tried = _narrowed(search, line, states)
         if not found:
+            violated, search.invariants, search.step_invariants = search.violated, (), ()
+            before = states if count > 1 else [(state, ()) for state in initial]
+            if violated is not None and _narrowed(search, line, before)[0]:
+                why = f"{violated} is violated by every behaviour that fits the log up to here"
+                return Unexplained(line, count, (why,), violated)
             return Unexplained(line, count, _why(search, line, tried))
         settled = search.execution.settled([state for state, _ in found])
         states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
@@ -246,7 +278,10 @@ def _narrowed(search: Search, line: Line, states: Reached) -> tuple[Reached, lis
     level, seen = states, dict[Snapshot, Way]()
     for depth in range(search.hidden + 1):
         found: Reached = [
-            (new, (name, False, way)) for old, way in level for name, new in search.after(line, old)
+            (new, (name, False, way))
+            for old, way in level
+            for name, new in search.after(line, old)
+            if not name or search.is_safe(old, new)
         ]
         if len(found) > 1:
             distinct: dict[Snapshot, Way] = {}
@@ -261,7 +296,7 @@ def _narrowed(search: Search, line: Line, states: Reached) -> tuple[Reached, lis
         further: dict[Snapshot, Way] = {}
         for state, way in level:
             for name, new in search.hidden_steps(state):
-                if new not in seen:
+                if new not in seen and search.is_safe(state, new):
                     further[new] = seen[new] = (name, True, way)
         if len(seen) > MOST_STATES:
             raise UsageError(
