@@ -29,6 +29,8 @@ from .ground import Instance
 
 __all__ = ["Instantiator"]
 
+OLDER_SIMPLEX = 2
+
 Values = dict[Term, int]
 """The checker's terms for some of the prover's variables."""
 
@@ -303,6 +305,8 @@ def _merged(f: Term) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
 def _forall(variables: Sequence[Term], body: Term, patterns: Sequence[t.Pattern], name: str) -> str:
     binders = " ".join(f"({symbol(x.name)} {symbol(x.sort)})" for x in variables)
     marks = "".join(f" :pattern ({' '.join(map(written, p))})" for p in patterns)
+    if name.startswith("some."):  # a Skolem term does not count as a further generation of terms
+        marks += " :weight 0"
     return f"(forall ({binders}) (! {assertion(body)} :qid {name}{marks}))"
 
 
@@ -326,6 +330,8 @@ def _refutation(text: str, resources: int, seed: int, *, models: bool) -> Any:
         solver.set(
             mbqi=models, random_seed=seed, rlimit=resources, **({} if models else BY_RELEVANCE)
         )
+        if seed % 2 == 0:  # with proofs the default arithmetic solver is several times slower
+            solver.set("arith.solver", OLDER_SIMPLEX)
         solver.from_string(text)
         return solver.proof() if solver.check() == z3.unsat else None
 

@@ -152,7 +152,7 @@ class _Producer:
             replace(bare, closed="all"),
             replace(bare, closed="quorums"),
         ]
-        little = min(self.resources, 3 * max(work, FIRST))
+        little = min(self.resources, 5 * max(work, FIRST))
         for limit, first in ((little, 0), (self.resources, 3)):
             for seed in range(first, first + 3):
                 yield own, limit, seed, False
