@@ -10,6 +10,7 @@ from .proofs import (
     NOT_KEPT,
     PAXOS_FAMILY,
     asked,
+    certified,
     checked_by_mypyvy,
     edited,
     proved,
@@ -17,7 +18,7 @@ from .proofs import (
 from .row import Row, Settings
 from .spread import Spread, ratio, repeated
 
-__all__ = ["bounded", "paxos", "paxos_family", "raft", "second_opinions"]
+__all__ = ["bounded", "certificates", "paxos", "paxos_family", "raft", "second_opinions"]
 
 
 def paxos(settings: Settings) -> list[Row]:
@@ -96,6 +97,28 @@ def second_opinions(settings: Settings) -> list[Row]:
                 "100 %",
             ),
         ]
+    return rows
+
+
+def certificates(settings: Settings) -> list[Row]:
+    """Every shipped proof. Each ratio is of commands that ran one after the other."""
+    rows = []
+    for name in ("paxos.single_decree", "raft.replication", "raft.election", "raft.history",
+                 *PAXOS_FAMILY):  # fmt: skip
+        found = [certified(name) for _ in range(settings.repeats)]
+        producing = Spread(tuple(x.producing for x in found))
+        checking = Spread(tuple(x.checking for x in found))
+        proving = Spread(tuple(x.proving_s for x in found))
+        rows.append(
+            Row(
+                f"{name}, all {found[0].obligations} obligations certified: CPU time to produce "
+                "and to check, relative to `prove`",
+                f"{producing.shown(2, 'times')} and {checking.shown(2, 'times')}",
+                "3 and 0.3",
+                "1.5 and 0.1",
+                f"`prove` {proving.shown(1, 's')}; {found[0].size_bytes / 1000:,.0f} kB",
+            )
+        )
     return rows
 
 

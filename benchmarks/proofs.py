@@ -26,8 +26,10 @@ __all__ = [
     "MYPYVY",
     "PAXOS_FAMILY",
     "Asked",
+    "Certified",
     "Edited",
     "asked",
+    "certified",
     "checked_by_mypyvy",
     "edited",
     "mypyvy_folder",
@@ -98,6 +100,43 @@ def asked(name: str, seeds: int) -> Asked:
     """**Errors** Failed when it is not proved, or solvers disagree."""
     took = proved(name, "--solver", "both", "--seeds", str(seeds), "--json")
     return Asked.read(msgspec.json.decode(took.output), took.cpu_s)
+
+
+# --------------------------------------------------------------------------------- certificates
+@dataclass(frozen=True)
+class Certified:
+    """A proof from nothing, without and with certificates, and their check.
+
+    **Units** seconds of CPU time of whole commands, each in one process.
+    """
+
+    obligations: int
+    size_bytes: int
+    proving_s: float
+    certifying_s: float
+    checking_s: float
+
+    @property
+    def producing(self) -> float:
+        """What ``--certify`` adds, relative to the proof. That includes one run of the checker."""
+        return (self.certifying_s - self.proving_s) / self.proving_s
+
+    @property
+    def checking(self) -> float:
+        return self.checking_s / self.proving_s
+
+
+def certified(name: str) -> Certified:
+    """**Errors** Failed when an obligation is not certified, or the checker rejects one."""
+    options = ("--no-cache", "--jobs", "1", "--json")
+    with tempfile.TemporaryDirectory(prefix="ballotproof-certificates-") as folder:
+        alone = proved(name, *options)
+        both = proved(name, *options, "--certify", folder)
+        checked = run([sys.executable, "-I", "-S", Path(folder, "check.py")])
+        size = sum(file.stat().st_size for file in Path(folder).glob("*.json"))
+    (proof,) = msgspec.json.decode(both.output)["proofs"]
+    obligations = proof["certificate"]["obligations"]
+    return Certified(obligations, size, alone.cpu_s, both.cpu_s, checked.cpu_s)
 
 
 # ----------------------------------------------------------------------------------- one edit

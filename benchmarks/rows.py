@@ -331,6 +331,7 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "prove-family": proof_rows.paxos_family,
     "prove-raft": proof_rows.raft,
     "second-opinions": proof_rows.second_opinions,
+    "certificates": proof_rows.certificates,
     "bounded": proof_rows.bounded,
     "ci": variants.unchanged_project,
     "compare": variants.compared,

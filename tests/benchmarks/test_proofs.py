@@ -20,7 +20,9 @@ from benchmarks.proofs import (
     MYPYVY,
     PAXOS_FAMILY,
     Asked,
+    Certified,
     asked,
+    certified,
     checked_by_mypyvy,
     edited,
     mypyvy_folder,
@@ -121,3 +123,9 @@ def test_without_a_peer_the_row_says_so(monkeypatch: pytest.MonkeyPatch, tmp_pat
     monkeypatch.setattr(proof_rows, "_spent", lambda *_: Spread((1.0,)))
     rows: list[Row] = proof_rows.paxos(Settings())
     assert rows[1].figure.startswith("not measured: needs a checkout of mypyvy")
+
+
+def test_certificates_are_measured_against_the_proof_alone() -> None:
+    assert certified("consensus").obligations == 6
+    made = Certified(6, 1000, proving_s=2.0, certifying_s=5.0, checking_s=0.5)
+    assert (made.producing, made.checking) == (1.5, 0.25)

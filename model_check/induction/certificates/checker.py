@@ -596,4 +596,5 @@ def main(arguments: Sequence[str]) -> int:
 
 
 if __name__ == "__main__":
+    sys.setrecursionlimit(20_000)  # substitution recurses over the depth of a formula
     sys.exit(main(sys.argv[1:]))

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from math import floor
 from typing import Any
 
 from .checker import BOOL, INT, TRUE, Clause, Terms
@@ -63,7 +62,7 @@ class _Search:
         self.increment = 1.0
         self.preferred: set[int] = set()
         self.loaded: set[int] = set()
-        self.split: dict[int, int] = {}
+        self.split: set[int] = set()
         self.branches = 0
 
     # ---------------------------------------------------------------------------------- clauses
@@ -312,11 +311,9 @@ class _Search:
         """Case distinctions that exclude the arithmetic solution, if it is no model of the whole
         assignment: it has fractions, or it makes terms equal that are not known to be."""
         terms, root, value = self.terms, self.equalities.root, self.arithmetic.value
-        for x, number in self.arithmetic.values.items():
-            if x > 0 and number.denominator != 1:
-                self.branches += 1
-                atom = terms.make("<=", None, x, terms.make("number", floor(number)))
-                return [[atom, -atom]] if self.branches < MOST_BRANCHES else []
+        if (atom := self.arithmetic.branch(plain=self.branches % 4 == 3)) is not None:
+            self.branches += 1
+            return [[atom, -atom]] if self.branches < MOST_BRANCHES else []
         equations = [
             -x
             for x in self.trail
@@ -343,7 +340,7 @@ class _Search:
         equation = choice[0]
         if not self.is_integer_equation(equation) or equation in self.split:
             return None
-        self.split[equation] = len(self.steps)
+        self.split.add(equation)
         self.equalities.register(equation)
         return self.add(choice, ("meaning", equation, 0))
 

@@ -24,7 +24,7 @@ from .checker import TRUE, Obligation, Premises, System, title
 from .formulas import Translator
 from .ground import Instance, Step, refute
 from .instances import Instantiator
-from .system import Numbering, Statement
+from .system import Statement
 
 __all__ = ["Certificate", "produce"]
 
@@ -104,7 +104,7 @@ class _Producer:
             steps = next((x for x in attempts if x is not None), None)
             if steps is None:
                 return None
-            made.append(self.written(steps))
+            made.append(self.statement.numbering.refutation(steps))
         return made
 
     def steps(
@@ -171,20 +171,3 @@ class _Producer:
 
     def term(self, number: int) -> int:
         return self._term_of[number] if number > 0 else -self._term_of[-number]
-
-    def written(self, steps: Sequence[Step]) -> Refutation:
-        number = Numbering(self.terms, self.statement.numbering)
-        rows: list[list[Any]] = []
-        for rule, *given in steps:
-            match rule:
-                case "assume":
-                    rows.append([rule, *given])
-                case "meaning":
-                    rows.append([rule, number(given[0]), given[1]])
-                case "linear":
-                    rows.append([rule, *([weight, number(x)] for weight, x in given)])
-                case "resolve":
-                    rows.append([rule, [*map(number, given[0])], given[1]])
-                case _:
-                    rows.append([rule, *map(number, given)])
-        return {"terms": number.rows, "steps": rows}

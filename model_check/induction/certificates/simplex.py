@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from fractions import Fraction
-from math import lcm
+from math import floor, lcm
 
 from .checker import CONSTANT, Linear, Terms
 
@@ -101,6 +102,24 @@ class Simplex:
                 return [(int(c * scale) * weight, fact) for c, (_, weight, fact) in blocking]
         return None
 
+    def branch(self, *, plain: bool) -> int | None:
+        """An inequality such that both it and its negation exclude the solution, if that is not
+        integral. Unless ``plain``, it bounds the unknown less the integral part of its row (the
+        split behind Gomory's cut), which also ends where the unknown itself has no bounds."""
+        x = next((x for x, v in self.values.items() if x > 0 and v.denominator != 1), None)
+        if x is None:
+            return None
+        combinations = {slack: dict(parts) for parts, slack in self._combinations.items()}
+        form: dict[int, Number] = {x: 1}
+        for y, c in () if plain else self._rows[x].items():
+            if round(c):
+                _add(form, -round(c), combinations.get(y, {y: 1}))
+        make = self.terms.make
+        total = make("number", 0)
+        for y, c in form.items():
+            total = make("+", None, total, make("*", None, make("number", int(c)), y))
+        return make("<=", None, total, make("number", floor(self.value(total))))
+
     def _constraint(self, weight: int, fact: int) -> tuple[int, int, int]:
         """A fact as a bound: the unknown, the side and the limit."""
         total = self.terms.weighted_sum([(weight, fact)])
@@ -142,7 +161,7 @@ class Simplex:
         self._rows[y] = solved
 
 
-def _add(row: dict[int, Number], factor: Number, other: dict[int, Number]) -> None:
+def _add(row: dict[int, Number], factor: Number, other: Mapping[int, Number]) -> None:
     for x, c in other.items():
         total = row.get(x, 0) + factor * c
         if total:

@@ -17,32 +17,11 @@ from ...backends.fol.terms import Function
 from ...ir import nodes as n
 from ..conditions import Cell, Conditions, Part
 from ..question import Lowering
-from .checker import TRUE, Obligation, Terms
+from .checker import TRUE, Obligation
 from .formulas import Translator, Vocabulary
+from .numbering import Numbering
 
-__all__ = ["Numbering", "Statement"]
-
-
-class Numbering:
-    """The rows of a file: terms in the order in which they are first needed."""
-
-    def __init__(self, terms: Terms, base: Numbering | None = None) -> None:
-        self.terms = terms
-        self.numbers: dict[int, int] = {} if base is None else dict(base.numbers)
-        self.rows: list[list[Any]] = []
-
-    def __call__(self, term: int) -> int:
-        if term < 0:
-            return -self(-term)
-        if term not in self.numbers:
-            operator, label, arguments = self.terms.rows[term]
-            if operator == "forall":
-                label = self(label)
-            elif operator == "witness":
-                label = [self(x) for x in label]
-            self.rows.append([operator, label, *map(self, arguments)])
-            self.numbers[term] = len(self.numbers) + 1
-        return self.numbers[term]
+__all__ = ["Statement"]
 
 
 class Statement:

@@ -1,0 +1,139 @@
+"""``prove --certify`` and the checker that it copies, as a user runs them."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.frontend.discover import shipped_proofs
+from ballotproof.model_check.induction.certificates import checker, produce
+
+from .helpers import certify, check, example
+
+
+def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
+    code, text = certify(tmp_path, "paxos.single_decree")
+    assert code == ExitCode.HOLDS, text
+    assert "79 of 79 conditions" in text
+    assert f"certified: 79 proof obligations; to check again: python -I -S {tmp_path}" in text
+    assert (tmp_path / "check.py").read_bytes() == Path(checker.__file__).read_bytes()
+    code, text = check(tmp_path)
+    assert code == 0, text
+    assert "paxos.single_decree/any-size: verified" in text
+    assert (
+        "79 proof obligations: 32 consecution, 10 covered by an implication, 15 definedness, "
+        "2 implication, 8 initiation, 12 step"
+    ) in text
+    assert "trusted axiom: any two elements of Quorum intersect" in text
+    assert "trusted axiom: Ballot is totally ordered" in text
+    assert "Still trusted:" in text
+
+
+def test_several_proofs_share_a_directory(tmp_path: Path) -> None:
+    code, text = certify(tmp_path, *map(example, ("Mutex", "Accounts", "Reports")), "--json")
+    assert code == ExitCode.HOLDS, text
+    certificates = [p["certificate"] for p in json.loads(text)["proofs"]]
+    assert [(c["verified"], c["obligations"]) for c in certificates] == [
+        (True, 18), (True, 20), (True, 7), (True, 7),
+    ]  # fmt: skip
+    code, text = check(tmp_path)
+    assert (code, text.count(": verified")) == (0, 4)
+
+
+def test_step_invariants_are_certified_for_a_step_that_only_loses_a_message(tmp_path: Path) -> None:
+    assert certify(tmp_path, "raft.election")[0] == ExitCode.HOLDS
+    assert "2 stuttering" in check(tmp_path)[1]
+
+
+def test_answers_from_the_cache_are_certified_too(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+    certify(tmp_path / "first", example("Mutex"))
+    code, text = certify(tmp_path / "second", example("Mutex"))
+    assert code == ExitCode.HOLDS, text
+    assert "0 conditions proved by Z3" in text
+    assert check(tmp_path / "second") == check(tmp_path / "first")
+
+
+def test_several_processes_produce_a_valid_certificate(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(produce, "FEW", 0)
+    assert certify(tmp_path, example("Mutex"), "--jobs", "2")[0] == ExitCode.HOLDS
+    assert check(tmp_path)[0] == 0
+
+
+def test_an_open_proof_replaces_a_green_certificate_by_none(tmp_path: Path) -> None:
+    (tmp_path / "notes.txt").write_text("mine", encoding="utf-8")
+    assert certify(tmp_path, "consensus")[0] == ExitCode.HOLDS
+    code, text = certify(tmp_path, example("Crowded"), "--resources", "20000")
+    assert code == ExitCode.INCONCLUSIVE
+    assert "not certified: the verdict is not `proved`" in text
+    assert {f.name for f in tmp_path.iterdir()} == {"check.py", "manifest.json", "notes.txt"}
+    code, text = check(tmp_path)
+    assert code == 1
+    assert "crowded: NOT VERIFIED" in text
+
+
+def test_an_obligation_without_a_refutation_is_named_and_nothing_is_green(tmp_path: Path) -> None:
+    code, text = certify(tmp_path, example("Squares"), "consensus", "--json")
+    assert code == ExitCode.INCONCLUSIVE
+    squares, consensus = json.loads(text)["proofs"]
+    assert (squares["proved"], squares["exit_code"]) == (True, ExitCode.INCONCLUSIVE)
+    assert squares["certificate"]["missing"] == ["consecution grow/is_square"]
+    assert (squares["certificate"]["verified"], consensus["certificate"]["verified"]) == (
+        False,
+        True,
+    )
+    code, text = check(tmp_path)
+    assert code == 1
+    assert "no certificate for consecution grow/is_square" in text
+    assert "NOT VERIFIED: 1 of 2 proofs" in text
+
+
+def test_a_certificate_that_the_checker_rejects_is_an_internal_error(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(produce, "refute", lambda *_: [("resolve", [], [])])
+    code, text = certify(tmp_path, "consensus")
+    assert code == ExitCode.INTERNAL
+    assert "the checker rejects the certificate" in text
+    assert check(tmp_path)[0] == 1
+
+
+@pytest.mark.parametrize("name", ["check.py", "manifest.json"])
+def test_a_file_of_the_user_is_not_replaced(name: str, tmp_path: Path) -> None:
+    (tmp_path / name).write_text("mine", encoding="utf-8")
+    code, text = certify(tmp_path, "consensus")
+    assert code == ExitCode.USAGE
+    assert "name a new or empty directory" in text
+    assert [f.read_text(encoding="utf-8") for f in tmp_path.iterdir()] == ["mine"]
+
+
+@pytest.mark.parametrize("options", [["--cell", "agreement"], ["--bounded"]])
+def test_only_a_whole_proof_for_every_size_is_certified(options: list[str], tmp_path: Path) -> None:
+    code, text = certify(tmp_path, "consensus", *options)
+    assert code == ExitCode.USAGE
+    assert f"leave out {options[0]}" in text
+
+
+def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
+    certify(tmp_path, example("Mutex"))
+    code, text = check(tmp_path, "--show")
+    assert code == 0
+    assert "/actions/leave/cases/0/guard: (= ($phase leave.n!0) %Phase.INSIDE)" in text
+    assert "verified" not in text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [f.module for f in shipped_proofs()])
+def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
+    code, text = certify(tmp_path, f"proofs.{name}", "--all", "--json")
+    assert code == ExitCode.HOLDS, text
+    for proof in json.loads(text)["proofs"]:
+        assert proof["certificate"]["obligations"] >= len(proof["conditions"])
+    assert check(tmp_path)[0] == 0

@@ -1,0 +1,56 @@
+"""The translation to the checker's terms keeps the meaning of the prover's formulas."""
+
+from __future__ import annotations
+
+import pytest
+import z3  # type: ignore[import-untyped]  # ships no types
+
+from ballotproof.model_check.backends.fol.signature import Style
+from ballotproof.model_check.backends.fol.smtlib import assertion
+from ballotproof.model_check.frontend.discover import find_proofs
+from ballotproof.model_check.induction.certificates.formulas import Translator, Vocabulary
+from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.strategies import main_style
+
+from .helpers import Oracle, example
+
+
+@pytest.mark.parametrize(
+    "target", [*map(example, ("Mutex", "Accounts", "Reports")), "commit.two_phase"]
+)
+def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None:
+    """Z3 reads the prover's SMT-LIB text, which owes nothing to lambda lifting or to erasure."""
+    conditions = conditions_of(find_proofs(target)[0].proof)
+    lowering = Lowering(conditions, Style(tags=False))
+    translate = Translator(Vocabulary(), lowering)
+    formulas = [lowering.hypothesis(x) for x in conditions.by_name]
+    for action in conditions.spec.actions:
+        for case in lowering.cases(action):
+            formulas += [case.guard, *(lowering.after(x, case) for x in conditions.by_name)]
+    translated = [translate(f) for f in formulas]
+    oracle = Oracle(translate.vocabulary.terms)
+    symbols = {
+        name: z3.Function(name, *(oracle.sorts[s] for s in sorts))
+        for name, sorts in oracle.terms.functions.items()
+        if name not in oracle.members
+    }
+    for f, term in zip(formulas, translated, strict=True):
+        text = f"(assert {assertion(f)})"
+        (parsed,) = z3.parse_smt2_string(text, oracle.sorts, symbols, oracle.context)
+        assert oracle.answer([parsed != oracle.term(term)]) == "unsat", text
+
+    tagged = Translator(translate.vocabulary, Lowering(conditions, main_style(conditions)))
+    same = [tagged(tagged.lowering.hypothesis(x)) for x in conditions.by_name]
+    assert same == translated[: len(same)]
+
+
+def test_the_tag_of_an_order_among_the_integers_is_kept() -> None:
+    """Without it, a proof would only be about orders that have no greatest element."""
+    conditions = conditions_of(find_proofs(example("Reports"))[0].proof)
+    lowering = Lowering(conditions, Style(order="int"))
+    translate = Translator(Vocabulary(), lowering)
+    for case in lowering.cases(conditions.spec.init):
+        for fact in case.facts:
+            translate(fact)
+    assert translate.vocabulary.terms.functions["tag.%Turn"] == ["Int", "Bool"]
