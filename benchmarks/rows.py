@@ -20,6 +20,7 @@ from . import (
     ten,
     tla,
     tlc,
+    validation,
     variants,
 )
 from .models import SAME, Same
@@ -327,6 +328,7 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "profile": profile,
     "cycles": cycles.by_function,
     "many-threads": cycles.by_thread,
+    "validation": validation.cost,
     "prove-paxos": proof_rows.paxos,
     "prove-family": proof_rows.paxos_family,
     "prove-raft": proof_rows.raft,

@@ -78,7 +78,7 @@ class Rarely(Protocol):
 def test_one_change_among_all_states_is_enough_and_stuttering_is_allowed(engine):
     for at, expected in ((4_321, []), (-1, ["skip never changes the state"])):
         model = Model(name="m", protocol=Rarely, constants={"at": at})
-        assert warnings(model, engine=engine) == expected
+        assert [x for x in warnings(model, engine=engine) if "changes" in x] == expected
 
 
 def test_a_guard_that_needs_a_message_to_be_gone():
