@@ -21,7 +21,6 @@ from .backends.interpret import Interpreter
 from .explore.claims import Claims
 from .explore.search import Exploration
 from .explore.system import NoEffect, State, Transition
-from .induction.absence import absences
 from .ir import nodes as n
 from .ir import walk
 from .ir.sorts import MapSort, Sort, SubsetSort, TupleSort
@@ -96,6 +95,8 @@ def _missing_messages(system: Interpreter, claims: Claims) -> Iterator[NoEffect]
     """Places that gain when a message is gone, which never happens on a set network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
         return
+    from .induction.absence import absences  # noqa: PLC0415  # only with a network
+
     checked = (*claims.invariants, *claims.step_invariants)
     with suppress(SpecError, Unsupported, RecursionError):  # helpers that cannot be expanded
         for span in dict.fromkeys(e.span for e in absences(inline(system.spec), checked)):

@@ -109,7 +109,7 @@ class InterpreterValidator:
             self.compare_properties(state)
         try:
             triples = self.system.triples(state)
-            if list(map(tuple, self.system.successors(state))) != list(triples):
+            if set(self.system.successors(state)) != set(triples):
                 what = "the interpreter's cached steps differ from those it computes"
                 raise self.reference.disagreement(what, None, self.fields(state))
         except SpecError as error:  # plain Python has explained it, so both agree

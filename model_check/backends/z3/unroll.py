@@ -33,7 +33,7 @@ class Selected:
     action: str
     arguments: tuple[Value, ...]
     selector: Literal
-    enabled: Literal
+    enabled: Literal = TRUE
 
 
 @dataclass(frozen=True, slots=True)

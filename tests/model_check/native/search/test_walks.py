@@ -95,7 +95,7 @@ class Order:
         st = memory(source.words)
         for i, word in enumerate(layout.pack(whole(cells_of(state)))):
             st[i] = word
-        end = self.code.function("expand")(
+        end = self.code.function("all_successors")(
             st, 0, out, 0, tags, memory(5 * source.actions), memory(source.scratch)
         )
         left = list(self.system.successors(state))  # which raises a mistake
