@@ -32,12 +32,13 @@ from .engines import AUTO, Engine, MistakeInState, finished
 from .errors import TlaError
 from .evaluate.haste import Outgrown, Overdue, hastily, within
 from .evaluate.machine import Machine
-from .evaluate.natives import REGISTERS
-from .evaluate.values import Function, show
+from .evaluate.registers import AT_FIRST, REGISTERS
+from .evaluate.values import Function, Value, show
 from .model import Claim, Fairness, Formula, Model
 from .names import Constant
 from .report import Trace, trace_of
 from .search import Broken, Enough, Found, Search
+from .side_effects import check_temporal, needs_repetition
 from .symmetry import doubt
 from .temporal import Ltl, Reader, negated, together
 from .walks import Walks, Wandering
@@ -53,7 +54,8 @@ class Answer:
     """The verdict, and a behaviour for each claim that is broken, by its name. ``slow`` is what
     kept the search from machine code, ``doubt`` a line that may not respect SYMMETRY, and
     ``unreduced`` how many states a search without it has seen for that reason. ``unused`` are
-    constants of the configuration that the module does not have."""
+    constants of the configuration that the module does not have. ``not_cross_checked`` are the
+    formulas that translation validation has left out."""
 
     verdict: Verdict
     traces: Mapping[str, Trace]
@@ -61,6 +63,7 @@ class Answer:
     doubt: str = ""
     unreduced: int = 0
     unused: tuple[str, ...] = ()
+    not_cross_checked: tuple[str, ...] = ()
 
 
 def check(
@@ -113,10 +116,15 @@ class _Examination:
         self.walks: Walks | None = None
         self.parts = {claim.name: self.reader.parts(claim) for claim in model.properties}
         self.found = Found()
+        self.assumed: dict[Value, Value] = {}  # the registers after the assumptions
 
     def answer(self) -> Answer:
         mode = "bfs" if self.walks is None else "simulate"
-        REGISTERS["config"] = Function(REGISTERS["config"], deadlock=self.deadlock, mode=mode)
+        config = Function(AT_FIRST["config"], deadlock=self.deadlock, mode=mode)
+        if self.walks is not None:
+            config.update(depth=self.walks.steps, traces=self.walks.number)
+        REGISTERS.clear()
+        REGISTERS.update(AT_FIRST, config=config)
         false = self.false_assumption()
         if false is not None:
             return Answer(AssumptionFalse(self.evidence(), *false), {})
@@ -132,7 +140,9 @@ class _Examination:
                 )
             return Answer(Holds(self.evidence()), {})
         self.machine.x.impure = ""  # the assumptions are behind
+        self.assumed = dict(REGISTERS)
         search = self.search()
+        registers = dict(REGISTERS)
         self.found, start = search.found, search.start
         if search.group and self.whole:
             self.doubt = doubt(search)
@@ -148,10 +158,12 @@ class _Examination:
             found.stopped = Why.MEMORY
         found.seconds = time.monotonic() - start
         if whole and self.model.postcondition is not None:
+            REGISTERS.update(registers)  # as the first search left them
             self.afterwards(self.model.postcondition)
         return replace(
             self.judged(long_run=judged),
             slow=found.slow,
+            not_cross_checked=tuple(found.not_cross_checked),
             doubt=self.doubt,
             unreduced=self.unreduced,
         )
@@ -163,8 +175,13 @@ class _Examination:
         self.unreduced = len(search.found.states)
         if search.found.broken:
             self.found = search.found
+        self.count_cross_checked(search)
         self.found.stopped = search.found.stopped
         return search
+
+    def count_cross_checked(self, other: Search) -> None:
+        """Of several searches of the same model, the largest sample is reported."""
+        self.found.cross_checked = max(self.found.cross_checked, other.found.cross_checked)
 
     @property
     def whole(self) -> bool:
@@ -192,6 +209,8 @@ class _Examination:
             parts = self.parts[claim.name]
             invariants += [Claim(claim.name, *f, claim.at) for f in parts.invariants]
             steps += [Claim(claim.name, *f, claim.at) for f in parts.steps]
+        repeating = needs_repetition(self.machine, invariants, steps)
+        REGISTERS.update(self.assumed)
         if self.walks is not None:
             wandering = Wandering(
                 self.walks,
@@ -207,6 +226,7 @@ class _Examination:
             return finished(wandering)
         return self.engine.search(
             self.machine,
+            repeating=repeating,
             limits=self.limits,
             invariants=invariants,
             step_claims=steps,
@@ -222,8 +242,10 @@ class _Examination:
         cycle of representatives need not be one of states."""
         if search.found.edges is not None:
             return search
+        REGISTERS.update(self.assumed)
         return self.engine.search(
             self.machine,
+            repeating=search.every_step,
             limits=self.limits,
             invariants=[],
             step_claims=[],
@@ -252,6 +274,7 @@ class _Examination:
                 with self.machine.explained():
                     # Then not all initial states are kept.
                     lost = found.outside or search.view or self.model.symmetry
+                    REGISTERS["level"] = 1
                     for state in self.machine.initial() if lost else found.states[: found.initial]:
                         if holds(state) is not True:
                             found.broken.append(Broken(Kind.REFINEMENT, claim, (state,)))
@@ -262,12 +285,17 @@ class _Examination:
             return True
         graph = self.graph(search)
         graph.until = None
+        self.count_cross_checked(graph)
         if graph.found.stopped is not None:
             found.stopped = graph.found.stopped
             return False
         fairness, assumed = self.reader.fairness(
             [*((f, scope) for f, scope in self.model.behaviours), *self.fair()]
         )
+        machine = self.machine
+        if "TLCGet" in self.model.root.facts.used:
+            atoms = [machine.function(f, steps=of_step) for f, of_step in self.reader.atoms]
+            check_temporal(machine, *atoms, *map(machine.action, fairness))
         from .liveness import LongRun  # noqa: PLC0415  # most checks never need it
 
         def judge(part: Found) -> LongRun:
@@ -298,7 +326,6 @@ class _Examination:
         farthest says where it ended."""
         found = self.found
         figures = {"diameter": len(found.levels), "distinct": len(found.states), "queue": 0}
-        figures |= {"generated": found.transitions + found.initial, "duration": int(found.seconds)}
         REGISTERS.update(figures)
         REGISTERS["stats"] = Function(figures)
         if self.machine.value(claim.formula, claim.scope) is not True:
@@ -363,6 +390,7 @@ class _Examination:
             walks=0 if walks is None or found.walk is None else found.walk - walks.first + 1,
             found_by_walk=found.walk if found.broken else None,
             states=found.met or len(found.states),
+            cross_checked=found.cross_checked,
             transitions=found.transitions,
             depth=(len(found.levels) or None) if walks is None else None,
             initial=found.initial,

@@ -22,11 +22,12 @@ from ..answers.verdict import (
     headline,
     violations_of,
 )
+from ..answers.words import count
 from ..explore.search import NO_LIMITS, Limits, Why
 from .check import Answer, MistakeInState, check
 from .engines import AUTO, Engine
 from .errors import TlaError
-from .evaluate.natives import AT_FIRST, REGISTERS
+from .evaluate.registers import AT_FIRST, REGISTERS
 from .model import Model, claim_of, load, of_behaviours
 from .report import itf
 from .search import Found
@@ -198,6 +199,11 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
         return [*lines, f"  {verdict.doc}"]
     if evidence.states:
         lines.append(f"  {figures(evidence)}")
+    if evidence.cross_checked:
+        states = count(evidence.cross_checked, "state")
+        lines.append(f"  {states} cross-checked against the evaluator")
+        if answer.not_cross_checked:
+            lines[-1] += f", which is too slow for {', '.join(answer.not_cross_checked)}"
     if isinstance(verdict, Unknown) and verdict.why is Why.MEMORY:
         lines.append(f"  {MORE_MEMORY}")
     if answer.doubt:

@@ -183,6 +183,5 @@ class _Reader:
                     "TLA110",
                 )
             text = self.text[value[0].start : value[-1].end]
-            replaces = how.text == "<-" or module is not None
-            given = Given(name.text, text, replaces, self.at(name), module)
+            given = Given(name.text, text, how.text == "<-", self.at(name), module)
             self.found.constants.append(given)

@@ -13,9 +13,10 @@ from ..native.search.memory import machine_bytes
 from .errors import EvaluationError, TlaError
 from .evaluate.haste import Outgrown, hastily, on_time
 from .evaluate.machine import Machine
-from .evaluate.natives import REGISTERS
+from .evaluate.registers import REGISTERS
 from .report import Trace, trace_of
 from .search import Search
+from .side_effects import RepeatingSearch
 
 __all__ = ["AUTO", "Engine", "MistakeInState", "finished"]
 
@@ -49,8 +50,17 @@ class Engine:
     memory_bytes: int | None = None
     threads: int | None = None
 
-    def search(self, machine: Machine, **settings: Any) -> Search:
-        """A search that has run. **Errors** MistakeInState; Unsupported if native cannot."""
+    def search(self, machine: Machine, *, repeating: bool = False, **settings: Any) -> Search:
+        """A search that has run, which is a RepeatingSearch if ``repeating``.
+
+        **Errors** MistakeInState; Unsupported if native cannot."""
+        if repeating:
+            search: Search = RepeatingSearch(machine, **settings)
+            if self.name == "native":
+                raise Unsupported(
+                    f"machine code cannot take {search.found.slow}; the engine interpret can"
+                )
+            return finished(search)
         if self.name != "native":
             try:
                 return finished(Search(machine, brief=self.name == "auto", **settings))
@@ -90,12 +100,12 @@ class Engine:
 
     def native(self, machine: Machine, settings: dict[str, Any]) -> Search:
         from .native.heap import Unfit  # noqa: PLC0415  # as above
-        from .native.packing import PackingSearch  # noqa: PLC0415  # as above
+        from .native.validated import ValidatedSearch  # noqa: PLC0415  # as above
 
         room = self.room
         while True:
             try:
-                return PackingSearch(room, self.threads, machine, **settings)
+                return ValidatedSearch(room, self.threads, machine, **settings)
             except MemoryError:  # the system does not give so many addresses
                 room //= 4
                 if room < LEAST_BYTES:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from copy import copy
 from dataclasses import field, replace
 from difflib import get_close_matches
 from pathlib import Path
@@ -15,14 +16,14 @@ from . import syntax as s
 from .config import Configuration, Given, read_configuration
 from .errors import TlaError, out_of_reach
 from .evaluate.expressions import Expressions
-from .evaluate.levels import NEXT, TEMPORAL, Levels, children
+from .evaluate.levels import NEXT, NOW, TEMPORAL, Levels, children
 from .evaluate.strict import set_of
 from .evaluate.values import ModelValue, Value
 from .modules import Root, read_file
-from .names import Constant, Defined, Meaning, Scope, Substituted
+from .names import Constant, Defined, Meaning, Native, Scope, Substituted, Variable
 from .parse import parse_expression
 
-__all__ = ["Claim", "Fairness", "Model", "claim_of", "load", "of_behaviours"]
+__all__ = ["Claim", "Fairness", "Model", "bare_action", "claim_of", "load", "of_behaviours"]
 
 Formula = tuple[s.Expr, Scope]
 
@@ -82,7 +83,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     for text in constants:
         name, _, value = text.partition("=")
         config.constants.append(Given(name.strip(), value.strip(), False, s.NOWHERE))
-    root = Root(path)
+    root = Root(path, {given.name for given in config.constants})
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
@@ -106,15 +107,16 @@ class Binder:
 
     def __init__(self, root: Root) -> None:
         self.root = root
+        self.values: dict[str, Meaning] = {}  # of definitions
 
     def bind(self, constants: list[Given]) -> tuple[str, ...]:
         """The names that the module does not have. TLC passes over those; here they are a mistake
         only on the command line, or if some constant is left without a value."""
         waiting, unused = [], []
         whole = self.root.constants.keys() <= {given.name for given in constants}
+        replacing = [given for given in constants if given.replaces]
         for given in constants:
             if given.replaces:
-                self.replace(given)
                 continue
             if whole and not (
                 given.module or given.at is s.NOWHERE or self.root.scope.find(given.name)
@@ -127,8 +129,12 @@ class Binder:
                 self.give(given, value_of(e))
             else:
                 waiting.append((given, e))
+        for given in replacing:
+            self.replace(given, {x.name for x in replacing if x.module == given.module})
         for given, e in waiting:
             self.give(given, self.computed(e, given))
+        for given in replacing:
+            self.check_level(given)
         return tuple(unused)
 
     def parsed(self, given: Given) -> s.Expr:
@@ -157,11 +163,50 @@ class Binder:
             ) from error
 
     def put(self, given: Given, meaning: Meaning) -> None:
-        """Put a meaning for the name, in one module or in all."""
-        if given.module is None:
-            self.root.replace(self.target(given), meaning)
-        elif not self.root.replace_in(given.module, given.name, meaning):
-            self.target(given)
+        """Put a meaning for the name: for the root module's, or for that of the given module."""
+        root, replacements = self.root, self.root.replacements
+        names = root.scope.names if given.module is None else root.names_of(given.module)
+        if names is None:
+            if not given.replaces:
+                return  # as TLC does
+            what = f"the specification has no module {given.module}"
+            advice = f"it has {', '.join(root.library.read)}"
+            raise TlaError(what, advice, given.at, "TLA111")
+        old = names.get(given.name) or self.target(given)
+        origin = replacements.origin(old)
+        if arity(old) != arity(meaning) and given.replaces:
+            raise TlaError(
+                f"{given.name} takes {arity(old)} arguments, and what replaces it {arity(meaning)}",
+                "replace it by an operator with the same number of arguments",
+                given.at,
+                "TLA111",
+            )
+        if origin is not None and given.module is not None:
+            replacements.bodies[origin.bodies[0]] = meaning
+        elif origin is not None:
+            replacements.nodes[origin.node] = meaning
+        elif isinstance(old, Constant):
+            root.replaced[id(old)] = meaning
+        else:
+            raise TlaError(
+                f"{given.name} is no definition of {given.module or root.module.name}",
+                "replace only definitions, and the constants of the root module",
+                given.at,
+                "TLA111",
+            )
+
+    def check_level(self, given: Given) -> None:
+        """A constant without arguments must not be replaced by what depends on a state."""
+        old = self.root.constants.get(given.name)
+        if old is None or old.arity or given.module:
+            return
+        if Levels(self.root).of_meaning(self.root.resolve(old)) & (NOW | NEXT | TEMPORAL):
+            raise TlaError(
+                f"the constant {given.name} is replaced by {given.text}, which uses a variable",
+                f"replace it by a constant expression, or make {given.name} a definition",
+                given.at,
+                "TLA111",
+            )
 
     def target(self, given: Given) -> Meaning:
         found = None if given.module else self.root.scope.find(given.name)
@@ -177,20 +222,30 @@ class Binder:
         return found
 
     def give(self, given: Given, value: Value) -> None:
-        if given.text == given.name and self.root.scope.find(given.name) is None:
+        if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
             return  # a model value that only the configuration speaks of
         meaning = Constant(given.name, 0, given.at, value, True)
         if given.module is None and isinstance(target := self.target(given), Constant):
             target.value, target.bound = value, True
         else:
             self.put(given, meaning)
+            if given.module is None:
+                self.values[given.name] = meaning
 
-    def replace(self, given: Given) -> None:
-        """``name <- other``, or an expression."""
+    def replace(self, given: Given, replaced: Collection[str]) -> None:
+        """``name <- other``, or an expression. ``replaced`` are the names on the left of all."""
         e = self.parsed(given)
         found: Meaning | None = None
         if isinstance(e, s.Apply) and not e.args and not e.path:
-            found = self.root.scope.find(e.name)
+            found = self.values.get(e.name) or self.root.scope.find(e.name)
+            if e.name in replaced or isinstance(found, Variable):
+                why = "a variable" if isinstance(found, Variable) else "replaced itself"
+                raise TlaError(
+                    f"{given.name} is to be replaced by {e.name}, which is {why}",
+                    f"write the final replacement of {given.name} as a definition of the module",
+                    given.at,
+                    "TLA111",
+                )
             if found is None and e.name not in ("TRUE", "FALSE"):
                 close = get_close_matches(e.name, self.root.scope.known(), n=1)
                 raise TlaError(
@@ -202,6 +257,12 @@ class Binder:
         if found is None:
             found = Defined(s.Definition(given.name, (), e, at=given.at), self.root.scope)
         self.put(given, found)
+
+
+def arity(meaning: Meaning) -> int:
+    if isinstance(meaning, Defined):
+        return len(meaning.definition.parameters)
+    return meaning.arity if isinstance(meaning, Constant | Native) else 0
 
 
 def literal(e: s.Expr) -> bool:
@@ -258,18 +319,25 @@ class Reader:
 
     def read(self) -> Model:
         config, model = self.config, self.model
+        if config.specification and (config.init or config.next):
+            raise TlaError(
+                "the configuration has both SPECIFICATION and INIT or NEXT",
+                "keep either SPECIFICATION, or INIT and NEXT",
+                config.places.get(config.specification),
+                "TLA110",
+            )
         if config.specification:
             claim = self.named(config.specification)
             self.behaviour(claim.formula, claim.scope)
         if config.init:
-            claim = self.named(config.init)
+            claim = self.predicate(config.init, "INIT")
             model.initial.append((claim.formula, claim.scope))
         if config.next:
             claim = self.named(config.next)
             model.next = claim.formula, claim.scope
-        model.invariants = [self.named(n) for n in config.invariants]
+        model.invariants = [self.predicate(n, "INVARIANT") for n in config.invariants]
         model.properties = [self.named(n) for n in config.properties]
-        model.constraints = [self.named(n) for n in config.constraints]
+        model.constraints = [self.predicate(n, "CONSTRAINT") for n in config.constraints]
         model.action_constraints = [self.named(n) for n in config.action_constraints]
         model.symmetry = [self.named(n) for n in config.symmetry]
         model.view = self.named(config.view) if config.view else None
@@ -278,11 +346,31 @@ class Reader:
             model.postcondition = self.named(config.postcondition)
         return model
 
+    def predicate(self, name: str, keyword: str) -> Claim:
+        """A definition that must be a state predicate."""
+        claim = self.named(name)
+        level = self.levels.of(claim.formula, claim.scope)
+        if level & (NEXT | TEMPORAL):
+            kind = "a temporal formula" if level & TEMPORAL else "an action"
+            advice = "name a formula without primes and temporal operators"
+            if keyword == "INVARIANT":
+                advice = f"write `PROPERTY {name}`"
+                advice += "" if level & TEMPORAL else ", with the action in the form `[][A]_vars`"
+            elif keyword == "CONSTRAINT" and not level & TEMPORAL:
+                advice = f"write `ACTION_CONSTRAINT {name}`"
+            what = f"{keyword} needs a state predicate, and {name} is {kind}"
+            raise TlaError(what, advice, self.config.places.get(name), "TLA108")
+        return claim
+
     def named(self, name: str) -> Claim:
         at = self.config.places.get(name, s.NOWHERE)
         *path, last = name.split("!")
         e = s.Apply(last, (), tuple((p, ()) for p in path), at=at)
-        meaning, _ = self.levels.find(e, self.root.scope)
+        scope, replacements = self.root.scope, self.root.replacements
+        if not path and (own := scope.find(last)) and (origin := replacements.origins.get(id(own))):
+            if origin.node not in replacements.nodes:  # TLC ignores `name <- [Module]other` here
+                scope = scope.inside({last: copy(own)})
+        meaning, _ = self.levels.find(e, scope)
         if meaning is None:
             names = [n for n in self.root.scope.known() if n.isidentifier()]
             close = [n for n in names if n.lower() == name.lower()] or get_close_matches(
@@ -295,7 +383,7 @@ class Reader:
                 "TLA112",
             )
         place = meaning.definition.at if isinstance(meaning, Defined) else at
-        return Claim(name, e, self.root.scope, place)
+        return Claim(name, e, scope, place)
 
     def behaviour(self, e: s.Expr, scope: Scope) -> None:
         """``Init /\\ [][Next]_vars /\\ fairness``, by its conjuncts."""
@@ -304,7 +392,16 @@ class Reader:
         if not level & (NEXT | TEMPORAL):
             model.initial.append((e, scope))
             return
+        if not level & TEMPORAL:
+            raise bare_action("SPECIFICATION", e)
         match e:
+            case s.Apply("[]", (inner,)) if not self.levels.of(inner, scope) & (NEXT | TEMPORAL):
+                raise TlaError(
+                    "a SPECIFICATION cannot restrict its states with `[]P`",
+                    "name P as a CONSTRAINT, or add it to the initial predicate and the actions",
+                    e.at,
+                    "TLA108",
+                )
             case s.Apply("/\\", args):
                 for part in args:
                     self.behaviour(part, scope)
@@ -334,6 +431,16 @@ class Reader:
             case _:
                 pass
         model.behaviours.append((e, scope))
+
+
+def bare_action(keyword: str, e: s.Expr) -> TlaError:
+    """The error for an action in the place of a temporal formula."""
+    return TlaError(
+        f"this part of a {keyword} is an action, and no temporal formula",
+        "write it in the form `[][A]_vars`",
+        None if e.at is s.NOWHERE else e.at,
+        "TLA108",
+    )
 
 
 def unfold(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:

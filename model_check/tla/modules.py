@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import inspect
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from dataclasses import replace
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,9 @@ from .evaluate.library import EXTENDS, MODULES
 from .evaluate.natives import OPERATORS
 from .names import Constant, Defined, Meaning, Native, Scope, Substituted, Variable
 from .parse import parse
+from .replacements import Context, Replacements
+from .semantics.analysis import analyse
+from .semantics.symbols import built_in_module
 
 __all__ = ["Library", "Root", "read_file"]
 
@@ -34,19 +38,23 @@ def read_file(path: Path) -> str:
     return text_of(path).replace("\r\n", "\n").replace("\r", "\n")
 
 
-def natives(name: str) -> dict[str, Meaning]:
+def natives(name: str) -> dict[str, Native]:
     """The operators of a built-in module, the same objects each time."""
     if name not in _NATIVES:
-        found: dict[str, Meaning] = {}
+        found: dict[str, Native] = {}
         for other in EXTENDS.get(name, ()):
             found.update(natives(other))
         for op, function in MODULES[name].items():
             found[op] = Native(op, function, arity_of(function))
+        known = built_in_module(name).symbols
+        for op, native in found.items():
+            if op not in known or known[op].tentative:
+                found[op] = replace(native, tentative=True)
         _NATIVES[name] = found
     return _NATIVES[name]
 
 
-_NATIVES: dict[str, dict[str, Meaning]] = {}
+_NATIVES: dict[str, dict[str, Native]] = {}
 
 
 def arity_of(function: Any) -> int:
@@ -108,23 +116,28 @@ class Library:
 
 
 class Root:
-    """A module with all that it extends and instantiates, ready to be given constants."""
+    """A module with all that it extends and instantiates, ready to be given constants.
+    ``configured`` are the names that the configuration gives a value or replaces.
 
-    def __init__(self, path: Path) -> None:
+    **Errors** TlaError for a module that semantic analysis rejects."""
+
+    def __init__(self, path: Path, configured: Collection[str] = ()) -> None:
         if not path.is_file():
             raise UsageError(f"there is no file {path}")
         self.library = Library(path.parent)
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
+        self.facts = analyse(self.module, self.library.module)
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
-        self.replaced: dict[int, Meaning] = {}
-        self.hidden: dict[int, list[Meaning]] = {}
-        self.replaced_in: dict[tuple[str, str], Meaning] = {}
-        self.everywhere: dict[str, list[Scope]] = {}
+        self.declarations: dict[str, s.Parameter] = {}
+        self.replacements = Replacements(configured)
+        self.replaced: dict[int, Meaning] = {}  # by the identity of what is replaced
+        self.unclear: dict[str, Constant] = {}
+        self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
         self.scopes: dict[str, Scope] = {}
-        self.scope = self.elaborate(self.module, None, {}, {})
+        self.scope = self.elaborate(self.module, None, {}, {}, {})
 
     # --------------------------------------------------------------------------- scopes
     def elaborate(
@@ -133,97 +146,89 @@ class Root:
         given: Mapping[str, Meaning] | None,
         together: dict[str, Scope],
         inner: Mapping[str, s.Module],
+        context: dict[int, Meaning],
     ) -> Scope:
         """The scope of a module. ``given`` has what an INSTANCE puts for its constants and
-        variables; ``together`` are the modules that share them, since one extends the other."""
+        variables, and is added to the ``context``; ``together`` are the modules that share them,
+        since one extends the other."""
         if module.name in together:
             return together[module.name]
-        scope = Scope(dict(EVERYWHERE), None, module)
-        together[module.name] = scope
-        self.everywhere.setdefault(module.name, []).append(scope)
+        scope = together[module.name] = Scope(dict(EVERYWHERE), None, module, context=context)
         if given is None:
             self.scopes[module.name] = scope
         inner = {**inner, **{m.name: m for m in module.modules}}
         for name in module.extends:
-            other = self.extended(name, given, together, inner, module.at)
-            self.bring(scope, other.exported)
+            extended = inner.get(name) or self.library.module(name, module.at)
+            if extended is None:
+                bring(scope.names, natives(name))
+                continue
+            other = self.elaborate(extended, given, together, inner, context)
+            bring(scope.names, other.exported)
             scope.declared |= other.declared
-        for constant in module.constants:
-            scope.names[constant.name] = self.constant(constant, given)
-        for variable in module.variables:
-            scope.names[variable.name] = self.variable(variable, given)
-        scope.declared |= {d.name for d in (*module.constants, *module.variables)}
-        scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
+        for declared in (*module.constants, *module.variables):
+            if given is None:
+                scope.names[declared.name] = self.declare(declared, declared in module.variables)
+            else:
+                scope.names[declared.name] = context[id(declared)] = given[declared.name]
+            scope.declared.add(declared.name)
+        exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         for instance, local in module.instances:
-            found = self.instance(instance, scope, inner)
-            self.bring(scope, found)
+            found = self.instance(instance, scope, inner, exported=not local)
+            bring(scope.names, found)
             if not local:
-                scope.exported.update(found)
+                new = {
+                    k: v for k, v in found.items() if scope.names[k] is v or isinstance(v, Native)
+                }
+                bring(exported, new)
         for definition in module.definitions:
-            made = Defined(definition, scope)
-            scope.names[definition.name] = made
-            if not definition.local:
-                scope.exported[definition.name] = made
+            made = scope.names[definition.name] = Defined(definition, scope)
+            if definition.local:
+                exported.pop(definition.name, None)
+            else:
+                exported[definition.name] = made
         for name, claim in (*module.assumptions, *module.theorems):
-            if name and name not in scope.names:
+            if name:
                 made = Defined(s.Definition(name, (), claim, at=claim.at), scope)
-                scope.names[name] = scope.exported[name] = made
-        for (where, name), meaning in self.replaced_in.items():
-            if where == module.name and name in scope.names:
-                self.replaced[id(scope.names[name])] = meaning
+                scope.names[name] = exported[name] = made
+        self.replacements.localise(scope.names, context)
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
         return scope
 
-    def bring(self, scope: Scope, names: Mapping[str, Meaning]) -> None:
-        """A definition may come twice, by EXTENDS and by INSTANCE; one copy is then ``hidden``."""
-        for name, new in names.items():
-            old = scope.names.get(name)
-            if isinstance(old, Defined) and isinstance(new, Defined) and old is not new:
-                if old.definition is new.definition:
-                    self.hidden.setdefault(id(new), []).append(old)
-        scope.names.update(names)
-
-    def extended(
-        self,
-        name: str,
-        given: Mapping[str, Meaning] | None,
-        together: dict[str, Scope],
-        inner: Mapping[str, s.Module],
-        at: Span | None,
-    ) -> Scope:
-        module = inner.get(name) or self.library.module(name, at)
-        if module is None:
-            return Scope(exported=natives(name))
-        return self.elaborate(module, given, together, inner)
-
-    def constant(self, declared: s.Parameter, given: Mapping[str, Meaning] | None) -> Meaning:
-        if given is not None:
-            return given[declared.name]
-        if declared.name not in self.constants:
-            made = Constant(declared.name, declared.arity, declared.at)
-            self.constants[declared.name] = made
-        return self.constants[declared.name]
-
-    def variable(self, declared: s.Parameter, given: Mapping[str, Meaning] | None) -> Meaning:
-        if given is not None:
-            return given[declared.name]
-        made = Variable(declared.name, len(self.variables), declared.at)
-        self.variables.append(made)
-        return made
+    def declare(self, declared: s.Parameter, variable: bool) -> Meaning:
+        """A constant or variable of the root module. A repeated declaration is the same one."""
+        name = declared.name
+        if name not in self.declarations:
+            self.declarations[name] = declared
+            if variable:
+                self.variables.append(Variable(name, len(self.variables), declared.at))
+            else:
+                self.constants[name] = Constant(name, declared.arity, declared.at)
+        return self.constants.get(name) or next(v for v in self.variables if v.name == name)
 
     # ------------------------------------------------------------------------- instances
     def instance(
-        self, instance: s.Instance, scope: Scope, inner: Mapping[str, s.Module] | None = None
+        self,
+        instance: s.Instance,
+        scope: Scope,
+        inner: Mapping[str, s.Module] | None = None,
+        *,
+        exported: bool = False,
     ) -> dict[str, Meaning]:
-        """What a module defines, with expressions of ``scope`` for its constants and variables."""
+        """What a module defines, with expressions of ``scope`` for its constants and variables.
+        An INSTANCE without a name and without LOCAL is ``exported``."""
         inner = self.around(scope) if inner is None else inner
         module = inner.get(instance.module) or self.library.module(instance.module, instance.at)
+        found: dict[str, Meaning]
         if module is None:
-            return dict(natives(instance.module))
-        given = _Given(scope, {n: Substituted(e, scope) for n, e in instance.substitutions})
-        made = self.elaborate(module, given, {}, inner)
-        return {k: v for k, v in made.exported.items() if k not in made.declared}
+            found = dict(natives(instance.module))
+        else:
+            given = _Given(scope, {n: Substituted(e, scope) for n, e in instance.substitutions})
+            made = self.elaborate(module, given, {}, inner, dict(scope.home.context))
+            found = {k: v for k, v in made.exported.items() if k not in made.declared}
+        self.replacements.instantiate(found, instance, scope.home, exported=exported)
+        self.replacements.localise(found, scope.home.context)
+        return found
 
     def around(self, scope: Scope) -> dict[str, s.Module]:
         found: dict[str, s.Module] = {}
@@ -234,26 +239,76 @@ class Root:
             at = at.outer
         return found
 
-    def replace(self, old: Meaning, new: Meaning) -> None:
-        """Put something else for a meaning, and for the copies that it hides."""
-        if self.replaced.get(id(old)) is not new:
-            self.replaced[id(old)] = new
-            for copy in self.hidden.get(id(old), ()):
-                self.replace(copy, new)
-
-    def replace_in(self, module: str, name: str, meaning: Meaning) -> bool:
-        """Put something else for a name of one module, wherever there is an instance of it; whether
-        it has such a name."""
-        scopes = self.everywhere.get(module, [])
-        for scope in scopes:
-            if name in scope.names:
-                self.replaced[id(scope.names[name])] = meaning
-        self.replaced_in[module, name] = meaning
-        return any(name in scope.names for scope in scopes) or not scopes
+    # ---------------------------------------------------------------------- replacements
+    def names_of(self, name: str) -> Mapping[str, Meaning] | None:
+        """What the module of this name sees; None if it is no part of the specification."""
+        modules = {m.name: m for read in self.library.read.values() for m in read.modules}
+        module = self.library.read.get(name) or modules.get(name)
+        if module is None or name in OURS_FIRST:
+            return natives(name) if name in MODULES else None
+        return self.elaborate(module, _Given(self.scope, {}), {}, modules, {}).names
 
     def resolve(self, meaning: Meaning) -> Meaning:
-        """What the configuration has put in its place."""
-        return self.replaced.get(id(meaning), meaning)
+        """What the configuration has put in its place. **Errors** TlaError if that is unclear."""
+        if isinstance(meaning, Constant) and self.unclear.get(meaning.name) is meaning:
+            raise TlaError(
+                f"a replacement in the configuration uses {meaning.name}, and is itself used in an "
+                f"INSTANCE that substitutes something else for {meaning.name}",
+                "TLC may use either value there; make the replaced definition a constant of its "
+                "module, and substitute it with WITH",
+                meaning.at,
+                "TLA111",
+            )
+        if id(meaning) not in self.replaced:
+            found = self.replacements.replacement(meaning)
+            if found is None:
+                return meaning
+            self.replaced[id(meaning)] = self.in_context(*found)
+        return self.replaced[id(meaning)]
+
+    def in_context(self, meaning: Meaning, context: Context) -> Meaning:
+        """A definition of the root module, as TLC evaluates it inside an instance: with the
+        substitutions of that instance, where both modules extend the same declarations."""
+        given = {name: self.scope.names[name] for name in self.declarations}
+        own = tuple(map(id, given.values()))
+        for name, declared in self.declarations.items():
+            substitute = unaliased(context.get(id(declared), given[name]))
+            if substitute is not given[name] and name in self.constants:
+                # TLC has evaluated some constant definitions beforehand, with the root's value.
+                substitute = self.unclear.setdefault(name, replace(self.constants[name]))
+            given[name] = substitute
+        key = tuple(map(id, given.values()))
+        if key == own or not isinstance(meaning, Defined):
+            return meaning
+        if key not in self.copies:
+            self.copies[key] = self.elaborate(self.module, given, {}, {}, dict(context))
+        scope = self.copies[key]
+        found = scope.names.get(meaning.definition.name)
+        if isinstance(found, Defined) and found.definition.body is meaning.definition.body:
+            return found
+        return Defined(meaning.definition, scope)  # an expression in the configuration
+
+
+def bring(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
+    """Add what EXTENDS or INSTANCE gives. Of two definitions of a name the first one counts."""
+    for name, new in names.items():
+        old = to.get(name)
+        if old is None or (is_tentative(old) and not is_tentative(new)):
+            to[name] = new
+
+
+def is_tentative(meaning: Meaning) -> bool:
+    return isinstance(meaning, Native) and meaning.tentative
+
+
+def unaliased(meaning: Meaning) -> Meaning:
+    """The constant or variable for which a substitution is only another name, or else itself."""
+    at: Meaning | None = meaning
+    while isinstance(at, Substituted):
+        e = at.expression
+        plain = isinstance(e, s.Apply) and not e.args and not e.path
+        at = at.scope.find(e.name) if plain and isinstance(e, s.Apply) else None
+    return at if isinstance(at, Constant | Variable) else meaning
 
 
 class _Given(dict[str, Meaning]):

@@ -55,11 +55,13 @@ class Defined:
 
 @dataclass(eq=False, slots=True)
 class Native:
-    """An operator of a standard module. One with ``arity`` 0 is a value."""
+    """An operator of a standard module. One with ``arity`` 0 is a value. Not every release of the
+    module exports a ``tentative`` one, so it gives way to another definition of the name."""
 
     name: str
     function: Callable[..., Any]
     arity: int
+    tentative: bool = False
 
 
 @dataclass(eq=False, slots=True)
@@ -103,13 +105,15 @@ Meaning = Variable | Constant | Defined | Native | Substituted | Parameterised |
 @dataclass(eq=False, slots=True)
 class Scope:
     """Names with their meanings, and the scope around them. ``module`` is set for that of one;
-    then ``exported`` is what others see of it, and ``declared`` its constants and variables."""
+    then ``exported`` is what others see of it, ``declared`` its constants and variables, and
+    ``context`` what the instances around it substitute, by the identity of each declaration."""
 
     names: dict[str, Meaning] = field(default_factory=dict)
     outer: Scope | None = None
     module: s.Module | None = None
     exported: dict[str, Meaning] = field(default_factory=dict)
     declared: set[str] = field(default_factory=set)
+    context: dict[int, Meaning] = field(default_factory=dict)
 
     def find(self, name: str) -> Meaning | None:
         scope: Scope | None = self
@@ -122,6 +126,11 @@ class Scope:
 
     def inside(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(dict(names), self)
+
+    @property
+    def home(self) -> Scope:
+        """The scope of the module that this one is in."""
+        return self if self.module is not None or self.outer is None else self.outer.home
 
     @property
     def local(self) -> bool:

@@ -19,6 +19,7 @@ from ...spec.lang.errors import Span, UsageError
 from . import syntax as s
 from .comments import above, comment_text
 from .errors import TlaError, out_of_reach
+from .precedence import binds_tighter, chains
 
 if TYPE_CHECKING:
     from tree_sitter import Node, Parser
@@ -52,6 +53,7 @@ OPERATORS = {
 """The one spelling of each operator, by the type of its node."""
 
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
+OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")
 SETS = {
     "nat_number_set": "Nat",
     "int_number_set": "Int",
@@ -214,7 +216,7 @@ class _Reader:
             k: []
             for k in (
                 "extends", "constants", "variables", "definitions", "instances", "assumptions",
-                "theorems", "modules", "remarks",
+                "theorems", "modules", "remarks", "recursive", "statements",
             )
         }  # fmt: skip
         comment: list[str] = []
@@ -270,6 +272,8 @@ class _Reader:
                 made = replace(made, local=local, comment=said)
                 parts["definitions"].append(made)
                 return [made.name]
+            case "recursive_declaration":
+                parts["recursive"] += map(self.declared, self.named(node))
             case "instance":
                 parts["instances"].append((self.instance(node), local))
             case "assumption" | "theorem":
@@ -295,12 +299,14 @@ class _Reader:
     def claim(self, node: Node, parts: dict[str, list[Any]]) -> None:
         name = node.child_by_field_name("name")
         label = "" if name is None else self.text(name)
-        if node.type == "assumption":
-            parts["assumptions"].append((label, self.expression(self.named(node)[-1])))
-            return
-        statement = node.child_by_field_name("statement")
-        if statement is not None and statement.type != "assume_prove":
-            parts["theorems"].append((label, self.expression(statement)))
+        assumed = node.type == "assumption"
+        stated = self.named(node)[-1] if assumed else node.child_by_field_name("statement")
+        body = None
+        if stated is not None and stated.type != "assume_prove":
+            body = self.expression(stated)
+            parts["assumptions" if assumed else "theorems"].append((label, body))
+        constant = assumed and not self.text(node).startswith("AXIOM")
+        parts["statements"].append(s.Statement(label, body, constant, at=self.at(name or node)))
 
     def declared(self, node: Node) -> s.Parameter:
         """``x`` or ``Op(_, _)`` or ``_ (+) _``."""
@@ -472,6 +478,7 @@ class _Reader:
         assert symbol is not None
         name = OPERATORS[symbol.type]
         sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
+        self.check_precedence(name, *sides)
         args = [self.expression(side) for side in sides if side is not None]
         if name in ("/\\", "\\/") and isinstance(args[0], s.Apply) and args[0].name == name:
             left = sides[0]
@@ -482,6 +489,23 @@ class _Reader:
             if left is not None and left.type == "bound_infix_op":
                 args[0:1] = args[0].args
         return s.Apply(name, tuple(args), at=self.at(node))
+
+    def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
+        """The grammar groups any two operators; TLA+ demands parentheses around some."""
+        for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
+            if side is None or side.type not in OPERATIONS or side.type == closed:
+                continue
+            symbol = side.child_by_field_name("symbol")
+            assert symbol is not None
+            inner = OPERATORS[symbol.type]
+            if not binds_tighter(inner, name) and not (side is left and chains(inner, name)):
+                raise TlaError(
+                    f"TLA+ does not say how `{inner.replace('-.', '-')}` and "
+                    f"`{name.replace('-.', '-')}` are grouped here",
+                    "add parentheses",
+                    self.at(symbol),
+                    "TLA101",
+                )
 
     def junction(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"
@@ -611,7 +635,13 @@ class _Reader:
             for c in node.children_by_field_name("definitions")
             if c.type in ("operator_definition", "function_definition", "module_definition")
         )
-        return s.Let(definitions, self.field(node, "expression"), at=self.at(node))
+        recursive = tuple(
+            self.declared(x)
+            for c in node.children
+            if c.type == "recursive_declaration"
+            for x in self.named(c)
+        )
+        return s.Let(definitions, self.field(node, "expression"), recursive, at=self.at(node))
 
     def lambda_(self, node: Node) -> s.Expr:
         *names, body = self.named(node)

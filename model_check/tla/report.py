@@ -10,7 +10,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, SpecError, shown_path
 from ..answers.paint import PLAIN, Paint
 from .evaluate.machine import Machine, State
-from .evaluate.natives import REGISTERS
+from .evaluate.registers import REGISTERS
 from .evaluate.sets import LazySet
 from .evaluate.values import Function, LazyFunction, Value, in_order, same, show
 

@@ -13,7 +13,7 @@ from ..explore.search import Limits, Why
 from .errors import EvaluationError
 from .evaluate.haste import Outgrown, Overdue, hastily, on_time
 from .evaluate.machine import Machine, State
-from .evaluate.natives import REGISTERS
+from .evaluate.registers import REGISTERS
 from .evaluate.steps import Label
 from .evaluate.symmetry import Orbits, permuter
 from .evaluate.values import ModelValue, contains
@@ -64,6 +64,8 @@ class Found:
     cut: bool = False  # some step, by an ACTION_CONSTRAINT
     engine: str = "evaluate"
     slow: str = ""
+    cross_checked: int = 0  # states of a native search that the evaluator has repeated
+    not_cross_checked: list[str] = field(default_factory=list)  # formulas too slow for that
 
     def count(self, labels: list[Label]) -> None:
         """Begin to count how often each action is taken."""
@@ -101,6 +103,9 @@ class Enough(BaseException):
 
 class Search:
     """One search. ``edges`` keeps the steps between states, for claims about the long run."""
+
+    every_step = False
+    """Whether a step to a known state is checked again."""
 
     def __init__(
         self,
@@ -146,6 +151,11 @@ class Search:
         self.beyond: set[object] = set()
         self.start = time.monotonic()
         self.place: tuple[int, State | None] = NO_PARENT, None
+
+    @property
+    def depth(self) -> int:
+        """The level of the state that is being expanded; initial states have level 1."""
+        return len(self.found.levels)
 
     def here(self) -> tuple[State, ...]:
         """The path to what is being looked at: a state, or a step out of it."""
@@ -277,14 +287,17 @@ class Search:
         """Take every step out of every state, level by level."""
         found, first = self.found, 0
         while first < (end := len(found.states)):
-            REGISTERS["diameter"] = len(found.levels)
             if self.limits.depth is not None and len(found.levels) >= self.limits.depth:
                 found.stopped = Why.DEPTH
                 return
             self.level(first, end)
+            self.passed(first, end)
             first = end
             if len(found.states) > end:
                 found.levels.append(len(found.states) - end)
+
+    def passed(self, first: int, end: int) -> None:
+        """Called when all steps out of the states of a level have been taken."""
 
     def level(self, first: int, end: int) -> None:
         found, known, states = self.found, self.known, self.states
@@ -308,7 +321,7 @@ class Search:
                 found.enabled[label] += 1
             for label, target in steps:
                 found.taken[label] += 1
-                if contains(reached, target):
+                if contains(reached, target) and not self.every_step:
                     to = reached[target]
                 else:
                     REGISTERS["level"] = len(found.levels)
@@ -327,7 +340,7 @@ class Search:
             self.look()
         self.judge_step(number, state, target)
         allowed = self.allowed is None or self.allowed(state, target) is True
-        REGISTERS["level"] = len(self.found.levels) + 1
+        REGISTERS["level"] = self.depth + 1
         if not allowed:
             self.found.cut |= target != state
             self.judge(target, number)

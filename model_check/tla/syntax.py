@@ -14,8 +14,8 @@ from ...spec.lang.errors import Span
 __all__ = [
     "AT", "Apply", "Bound", "Box", "Case", "Choose", "Definition", "Dot", "Except", "Expr",
     "Fair", "Filter", "FunctionLiteral", "FunctionSet", "If", "Image", "Index", "Instance",
-    "Lambda", "Let", "Module", "NOWHERE", "Number", "Parameter", "Part", "Quantified",
-    "RecordLiteral", "RecordSet", "SetLiteral", "String", "TupleLiteral", "Update",
+    "Lambda", "Let", "Module", "NOWHERE", "Node", "Number", "Parameter", "Part", "Quantified",
+    "RecordLiteral", "RecordSet", "SetLiteral", "Statement", "String", "TupleLiteral", "Update",
 ]  # fmt: skip
 
 
@@ -184,6 +184,7 @@ class Case(Node):
 class Let(Node):
     definitions: tuple[Definition, ...]
     body: Expr
+    recursive: tuple[Parameter, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,6 +239,16 @@ class Definition(Node):
 
 
 @dataclass(frozen=True, slots=True)
+class Statement(Node):
+    """An assumption, axiom or theorem; ``body`` is None for ASSUME/PROVE. An assumption must be
+    ``constant``."""
+
+    name: str
+    body: Expr | None
+    constant: bool
+
+
+@dataclass(frozen=True, slots=True)
 class Module(Node):
     name: str
     extends: tuple[str, ...] = ()
@@ -250,3 +261,5 @@ class Module(Node):
     modules: tuple[Module, ...] = ()
     remarks: tuple[tuple[str, str], ...] = ()
     comment: str = ""
+    recursive: tuple[Parameter, ...] = ()
+    statements: tuple[Statement, ...] = ()

@@ -22,7 +22,7 @@ from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.machine import Machine
 from .evaluate.sets import LazySet
 from .evaluate.values import show
-from .model import Claim, Fairness, Formula, unfold
+from .model import Claim, Fairness, Formula, bare_action, unfold
 from .names import Constant, Scope
 
 __all__ = [
@@ -194,6 +194,8 @@ class Reader:
         opened = self.opened(e, scope)
         if opened is not None:
             self.part(*opened, found)
+        elif not level & TEMPORAL:
+            raise bare_action("PROPERTY", e)
         else:
             found.long_run.append(self.formula(e, scope))
 

@@ -7,6 +7,7 @@ from array import array
 from typing import Any
 
 from ..explore.search import Walks, Why
+from .evaluate.registers import REGISTERS
 from .search import NO_PARENT, Search
 
 __all__ = ["Walks", "Wandering"]
@@ -20,6 +21,11 @@ class Wandering(Search):
         super().__init__(*args, **settings)
         self.walks = walks
         self.met: set[int] = set()  # hashes of all states of all walks
+        self.length = 1  # of the current walk, in states
+
+    @property
+    def depth(self) -> int:
+        return self.length
 
     def expand(self) -> None:
         found, walks = self.found, self.walks
@@ -41,7 +47,8 @@ class Wandering(Search):
         self.states[:], self.parents[:], found.levels = [state], array("q", [NO_PARENT]), [1]
         self.known, self.beyond = {self.seen(state): 0}, set()
         number = 0
-        for _ in range(self.walks.steps):
+        for length in range(1, self.walks.steps + 1):
+            REGISTERS["level"] = self.length = length
             self.place = number, None
             steps = successors(state)
             if not steps and self.deadlock:
@@ -50,6 +57,7 @@ class Wandering(Search):
                 found.enabled[label] += 1
             draw.shuffle(steps)
             for label, target in steps:
+                REGISTERS["level"] = length
                 self.step(number, state, target)
                 found.transitions += 1
                 to = self.known.get(self.seen(target))

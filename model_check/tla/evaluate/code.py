@@ -37,6 +37,11 @@ class Code:
         self.made = 0
         self.states: set[str] = set()
 
+    def span(self, line: int) -> Span:
+        """The line of the TLA+ text that a line of the code was made from."""
+        file, row = divmod(line, FILE)
+        return Span(self.files[file], row, 0, row, 0)
+
     def stand(self, at: Span) -> Where:
         """Go to a place; returns the last one, to go back."""
         before = self.where

@@ -31,7 +31,7 @@ from ..names import (
 from .binders import BINDERS, rule_of
 from .choices import IN_ORDER, Choices
 from .code import FILENAME, Code
-from .frames import CLOSED, Frame, Whole
+from .frames import CLOSED, Frame, Parts, Whole
 from .haste import Outgrown, hastily
 from .levels import (
     DRAWN,
@@ -49,6 +49,7 @@ from .levels import (
 from .library import MODULES
 from .memory import costly, counted, kept, postponed, remembered
 from .operators import ANY, BUILT_IN, HELPERS
+from .registers import is_register, refusal
 from .values import Missing, Value, in_order
 
 __all__ = ["Expressions"]
@@ -294,17 +295,20 @@ class Expressions:
             case Constant():
                 return self.given(meaning, args, e, frame)
             case Native(name, function, arity):
-                if arity == 0 and not args:
+                if arity == 0 and not args and name not in IMPURE:
                     if id(meaning) not in self.values:
                         self.values[id(meaning)] = self.hold(function(), name)
                     return code.name(self.values[id(meaning)])
                 if arity != len(args):
                     raise self.arity(name, arity, len(args), e)
-                if name == "TLCGet" and args[0][0] == s.String("level"):
-                    self.asks_level = True
-                    return code.call("level")
+                known = self.known(*args[0]) if name in ("TLCGet", "TLCSet") else None
+                if name == "TLCGet" and known == ("level",):
+                    return self.level(e, frame)
                 if name in IMPURE:
                     self.impure = name
+                if name in ("TLCGet", "TLCSet") and (known is None or is_register(known[0])):
+                    helper = "get_register" if name == "TLCGet" else "set_register"
+                    return code.call(helper, *[self.argument(a, frame) for a in args])
                 key = id(meaning)
                 if key not in self.values:
                     self.values[key] = self.hold(function, "op")
@@ -321,6 +325,18 @@ class Expressions:
                 return self.defined(meaning, args, e, frame)
             case _:
                 raise AssertionError(meaning)
+
+    def level(self, e: s.Expr, frame: Frame) -> ast.expr:
+        """``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
+        code, state = self.code, frame.now
+        if state is None or (isinstance(state, Parts) and not state.prime):
+            return code.constant(0)
+        if state.ahead is None:
+            what = 'TLCGet("level") of the next state of ENABLED or inside \\cdot'
+            raise refusal(what, "count the steps in a variable", e.at)
+        self.asks_level = True
+        now = code.call("level")
+        return code.binary(now, ast.Add(), code.constant(state.ahead)) if state.ahead else now
 
     def commutes(self, e: s.Expr, scope: Scope) -> bool:
         """Whether it is an operator with which the order of a fold does not matter."""

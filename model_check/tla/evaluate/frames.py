@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from dataclasses import field
+from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
@@ -22,9 +22,11 @@ def early(name: str) -> tuple[str, str]:
 
 @dataclass(eq=False, slots=True)
 class Whole:
-    """A state that is known as a whole: the Python name ``code`` holds the tuple."""
+    """A state that is known as a whole: the Python name ``code`` holds the tuple. It is ``ahead``
+    of the state that the search is at by that many steps; None if TLC gives it no level."""
 
     code: str
+    ahead: int | None = 0
 
     def read(self, code: Code, variable: Variable, at: Span) -> ast.expr:
         return code.item(code.name(self.code), code.constant(variable.index))
@@ -42,6 +44,7 @@ class Parts:
     prime: str = "'"
     codes: dict[int, str] = field(default_factory=dict)
     branched: bool = False
+    ahead: int | None = 1
 
     def read(self, code: Code, variable: Variable, at: Span) -> ast.expr:
         if variable.index not in self.codes:
@@ -59,7 +62,7 @@ class Parts:
         )
 
     def with_(self, index: int, name: str) -> Parts:
-        return Parts(self.size, self.prime, {**self.codes, index: name}, self.branched)
+        return replace(self, codes={**self.codes, index: name})
 
 
 @dataclass(eq=False, slots=True)

@@ -5,17 +5,18 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 
-__all__ = ["Outgrown", "Overdue", "hastily", "long_work", "on_time", "within", "work"]
+__all__ = ["Outgrown", "Overdue", "hastily", "long_work", "on_time", "rationed", "within", "work"]
 
 BRIEF = 10_000
 """So many elements are gone through in haste, or between two looks at the clock."""
 
 HASTE = ContextVar("haste", default=False)
 LEFT = ContextVar("left", default=BRIEF)
+RATION = ContextVar("ration", default=math.inf)
 DEADLINE = ContextVar("deadline", default=math.inf)
 
 
@@ -38,6 +39,18 @@ def hastily(on: bool = True) -> Iterator[None]:
 
 
 @contextmanager
+def rationed(units: int) -> Iterator[Callable[[], float]]:
+    """Raise Outgrown after about ``units`` times BRIEF elements: a limit that needs no clock.
+    Gives a function that says how many units have been used."""
+    before = RATION.set(units)
+    try:
+        with hastily(False):
+            yield lambda: units - RATION.get()
+    finally:
+        RATION.reset(before)
+
+
+@contextmanager
 def within(seconds: float | None) -> Iterator[None]:
     before = DEADLINE.set(math.inf if seconds is None else time.monotonic() + seconds)
     try:
@@ -54,7 +67,8 @@ def on_time() -> None:
 
 def long_work() -> None:
     """Said before such work is begun. **Errors** Outgrown if there is haste; Overdue."""
-    if HASTE.get():
+    RATION.set(RATION.get() - 1)
+    if HASTE.get() or RATION.get() < 0:
         raise Outgrown
     on_time()
 
@@ -64,4 +78,5 @@ def work(elements: int) -> None:
     left = LEFT.get() - elements
     LEFT.set(BRIEF if left < 0 else left)
     if left < 0:
+        RATION.set(RATION.get() - -left // BRIEF)
         long_work()

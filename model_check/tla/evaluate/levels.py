@@ -130,6 +130,12 @@ class Levels:
         own = self.of_meaning(meaning)
         if not e.args:  # then these are the parameters of the definition around
             return own
+        if isinstance(meaning, Defined) and own & ENABLES and not own & (NEXT | PRIMED | TEMPORAL):
+            # An action that is only given to ENABLED does not make the result an action.
+            pairs = zip(meaning.definition.parameters, e.args, strict=False)
+            counted = [a for p, a in pairs if p.at not in self.root.facts.without_level]
+            if not any(self.of(a, scope) & NEXT for a in counted):
+                level &= ~NEXT
         if own & PRIMED:
             level |= primed(level)
         return own & ~(PARAMETER | PRIMED) | level

@@ -6,7 +6,7 @@ from .community import folds, graphs, numbers, outside, sequences
 from .natives import MODULES as STANDARD
 from .natives import Operator
 
-__all__ = ["EXTENDS", "MODULES"]
+__all__ = ["EXTENDS", "MODULES", "THEOREMS"]
 
 THEOREMS = (
     "BagsTheorems", "FiniteSetTheorems", "FiniteSetsExtTheorems", "FoldsTheorems",

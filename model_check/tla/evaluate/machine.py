@@ -8,7 +8,7 @@ from typing import Any
 
 from ....spec.lang.errors import BallotproofError, Span
 from .. import syntax as s
-from ..errors import EvaluationError
+from ..errors import EvaluationError, TlaError
 from ..model import Claim, Fairness, Formula, Model
 from ..names import Meaning, Scope, Substituted
 from .choices import Choices
@@ -99,7 +99,7 @@ class Machine:
         """A formula as a function of a state, or of a state and the next."""
         code = self.x.code
         now, then = code.state("now"), code.state("then")
-        frame = Frame(Whole(now), Whole(then) if steps else None)
+        frame = Frame(Whole(now), Whole(then, 1) if steps else None)
         body = self.x.expression(*formula, frame)
         name = code.fresh("claim")
         self.x.define(code.define(name, [now, then] if steps else [now], [code.give(body)]))
@@ -150,7 +150,7 @@ class Machine:
         """Errors of the code that was made, as errors of the TLA+ text."""
         try:
             yield
-        except EvaluationError as error:
+        except TlaError as error:
             if error.span is None:
                 error.span = place_of(error.__traceback__, self.x.code.files)
             raise

@@ -10,17 +10,20 @@ from __future__ import annotations
 import itertools
 import math
 import random
+import time
 from collections.abc import Callable, Iterable
 from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
+from .registers import get_register, set_register
 from .sets import BOOLEAN, Described, Integers, LazySet, Sequences, Strings, Subsets
 from .strict import a_set, cup, each, equal, truth
 from .values import (
     Function,
     LazyFunction,
     Missing,
+    ModelValue,
     Value,
     apply,
     contains,
@@ -30,7 +33,7 @@ from .values import (
     show,
 )
 
-__all__ = ["AT_FIRST", "MODULES", "OPERATORS", "REGISTERS", "choose", "merge"]
+__all__ = ["MODULES", "OPERATORS", "choose", "merge"]
 
 Operator = Callable[..., Any]
 
@@ -156,30 +159,6 @@ class Anything(LazySet):
         return "Any"
 
 
-AT_FIRST: dict[Value, Value] = {
-    "level": 1, "diameter": 1, "distinct": 0, "generated": 0, "queue": 0, "duration": 0,
-    "stats": Function({"diameter": 1, "distinct": 0, "generated": 0, "queue": 0, "duration": 0}),
-    "config": Function({"mode": "bfs", "depth": -1, "deadlock": True, "worker": 1, "traces": -1,
-                        "install": ""}),
-}  # fmt: skip
-REGISTERS = dict(AT_FIRST)
-"""What TLCSet has set, and what the search tells of itself: ``level``, ``diameter``, ..."""
-
-
-def register(key: Value) -> Value:
-    """``TLCGet(key)``"""
-    if isinstance(key, str) and key.startswith("-D"):
-        return "true" if key.endswith("cdot") else ""
-    if key not in REGISTERS:
-        raise fail(f"TLCGet({show(key)}): nothing was set", "call TLCSet first")
-    return REGISTERS[key]
-
-
-def set_register(key: Value, value: Value) -> bool:
-    REGISTERS[key] = value
-    return True
-
-
 TLC: dict[str, Operator] = {
     "Print": lambda _, value: value,
     "PrintT": lambda _: True,
@@ -192,8 +171,8 @@ TLC: dict[str, Operator] = {
     "ToString": show,
     "TLCEval": lambda x: x,
     "Any": Anything,
-    "JavaTime": lambda: 0,
-    "TLCGet": register,
+    "JavaTime": lambda: int(time.time()) & 0x7FFFFFFF,
+    "TLCGet": get_register,
     "TLCSet": set_register,
 }
 
@@ -279,7 +258,7 @@ MODULES: dict[str, dict[str, Operator]] = {
     "TLCExt": {
         "AssertEq": equal,
         "AssertError": lambda _, x: isinstance(x, Missing),
-        "TLCModelValue": lambda name: name,
+        "TLCModelValue": ModelValue.named,
         "TLCCache": lambda x, _: x,
         "Trace": lambda: Missing(fail("Trace of TLCExt is out of reach", "leave it out")),
     },

@@ -14,8 +14,9 @@ from ..names import Defined, Local, Scope
 from . import strict
 from .frames import Frame, early
 from .haste import work
-from .natives import REGISTERS, choose
+from .natives import choose
 from .reader import Reader
+from .registers import REGISTERS, get_register, set_register
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .values import (
     Function,
@@ -158,6 +159,7 @@ HELPERS: dict[str, Any] = {
     "remainder": remainder, "spread": spread, "tuple": tuple, "union": union,
     "between": between, "listing": listing, "too_early": too_early,
     "level": lambda: REGISTERS["level"],
+    "get_register": get_register, "set_register": set_register,
     **{name: getattr(strict, name) for name in strict.__all__},
 }  # fmt: skip
 

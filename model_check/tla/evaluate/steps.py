@@ -173,9 +173,9 @@ class Steps:
             values = [self.x.expression(m.expression, m.scope, frame) for _, m in more]
             self.variables = [*variables, *(v for v, _ in more)]
             whole = code.binary(now.all(code), ast.Add(), code.tuple(values))
-            now = Whole(code.state("seen"))
+            now = Whole(code.state("seen"), now.ahead)
             body.append(code.assign(now.code, whole))
-        inner = Frame(now, Parts(len(self.variables)))
+        inner = Frame(now, Parts(len(self.variables), ahead=None))
         body += self.act(
             e, scope, inner, _Place("ENABLED", head=False), _Then(self.emit, small=True)
         )
@@ -222,7 +222,7 @@ class Steps:
             return None
         given.update({v.name: v for v, _ in found})
         root = self.x.root
-        return root.elaborate(module, given, {}, root.around(scope)), found
+        return root.elaborate(module, given, {}, root.around(scope), dict(scope.context)), found
 
     # ----------------------------------------------------------------------------- actions
     def act(
@@ -603,9 +603,9 @@ class Steps:
         def halfway(f: Frame, p: _Place) -> list[ast.stmt]:
             between = code.state("between")
             rest = self.act(
-                second, scope, Frame(Whole(between), frame.then), p, _Then(resume, then.small)
+                second, scope, Frame(Whole(between, None), frame.then), p, _Then(resume, then.small)
             )
             return [code.assign(between, self.target(f).all(code)), *rest]
 
-        start = Frame(frame.now, Parts(len(self.variables)))
+        start = Frame(frame.now, Parts(len(self.variables), ahead=None))
         return self.act(first, scope, start, replace(place, head=False), _Then(halfway))

@@ -27,6 +27,16 @@ __all__ = [
 ]
 
 
+class Conflated(EvaluationError):
+    """A set would have two elements that differ only as TRUE does from 1."""
+
+    def __init__(self, x: Value) -> None:
+        super().__init__(
+            f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
+            "write a model value for what is no number",
+        )
+
+
 def wrong(value: Value, wanted: str) -> Exception:
     if isinstance(value, Missing):
         return value.error
@@ -98,10 +108,7 @@ def apart(s: frozenset[Value], items: Collection[Value]) -> None:
     for x in items:
         if not contains(s, x):
             long_work()
-            raise EvaluationError(
-                f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
-                "write a model value for what is no number",
-            )
+            raise Conflated(x)
 
 
 def cup(a: Value, b: Value) -> Any:

@@ -46,6 +46,7 @@ class Heap:
         self.models: dict[int, ModelValue] = {}
         self.values: dict[int, Value] = {}
         self.numbers: dict[int, int] = {}  # of those values, by their identity
+        self.conflated = False
 
     def allocate(self, words: int) -> int:
         """The address of so many words, all 0."""
@@ -127,6 +128,11 @@ class Heap:
             self.numbers[id(found)] = number
         return found
 
+    def whole(self, value: Value, number: int) -> Value:
+        """Note if a set or function has lost a part, because to Python TRUE is 1."""
+        self.conflated |= len(value) < self.halves[number + 1]
+        return value
+
     def read(self, number: int) -> Value:
         items = map(self.value, self.items(number))
         match self.halves[number]:
@@ -137,12 +143,12 @@ class Heap:
             case at.MODEL:
                 return self.models[number]
             case at.SET:
-                return frozenset(items)
+                return self.whole(frozenset(items), number)
             case at.TUPLE:
                 return tuple(items)
             case domain if domain > at.FUNCTION:
                 keys = map(self.value, self.items(domain))
-                return Function(zip(keys, items, strict=True))
+                return self.whole(Function(zip(keys, items, strict=True)), number)
             case _:
                 raise Unfit("an expression without a value")
 

@@ -32,12 +32,12 @@ CALLED = {
     "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
     "mark_action": 4, "mark_atom": 4, "accepts": 2,
     "serve": 1, "together": 1, "audit": 4, "begun": 1, "credited": 1,
-    "rush": 2, "survey": 2, "start": 2,
+    "rush": 2, "survey": 2, "start": 2, "located": 2,
 }  # fmt: skip
 """What Python calls or names, with the number of arguments."""
 CALLED_PACKED = {
     "pack": 3, "restore": 3, "unfold": 3, "parent_of": 2, "meaning": 3, "file_all": 3, "index": 3,
-    "unstamp": 1, "touch": 2, "split": 2, "dash": 2, "flips": 6,
+    "unstamp": 1, "touch": 2, "split": 2, "dash": 2, "flips": 6, "probe": 3, "unseen": 1,
 }  # fmt: skip
 
 _LOADED: dict[bool, Any] = {}

@@ -7,18 +7,23 @@ told where to look first.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from itertools import accumulate
+from itertools import accumulate, islice
+from typing import Any
 
+from ....spec.lang.errors import Span
+from ..evaluate.machine import State
+from ..evaluate.values import Value, same
 from ..model import Fairness
 from ..search import Found, Search
 from ..temporal import Ltl, Reader, moves
 from .heap import Unfit
 from .kernel import layout as at
-from .kernel.words import ld32
-from .search import MOST_NUMBERS, NativeSearch
+from .kernel.words import ld, ld32
+from .search import MOST_NUMBERS
 from .specialise import ANYTHING
+from .validated import ValidatedSearch
 
 __all__ = ["Cycles"]
 
@@ -33,7 +38,7 @@ class Cycles:
     """The fair cycles among the states of a search that has kept its edges."""
 
     def __init__(self, search: Search, reader: Reader, fairness: Sequence[Fairness]) -> None:
-        assert isinstance(search, NativeSearch)
+        assert isinstance(search, ValidatedSearch)
         self.search, self.reader, self.fairness = search, reader, fairness
         self.heap = search.heap
         self.marked: bool | None = None
@@ -71,11 +76,11 @@ class Cycles:
         self.fresh(at.TAKEN, words[at.EDGES_USED])
         anything, bit = self.heap.number(ANYTHING), 1
         for fair in self.fairness:
-            enabled = search.runner.call(
-                "mark_action", search.action(search.machine.action(fair)), bit, anything
-            )
+            action = search.machine.action(fair)
+            enabled = search.runner.call("mark_action", search.action(action), bit, anything)
             if enabled < 0:
                 return False
+            self.validate_fairness(action, fair.action.at, bit if enabled else 0)
             if enabled:
                 words[at.STRONG] |= bit * fair.strong
                 bit <<= 1
@@ -94,12 +99,47 @@ class Cycles:
         self.fresh(at.TRUTHS, words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.reader.atoms[number]
-            atom = search.truth(search.machine.function(formula, steps=of_step))
-            if not search.runner.call("mark_atom", atom, bit, of_step):
+            holds = search.machine.function(formula, steps=of_step)
+            if not search.runner.call("mark_atom", search.truth(holds), bit, of_step):
                 return False
+            self.validate_atom(holds, formula[0].at, bit, of_step=of_step)
         words[at.FIRST_MOVE] = search.program.written(first)
         words[at.MOVES] = search.program.written(table)
         return not search.machine.x.asks_level
+
+    def edges(self, v: int, register: int, bit: int) -> Iterator[tuple[State, bool]]:
+        """The target of each edge of a state, and whether the edge has a bit in a list."""
+        words, states = self.heap.words, self.search.found.states
+        for e in range(ld(words[at.FIRST_EDGE], v), ld(words[at.FIRST_EDGE], v + 1)):
+            yield states[ld32(words[at.EDGES], e)], bool(ld(words[register], e) & bit)
+
+    def validate_fairness(self, action: Callable[[State], list[State]], to: Span, bit: int) -> None:
+        """**Errors** InternalError if the evaluator sees the action enabled or taken otherwise."""
+
+        def agrees(v: int, state: State) -> bool:
+            steps = action(state)  # None stands for any value
+            return bool(steps) == bool(ld(self.heap.words[at.ENABLED], v) & bit) and all(
+                taken == any(all(map(fits, step, target)) for step in steps)
+                for target, taken in islice(self.edges(v, at.TAKEN, bit), 1, None)
+            )
+
+        if self.search.cross_check is not None:
+            self.search.cross_check.marks("a fair action", to, agrees, len(self.fairness))
+
+    def validate_atom(
+        self, holds: Callable[..., Any], to: Span, bit: int, *, of_step: bool
+    ) -> None:
+        """**Errors** InternalError if the evaluator gives a part of a formula another value."""
+
+        def agrees(v: int, state: State) -> bool:
+            edges = self.edges(v, at.TRUTHS, bit)
+            if of_step:
+                return all(true == (holds(state, target) is True) for target, true in edges)
+            return {true for _, true in edges} <= {holds(state) is True}
+
+        if self.search.cross_check is not None:
+            what = "a part of a temporal formula"
+            self.search.cross_check.marks(what, to, agrees, len(self.reader.atoms))
 
     def accepted(self, horizon: int) -> int:
         search, words = self.search, self.heap.words
@@ -107,6 +147,10 @@ class Cycles:
         for register, size in ((at.RANKS, nodes // 2), (at.OPEN, nodes // 2), (at.PATH, 2 * nodes)):
             self.fresh(register, size)
         return search.runner.call("accepts", search.found.initial)
+
+
+def fits(wanted: Value, value: Value) -> bool:
+    return wanted is None or same(wanted, value)
 
 
 def automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:

@@ -57,6 +57,14 @@ class Runner:
             raise MemoryError
         return found
 
+    def resume(self) -> Callable[[], None]:
+        """Let the kernel be called after a limit has stopped it, and without looking at limits.
+        Gives the ``look`` that is replaced."""
+        look, self.look, self.error = self.look, lambda: None, None
+        for words in self.threads:
+            words[at.FULL] = False
+        return look
+
     def confirms(self, assumption: Callable[[], object]) -> bool:
         """Whether a constant expression is TRUE for sure. **Errors** Unfit."""
         return (

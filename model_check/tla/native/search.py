@@ -7,18 +7,20 @@ claim that seems broken. So every error and every counterexample is the evaluato
 from __future__ import annotations
 
 from array import array
+from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from ctypes import memmove
 from dataclasses import replace
 from functools import cached_property
+from itertools import accumulate
 from typing import Any, TypeVar
 
 from ....spec.lang.errors import InternalError
 from ...explore.claims import Kind
 from ...explore.search import Why
 from ..evaluate.machine import State
-from ..evaluate.natives import REGISTERS
+from ..evaluate.registers import REGISTERS
 from ..evaluate.values import function as function_of
 from ..evaluate.values import same
 from ..search import NO_PARENT, Broken, Enough, Found, Search
@@ -64,6 +66,9 @@ class NativeSearch(Search):
     def __init__(self, room: int, threads: int | None, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
         self.asked = 0  # how often the evaluator had to stand in
+        self.begun, self.expanded = False, 0  # all initial states are stored; states with all steps
+        self.first_enabled: dict[int, tuple[int, int]] = {}  # for each action, the level's states
+        self.ends: list[int] = []  # of the levels
         self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.width, heap = len(self.machine.names), runner.heap
@@ -100,6 +105,7 @@ class NativeSearch(Search):
         self.lay_out_terms()
         words[at.EXCHANGES] = heap.number(((), *map(function_of, self.group)))
         words[at.DEADLOCK], words[at.WIDTH] = self.deadlock, self.width
+        words[at.STUTTERS] = bool(self.view) and self.machine.x.asks_level
         words[at.KEY] = self.width if self.view or self.group else 0
         words[at.KEY_WIDTH] = len(self.told_by())
         record = words[at.RECORD] = words[at.KEY] + words[at.KEY_WIDTH]
@@ -166,10 +172,37 @@ class NativeSearch(Search):
     # ------------------------------------------------------------------------------ search
     def run(self) -> Found:
         try:
-            return super().run()
+            found = super().run()
+            self.tally()
+            self.conclude()
+            return found
         finally:
             self.crew.dismiss()
             self.tally()
+
+    def conclude(self) -> None:
+        """Called when the search has ended, while the kernel can still be asked about it."""
+
+    def passed(self, first: int, end: int) -> None:
+        self.expanded = end
+        if len(self.first_enabled) < len(self.found.labels):
+            self.tally()
+            for action, taken in enumerate(self.found.taken):
+                if taken:
+                    self.first_enabled.setdefault(action, (first, end))
+
+    def level_of(self, number: int) -> int:
+        """The level of a stored state; initial states have level 1."""
+        if len(self.ends) != len(self.found.levels):
+            self.ends = list(accumulate(self.found.levels))
+        return bisect_right(self.ends, number) + 1
+
+    @property
+    def cost(self) -> int:
+        """An estimate of the work for one state, from the text of the model."""
+        parts = self.holds, self.within, self.allowed, self.steps_hold
+        steps = self.term(self.machine.successors()[0], labelled=True)
+        return steps.cost + sum(self.term(part).cost for part in parts)
 
     def begin(self) -> None:
         words = self.heap.words
@@ -194,6 +227,7 @@ class NativeSearch(Search):
         finally:
             self.found.initial = words[at.STATES]
         self.found.levels.append(self.found.initial)
+        self.begun = True
 
     def level(self, first: int, end: int) -> None:
         self.look()

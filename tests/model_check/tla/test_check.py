@@ -139,7 +139,7 @@ def test_files_as_people_save_them(tmp_path: Path, change: Callable[[str], str])
     ("VARIABLE x\nInit == x = 1\nNext == x' = x", "INIT Begin NEXT Next", "not define Begin", 1),
     ("CONSTANT N\nVARIABLE x\nInit == x = N\nNext == x' = x", "INIT Init NEXT Next",
      "the constant N has no value", 2),
-    ("VARIABLE x\nInit == x = 1\nNext == x' = <<5>>[x + 1]", "INIT Init NEXT Next",
+    ("VARIABLE x\nInit == x = 2\nNext == x' = <<5>>[x]", "INIT Init NEXT Next",
      "2 is not in the domain of <<5>>", 4),
     ("VARIABLES x, y\nInit == x = 1 /\\ y = 1\nNext == x' = 1", "INIT Init NEXT Next",
      "Next does not say what y' is", 4),

@@ -119,16 +119,20 @@ def test_the_level_is_known_to_machine_code(tmp_path):
     module = r"""EXTENDS Naturals, TLC
 VARIABLE x
 Level == TLCGet("level")
-Init == x = Level
+Init == x = Level + 1
 Next == \E i \in {1, 2} : x' = i * x + Level
 Within == Level < 7
 Allowed == Level # 3 \/ x' % 2 = 1
-Inv == Level < 5 \/ x < 20"""
-    more = "CONSTRAINT Within ACTION_CONSTRAINT Allowed INVARIANT Inv"
-    path = put(tmp_path, module, f"INIT Init NEXT Next {more}")
-    found = outcome(path, "native")
-    assert (found[0], len(found[1])) == ({"Inv": 4}, 6)
-    assert found == outcome(path, "interpret")
+Deep == Level < 5 \/ x < 20
+Small == x < 20"""
+    for more, broken in [
+        ("CONSTRAINT Within ACTION_CONSTRAINT Allowed INVARIANT Small", {"Small": 4}),
+        ("INVARIANT Deep", {"Deep": 4}),
+    ]:
+        path = put(tmp_path, module, f"INIT Init NEXT Next {more}")
+        found = outcome(path, "native", limits=Limits(depth=8))
+        assert found[0] == broken
+        assert found == outcome(path, "interpret", limits=Limits(depth=8))
 
 
 @pytest.mark.parametrize("engine", ["auto", "native", "interpret"])
@@ -366,7 +370,7 @@ def test_deep_recursion_is_the_evaluators(tmp_path):
 
 @pytest.mark.parametrize(("step", "why"), [
     (r"x < 1000 /\ x' = IF x = 999 THEN 2^40 ELSE x + 1", "a number beyond"),
-    (r"""x < 1000 /\ x' = TLCGet("diameter")""", "TLCGet"),
+    (r"""x < 1000 /\ x' = x + TLCGet("config").worker""", "TLCGet"),
 ])  # fmt: skip
 def test_what_machine_code_cannot_take(step, why, tmp_path):
     path = counter(tmp_path, step)

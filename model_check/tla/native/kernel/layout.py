@@ -43,6 +43,7 @@ VALUES, KNOWN = 0, 16
 HEAP_USED = VALUES + USED + 1
 STATES, OUTSIDE, CUT, EDGES_USED, LINKED, DEALT, HALTED = range(25, 32)
 ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN, HORIZON = range(32, 43)
+STUTTERS = 46  # a step that changes no variable may change what the VIEW sees
 
 # Registers that the others copy from it before each task.
 COPIED = range(48, 84)
@@ -90,6 +91,7 @@ BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # How a part of the search ends.
 STOPPED, NO_ROOM, TOO_MANY = -1, -2, -3
+NO_KEY = -2  # the answer for a state whose key cannot be computed
 
 # A step in the buffer: the lane of its parent, its action, then the state and the key.
 # A state in the store: its parent, then the same.

@@ -173,6 +173,18 @@ def advance(m: int) -> None:
         sto(m, at.LEFT, first + count)
 
 
+def probe(m: int, first: int, count: int) -> int:
+    """Note the steps out of some states without taking them; whether all could be computed."""
+    sto(m, at.FAILED, 0)
+    present(m, packed_at(m, first), count)
+    return stepped(m, ld(m, at.NEXT_GROUPS)) and not ld(m, at.FAILED) | ld(m, at.FULL)
+
+
+def unseen(m: int) -> int:
+    """How many of the steps that ``probe`` has noted lead to a new state."""
+    return sighted(m, moves(m))
+
+
 def dash(m: int, _: int) -> None:
     """The task of taking the steps out of the states from DEALT to END, until the table is full."""
     c = chief(m)

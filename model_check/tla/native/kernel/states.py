@@ -122,13 +122,14 @@ def screened(m: int, steps: int, count: int, first: int, c: int) -> int:
     lanes = c + at.MOVING
     free = c + at.BATCH_END
     moving = 0
+    every = first < 0 or ld(m, at.STUTTERS)
     for i in range(count):
         row = buffered(m, ld32(steps, i))
         parent = first + ld32(row, -2)
         sto32(c + at.PARENT, i, parent)
         sto32(c + at.REACHED, i, parent)
         sto32(lanes, moving, i)
-        moving += 1 if first < 0 else 1 - alike(row, stored(m, parent), ld(m, WIDTH))
+        moving += 1 if every else 1 - alike(row, stored(m, parent), ld(m, WIDTH))
     fill(c + at.IS_SOUND, TRUE, count)
     fill(c + at.IS_ALLOWED, TRUE, count)
     fill(c + at.HAS_KEY, TRUE, count)

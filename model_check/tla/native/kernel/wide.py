@@ -121,6 +121,23 @@ def keyed(m: int, moving: int) -> int:
     return 1
 
 
+def located(m: int, step: int) -> int:
+    """The number of the state that has the key of a step in the buffer; -1 if there is none."""
+    sto32(ld(m, at.ORDER), 0, step)
+    if not keyed(m, 1):
+        return at.NO_KEY
+    table = ld(m, at.KNOWN) >> 6
+    shift = 31 - (ld(m, at.KNOWN) & 63)
+    key = 4 * ld(m, at.KEY)
+    place = ld32(ld(m, at.HASHES), 0) >> shift
+    while ld(table, place):
+        number = (ld(table, place) & 0xFFFFFFFF) - 1
+        if alike(stored(m, number) + key, buffered(m, step) + key, ld(m, at.KEY_WIDTH)):
+            return number
+        place = (place + 1) & (0x7FFFFFFF >> shift)
+    return -1
+
+
 def prepared(m: int, first: int, count: int) -> int:
     """How many steps out of some states lead on; -1 if something is amiss."""
     if ld(m, at.DOUBT) or not acted(m, ld(m, at.NEXT), first, count):

@@ -1,0 +1,64 @@
+"""TLCGet and TLCSet. What is not implemented exactly as in TLC is refused by name.
+
+The counters of TLC's search ("distinct", "queue", ...) depend on the order in which it works, so
+they have a value only in a POSTCONDITION, when the search is over. ``TLCGet("level")`` is compiled
+by :mod:`.expressions`.
+
+**Source** ``tlc2/module/TLCGetSet.java`` of tlaplus/tlaplus.
+"""
+
+from __future__ import annotations
+
+from ....spec.lang.errors import Span
+from ..errors import EvaluationError, TlaError
+from .values import Function, Value, show
+
+__all__ = ["AT_FIRST", "REGISTERS", "get_register", "is_register", "refusal", "set_register"]
+
+AT_FIRST: dict[Value, Value] = {
+    "level": 1,
+    "config": Function({"mode": "bfs", "deadlock": True, "worker": 1}),
+}
+REGISTERS = dict(AT_FIRST)
+"""What TLCSet has set, and what the search tells of itself."""
+
+FINAL = ("diameter", "distinct", "queue", "stats")
+COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
+"""The property that lets TLC evaluate ``\\cdot``, which is always evaluated here."""
+
+
+def refusal(what: str, advice: str, at: Span | None = None) -> TlaError:
+    return TlaError(f"{what} is not supported", advice, at, "TLA202")
+
+
+def is_register(key: Value) -> bool:
+    """Whether a key is the module's own, and none with a meaning to TLC."""
+    return (type(key) is int and key >= 0) or (type(key) is str and key.startswith("s:"))
+
+
+def get_register(key: Value) -> Value:
+    """``TLCGet(key)``. **Errors** TlaError."""
+    if is_register(key):
+        if key not in REGISTERS:
+            raise EvaluationError(f"TLCGet({show(key)}): nothing was set", "call TLCSet first")
+        return REGISTERS[key]
+    if key == "level":
+        raise refusal('TLCGet("level") with a computed argument', 'write TLCGet("level")')
+    if type(key) is str and key in REGISTERS:
+        return REGISTERS[key]
+    if type(key) is str and key.startswith("-D"):
+        return "true" if key == COMPOSITION else key
+    if key in FINAL:
+        advice = 'use it in a POSTCONDITION only; TLCGet("level") gives the depth of a state'
+        raise refusal(f"TLCGet({show(key)}) during the search", advice)
+    raise refusal(f"TLCGet({show(key)})", "remove it, or check this model with TLC")
+
+
+def set_register(key: Value, value: Value) -> bool:
+    """``TLCSet(key, value)``. **Errors** TlaError."""
+    if is_register(key):
+        REGISTERS[key] = value
+    elif key != COMPOSITION and not (key in ("exit", "pause") and value is False):
+        advice = "remove it; --time, --depth and --max-states end a search early"
+        raise refusal(f"TLCSet({show(key)}, ...)", advice)
+    return True

@@ -1,0 +1,97 @@
+"""Which uses of a name the configuration replaces, following TLC.
+
+TLC replaces nodes of the semantic graph, not names. ``X <- Y`` and ``X = value`` replace the
+definition that the root module calls X, wherever the text of a module refers to that definition,
+also inside instances. INSTANCE makes copies of definitions, and those are not replaced: neither
+``I!X`` nor an X that another module gets by ``INSTANCE M WITH ...`` or LOCAL INSTANCE.
+``X <- [M]Y`` replaces the body of the definition that M calls X, which all its copies share.
+
+**Source** ``SpecProcessor.processSpec`` and ``SymbolNodeValueLookupProvider.lookup`` of TLC, and
+``Generator.generateInstance`` of SANY, in tlaplus/tlaplus.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Mapping
+from copy import copy
+
+from ...spec.lang.classes import dataclass
+from . import syntax as s
+from .names import Defined, Meaning, Native, Scope
+
+__all__ = ["Context", "Origin", "Replacements"]
+
+Context = Mapping[int, Meaning]
+"""What the instances around a module substitute, by the identity of each declaration."""
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """Which ``node`` a name denotes in one module, and the ``bodies`` that the node wraps, the
+    outermost first. It is ``closed`` if its module declares no constants or variables. ``context``
+    is that of the module which uses the name."""
+
+    node: Hashable
+    bodies: tuple[Hashable, ...]
+    closed: bool
+    context: Context
+
+
+class Replacements:
+    """Follows the definitions with one of the ``names`` through EXTENDS and INSTANCE. Each module
+    gets its own object for such a definition, so that the object tells where it is used."""
+
+    def __init__(self, names: Collection[str]) -> None:
+        self.names = names
+        self.origins: dict[int, Origin] = {}
+        self.kept: list[Meaning] = []  # so that no id is given twice
+        self.nodes: dict[Hashable, Meaning] = {}
+        self.bodies: dict[Hashable, Meaning] = {}
+
+    def origin(self, meaning: Meaning) -> Origin | None:
+        """None for anything but a definition."""
+        if id(meaning) in self.origins:
+            return self.origins[id(meaning)]
+        if isinstance(meaning, Native):
+            node: Hashable = meaning.name, id(meaning.function)
+            return Origin(node, (node,), True, {})
+        if isinstance(meaning, Defined):
+            node = meaning.definition.name, meaning.definition.at
+            return Origin(node, (node,), not meaning.scope.declared, {})
+        return None
+
+    def marked(self, meaning: Meaning, origin: Origin) -> Meaning:
+        made = copy(meaning)
+        self.kept.append(made)
+        self.origins[id(made)] = origin
+        return made
+
+    def localise(self, names: dict[str, Meaning], context: Context) -> None:
+        """Note in which context these names are used."""
+        for name in self.names:
+            if name in names and (old := self.origin(names[name])):
+                origin = Origin(old.node, old.bodies, old.closed, context)
+                names[name] = self.marked(names[name], origin)
+
+    def instantiate(
+        self, names: dict[str, Meaning], instance: s.Instance, scope: Scope, *, exported: bool
+    ) -> None:
+        """Make these definitions the copies that an INSTANCE in ``scope`` gives. Only one without
+        a name and without LOCAL is ``exported``."""
+        for name in self.names:
+            if name in names and (old := self.origin(names[name])):
+                if old.closed and exported:
+                    continue
+                node = instance.at, old.node
+                bodies = old.bodies if old.closed else (node, *old.bodies)
+                origin = Origin(node, bodies, not scope.declared, old.context)
+                names[name] = self.marked(names[name], origin)
+
+    def replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:
+        """What replaces a definition, and the context in which that is evaluated."""
+        origin = self.origins.get(id(meaning))
+        if origin is None:
+            return None
+        found = self.nodes.get(origin.node)
+        found = found or next((self.bodies[x] for x in origin.bodies if x in self.bodies), None)
+        return None if found is None else (found, origin.context)

@@ -1,0 +1,534 @@
+"""Resolves every name of a module and checks arities and levels, in used and unused definitions.
+
+The rules are those of SANY, the front end of TLC. Proofs, labels and the bodies of ASSUME/PROVE
+are not checked: nothing in them is evaluated.
+
+**Source** L. Lamport, "Specifying Systems" (2002), chapter 17.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import TypeVar, assert_never
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Span
+from .. import syntax as s
+from ..errors import TlaError
+from .symbols import (
+    ACTION,
+    BUILT_IN,
+    CONSTANT,
+    STATE,
+    TEMPORAL,
+    Exports,
+    Kind,
+    Level,
+    Symbol,
+    built_in_module,
+    highest,
+    placeholder,
+)
+from .table import Table
+
+__all__ = ["Facts", "analyse"]
+
+N = TypeVar("N", bound=s.Node)
+Finder = Callable[[str, Span | None], s.Module | None]
+"""Gives the module of a name, or None if that is built in."""
+
+LEVELS = ("a constant expression", "a state expression", "an action", "a temporal formula")
+AT_MOST = (
+    "use only constants here",
+    "write no prime, UNCHANGED or temporal operator here, directly or through a definition",
+    "write no [], <>, ~>, WF_ or SF_ here, directly or through a definition",
+)
+CHAINS = ("/\\", "\\/", "\\X")
+"""One node of these operators has any number of arguments."""
+
+
+@dataclass(frozen=True, slots=True)
+class Facts:
+    """``without_level`` has the places of the parameters whose level does not raise that of their
+    operator. ``used`` has the names of the operators of built-in modules that occur."""
+
+    without_level: set[Span]
+    used: set[str]
+
+
+def analyse(module: s.Module, find: Finder) -> Facts:
+    """Check a module and all that it extends or instantiates. **Errors** TlaError."""
+    modules = _Modules(find)
+    modules.check(module)
+    return modules.facts
+
+
+class _Modules:
+    """Checks each module once."""
+
+    def __init__(self, find: Finder) -> None:
+        self.find = find
+        self.checked: dict[str, Exports] = {}
+        self.open: list[str] = []
+        self.facts = Facts(set(), set())
+
+    def named(self, name: str, at: Span) -> Exports:
+        if name in self.open:
+            cycle = " -> ".join([*self.open[self.open.index(name) :], name])
+            advice = "move what both modules need into a third one"
+            raise TlaError(f"{name} depends on itself: {cycle}", advice, at, "TLA102")
+        if name not in self.checked:
+            module = self.find(name, at)
+            self.checked[name] = built_in_module(name) if module is None else self.check(module)
+        return self.checked[name]
+
+    def check(self, module: s.Module) -> Exports:
+        self.open.append(module.name)
+        exports = _Analysis(self, Table(module)).module()
+        self.open.pop()
+        return exports
+
+
+class _Analysis:
+    """Goes through one module in the order of its text."""
+
+    def __init__(self, modules: _Modules, table: Table) -> None:
+        self.modules, self.table = modules, table
+        self.announced: list[Symbol] = []  # by RECURSIVE in the innermost LET, or else the module
+
+    # ------------------------------------------------------------------------------- units
+    def module(self) -> Exports:
+        table, module = self.table, self.table.module
+        for name in module.extends:
+            other = self.imported(name, module.at)
+            for symbol in other.symbols.values():
+                table.merge(symbol, module.at, export=True, any_arity=True)
+            for symbol, limit in other.limits.items():
+                self.restrict(symbol, limit)
+            table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete
+        units: list[tuple[s.Node, Callable[[], object]]] = []
+
+        def add(nodes: Iterable[N], check: Callable[[N], object]) -> None:
+            units.extend((node, partial(check, node)) for node in nodes)
+
+        local = {id(instance) for instance, is_local in module.instances if is_local}
+        add(module.constants, lambda x: self.declare(x, Kind.CONSTANT, CONSTANT))
+        add(module.variables, lambda x: self.declare(x, Kind.VARIABLE, STATE))
+        add(module.recursive, self.announce)
+        add(module.definitions, lambda x: self.definition(x, export=not x.local))
+        add((x for x, _ in module.instances), lambda x: self.include(x, export=id(x) not in local))
+        add(module.statements, self.statement)
+        add(module.modules, self.inner_module)
+        for _, check in sorted(units, key=lambda unit: position(unit[0])):
+            check()
+        self.all_defined(module.recursive)
+        return table.exports
+
+    def imported(self, name: str, at: Span) -> Exports:
+        return self.table.modules.get(name) or self.modules.named(name, at)
+
+    def inner_module(self, module: s.Module) -> None:
+        if module.name in self.table.modules:
+            raise TlaError(
+                f"there is already a module {module.name}", "rename one", module.at, "TLA107"
+            )
+        inner = _Analysis(self.modules, Table(module, self.table))
+        self.table.modules[module.name] = inner.module()
+
+    def declare(self, declared: s.Parameter, kind: Kind, level: int) -> None:
+        self.table.merge(parameter(declared, kind, level), declared.at, export=True)
+
+    def announce(self, declared: s.Parameter) -> None:
+        """``RECURSIVE Op(_)``"""
+        parameters = tuple(placeholder() for _ in range(declared.arity))
+        level = Level(CONSTANT, frozenset(parameters))
+        symbol = Symbol(declared.name, Kind.OPERATOR, declared.at, parameters, level, pending=True)
+        self.table.define(symbol)
+        self.announced.append(symbol)
+
+    def all_defined(self, announced: Iterable[s.Parameter]) -> None:
+        for x in announced:
+            if self.table.visible[x.name].pending:
+                advice = f"define {x.name} after this line, or remove it from RECURSIVE"
+                raise TlaError(f"{x.name} is RECURSIVE and never defined", advice, x.at, "TLA105")
+
+    def statement(self, statement: s.Statement) -> None:
+        level = Level()
+        if statement.body is not None:
+            level = self.level(statement.body)
+            if statement.constant:
+                self.require(level, CONSTANT, "an assumption", statement.body.at)
+        if statement.name:
+            symbol = Symbol(statement.name, Kind.STATEMENT, statement.at, level=level)
+            self.table.define(symbol, export=True)
+
+    def definition(self, definition: s.Definition, *, export: bool = False) -> None:
+        table, name, body = self.table, definition.name, definition.body
+        old = table.visible.get(name)
+        announced = old if old is not None and old.pending and old in self.announced else None
+        symbol = Symbol(name, Kind.OPERATOR, definition.at)
+        if announced is None:
+            with table.nested():
+                table.define(symbol)  # only to see that the name is new
+        elif len(announced.parameters) != len(definition.parameters):
+            raise wrong_arity(announced, len(definition.parameters), definition.at)
+        with table.nested():
+            symbol.parameters = tuple(map(parameter, definition.parameters))
+            for x in symbol.parameters:
+                table.define(x)
+            if isinstance(body, s.Instance):
+                symbol.kind = Kind.INSTANCE
+                symbol.members, substitution = self.instance(body)
+                symbol.substitutions = (substitution,)
+            elif definition.function:
+                assert isinstance(body, s.FunctionLiteral)
+                if not any(b.tuple for b in body.bounds):
+                    symbol.indices = sum(len(b.names) for b in body.bounds)
+                symbol.level = self.binder(body.bounds, body.body, TEMPORAL, symbol)
+            else:
+                symbol.level = self.level(body)
+        if announced is not None:
+            announced.pending = False
+            if any(x.limit < ACTION for x in symbol.parameters):
+                advice = "prime the argument where the operator is called"
+                what = f"the recursive operator {name} primes a parameter"
+                raise TlaError(what, advice, definition.at, "TLA108")
+        self.modules.facts.without_level.update(
+            x.at for x in symbol.parameters if x.at and x not in symbol.level.symbols
+        )
+        table.put(symbol, export=export)
+
+    # --------------------------------------------------------------------------- instances
+    def include(self, instance: s.Instance, *, export: bool) -> None:
+        """An INSTANCE without a name."""
+        members, substitution = self.instance(instance)
+        for symbol in members.symbols.values():
+            copy = symbol
+            if substitution:
+                substitutions = (*symbol.substitutions, substitution)
+                level = symbol.level.replaced(substitution)
+                copy = replace(symbol, level=level, substitutions=substitutions)
+            self.table.merge(copy, instance.at, export=export)
+        self.table.incomplete |= members.incomplete
+        self.table.exports.incomplete |= members.incomplete and export
+
+    def instance(self, instance: s.Instance) -> tuple[Exports, dict[Symbol, Level]]:
+        """The definitions of the module, and the levels of what replaces its declared names."""
+        module, at = self.imported(instance.module, instance.at), instance.at
+        declared = {x.name: x for x in module.declared}
+        given: dict[str, s.Expr] = {}
+        for name, e in instance.substitutions:
+            if name not in declared:
+                what = f"{instance.module} has no constant or variable {name}"
+                raise TlaError(what, f"it has {', '.join(declared) or 'none'}", e.at, "TLA104")
+            if name in given:
+                raise TlaError(f"{name} is substituted twice", "remove one", e.at, "TLA107")
+            given[name] = e
+        constant = all(x.level.value == CONSTANT for x in module.symbols.values())
+        substitution = {}
+        for name, symbol in declared.items():
+            if name not in given and name not in self.table.visible:
+                what = f"nothing is substituted for {name} of {instance.module}"
+                raise TlaError(what, f"add `WITH {name} <- ...`", at, "TLA105")
+            e = given.get(name) or s.Apply(name, at=at)
+            limit = module.limits.get(symbol, TEMPORAL) if constant else symbol.level.value
+            what = f"what is substituted for {name}"
+            substitution[symbol], operator = self.argument(e, len(symbol.parameters))
+            self.require(substitution[symbol], limit, what, e.at)
+            if operator is not None and (
+                any(x.limit < ACTION for x in operator.parameters)
+                or (operator.name in BUILT_IN and operator.level.value > CONSTANT)
+            ):
+                advice = "substitute an operator that depends only on the values of its arguments"
+                raise TlaError(f"{what} uses an argument in another state", advice, e.at, "TLA108")
+        defined = {name: x for name, x in module.symbols.items() if name not in declared}
+        return Exports(defined, incomplete=module.incomplete), substitution
+
+    # ------------------------------------------------------------------------------ levels
+    def require(self, level: Level, limit: int, what: str, at: Span) -> None:
+        if level.value > limit:
+            raise TlaError(
+                f"{what} is {LEVELS[level.value]}, and may be at most {LEVELS[limit]}",
+                AT_MOST[limit],
+                at,
+                "TLA108",
+            )
+        for symbol in level.symbols if limit < TEMPORAL else ():
+            self.restrict(symbol, limit)
+
+    def restrict(self, symbol: Symbol, limit: int) -> None:
+        if symbol.kind is Kind.BOUND:
+            symbol.limit = min(symbol.limit, limit)
+        else:
+            limits = self.table.exports.limits
+            limits[symbol] = min(limits.get(symbol, TEMPORAL), limit)
+
+    def at_most(self, limit: int, parts: Iterable[s.Expr], what: str = "this part") -> Level:
+        """The level of an expression of which no part may be above a limit."""
+        levels = []
+        for e in parts:
+            levels.append(self.level(e))
+            self.require(levels[-1], limit, what, e.at)
+        return highest(levels)
+
+    # ------------------------------------------------------------------------- expressions
+    def level(self, e: s.Expr) -> Level:  # one case a node
+        """Check an expression that must have a value, and give its level."""
+        match e:
+            case s.Apply():
+                return self.apply(e)
+            case s.Number() | s.String():
+                return Level()
+            case s.Part(whole):
+                self.table.find(whole.path[0][0] if whole.path else whole.name, e.at)
+                return Level()  # a part may be of any level up to that of the whole
+            case s.Lambda():
+                advice = "use LAMBDA only as the argument of an operator that takes an operator"
+                raise TlaError("a LAMBDA is no value", advice, e.at, "TLA106")
+            case s.Quantified(kind, bounds, body):
+                if kind in ("\\AA", "\\EE"):
+                    return self.hidden_variables(e)
+                return self.binder(bounds, body, TEMPORAL)
+            case s.Choose(bound, body) | s.Filter(bound, body):
+                return self.binder((bound,), body, ACTION)
+            case s.Image(body, bounds):
+                return self.binder(bounds, body, ACTION)
+            case s.FunctionLiteral(bounds, body):
+                return self.binder(bounds, body, TEMPORAL)
+            case s.SetLiteral(items) | s.TupleLiteral(items):
+                return self.at_most(ACTION, items)
+            case s.FunctionSet(domain, values):
+                return self.at_most(ACTION, (domain, values))
+            case s.RecordLiteral() | s.RecordSet():
+                return self.record(e)
+            case s.Index(function, args):
+                self.check_index(e)
+                return self.at_most(ACTION, (function, *args))
+            case s.Dot(record):
+                return self.at_most(ACTION, (record,))
+            case s.Except():
+                return self.excepted(e)
+            case s.If(test, then, orelse):
+                return self.at_most(TEMPORAL, (test, then, orelse))
+            case s.Case(arms, other):
+                parts = [x for arm in arms for x in arm]
+                return self.at_most(TEMPORAL, parts if other is None else [*parts, other])
+            case s.Let():
+                return self.let(e)
+            case s.Box(action, subscript) | s.Fair(_, subscript, action):
+                self.at_most(ACTION, (action,), "this formula")
+                self.at_most(STATE, (subscript,), "the subscript")
+                return Level(ACTION if isinstance(e, s.Box) else TEMPORAL)
+            case _:
+                assert_never(e)
+
+    def binder(
+        self, bounds: Sequence[s.Bound], body: s.Expr, limit: int, itself: Symbol | None = None
+    ) -> Level:
+        """``itself`` is the function that is being defined, which its body may use."""
+        domains = self.at_most(ACTION, [b.domain for b in bounds if b.domain], "this set")
+        with self.table.nested():
+            if itself is not None:
+                self.table.put(itself)
+            for bound in bounds:
+                for name in bound.names:
+                    self.table.define(Symbol(name, Kind.BOUND, bound.at))
+            inner = self.at_most(limit, (body,))
+        if inner.value == TEMPORAL:
+            what = "the set of a quantifier over a temporal formula"
+            self.require(Level(domains.value), STATE, what, bounds[0].at)
+        return highest((domains, inner))
+
+    def check_index(self, e: s.Index) -> None:
+        """``f[a, b]`` needs a function of two arguments, if its definition shows how many."""
+        if isinstance(e.function, s.Apply) and not e.function.path and len(e.args) > 1:
+            f = self.table.visible.get(e.function.name)
+            if f is not None and f.indices not in (0, len(e.args)):
+                what = f"the function {f.name} takes {arguments(f.indices)}, not {len(e.args)}"
+                raise TlaError(what, f"look at the definition of {f.name}", e.at, "TLA106")
+
+    def hidden_variables(self, e: s.Quantified) -> Level:
+        with self.table.nested():
+            for name in e.bounds[0].names:
+                self.table.define(Symbol(name, Kind.BOUND, e.at))
+            self.level(e.body)
+        return Level(TEMPORAL)
+
+    def record(self, e: s.RecordLiteral | s.RecordSet) -> Level:
+        seen: set[str] = set()
+        for name, value in e.fields:
+            if name in seen:
+                what = f"the record has the field {name} twice"
+                raise TlaError(what, "rename or remove one of the two", value.at, "TLA107")
+            seen.add(name)
+        limit = TEMPORAL if isinstance(e, s.RecordLiteral) else ACTION
+        return self.at_most(limit, [value for _, value in e.fields])
+
+    def excepted(self, e: s.Except) -> Level:
+        levels = [self.at_most(ACTION, (e.function,))]
+        for update in e.updates:
+            levels.append(self.at_most(ACTION, update.path))
+            with self.table.nested():
+                self.table.put(Symbol(s.AT, Kind.BOUND, level=highest(levels)))
+                levels.append(self.at_most(ACTION, (update.value,)))
+        return highest(levels)
+
+    def let(self, e: s.Let) -> Level:
+        outer, self.announced = self.announced, []
+        with self.table.nested():
+            units: list[s.Definition | s.Parameter] = [*e.recursive, *e.definitions]
+            for unit in sorted(units, key=position):
+                if isinstance(unit, s.Definition):
+                    self.definition(unit)
+                else:
+                    self.announce(unit)
+            self.all_defined(e.recursive)
+            level = self.level(e.body)
+        self.announced = outer
+        return level
+
+    # --------------------------------------------------------------------------- operators
+    def resolve(self, e: s.Apply) -> tuple[Symbol, Level] | None:
+        """The operator that is applied, and its level as seen through the instances before it.
+        None if that is not known: for a label, and in a library of the proof system."""
+        names = [*(name for name, _ in e.path), e.name]
+        symbol = self.table.find(names[0], e.at)
+        through: list[Mapping[Symbol, Level]] = []
+        for (prefix, args), name in zip(e.path, names[1:], strict=True):
+            if symbol is None or symbol.members is None:
+                return None
+            given = self.arguments(symbol, args, e.at)
+            through = [*symbol.substitutions, given, *through]
+            if name not in symbol.members.symbols and not symbol.members.incomplete:
+                advice = (
+                    "see what the module of the instance defines; LOCAL definitions are not seen"
+                )
+                raise TlaError(f"{prefix} has no {name}", advice, e.at, "TLA104")
+            symbol = symbol.members.symbols.get(name)
+        if symbol is None:
+            return None
+        if symbol.kind is Kind.INSTANCE:
+            what = f"{e.name} is an instance of a module, and no value"
+            raise TlaError(what, f"write `{e.name}!Name` for what it defines", e.at, "TLA104")
+        if symbol.home:
+            self.modules.facts.used.add(symbol.name)
+        level = symbol.level
+        for substitution in through:
+            level = level.replaced(substitution)
+        return symbol, level
+
+    def apply(self, e: s.Apply) -> Level:
+        if e.name in CHAINS and not e.path:
+            limit = BUILT_IN[e.name].parameters[0].limit
+            levels = [self.at_most(limit, (x,)) for x in e.args]
+            check_temporal(e, levels)
+            return highest(levels)
+        found = self.resolve(e)
+        if found is None:
+            return Level()
+        symbol, level = found
+        given = self.arguments(symbol, e.args, e.at)
+        if symbol.kind in (Kind.BOUND, Kind.CONSTANT):
+            if given:
+                symbol.applications += enumerate(given.values())
+            return highest((level, *given.values()))
+        if not e.path:
+            check_temporal(e, list(given.values()))
+        return level.replaced(given)
+
+    def arguments(self, symbol: Symbol, args: Sequence[s.Expr], at: Span) -> dict[Symbol, Level]:
+        """Check the arguments of an operator; the level for each of its parameters."""
+        if len(args) != len(symbol.parameters):
+            raise wrong_arity(symbol, len(args), at)
+        given: dict[Symbol, Level] = {}
+        operators: list[tuple[Symbol, Symbol]] = []
+        for i, (formal, e) in enumerate(zip(symbol.parameters, args, strict=True)):
+            given[formal], operator = self.argument(e, len(formal.parameters))
+            what = f"argument {i + 1} of {symbol.name}"
+            what = "the primed expression" if symbol.name == "'" else what
+            self.require(given[formal], formal.limit, what, e.at)
+            if operator is not None:
+                operators.append((formal, operator))
+        for formal, operator in operators:
+            for i, level in list(formal.applications):
+                what = f"argument {i + 1} that {symbol.name} gives to {operator.name}"
+                self.require(level.replaced(given), operator.parameters[i].limit, what, at)
+        return given
+
+    def argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
+        """The level of an argument; and its symbol, if an operator of ``arity`` is expected."""
+        if not arity:
+            return self.level(e), None
+        if isinstance(e, s.Lambda):
+            parameters = tuple(parameter(s.Parameter(name, at=e.at)) for name in e.names)
+            with self.table.nested():
+                for x in parameters:
+                    self.table.define(x)
+                level = self.level(e.body)
+            symbol = Symbol("the LAMBDA", Kind.OPERATOR, e.at, parameters)
+        elif isinstance(e, s.Apply) and not e.args:
+            if (found := self.resolve(e)) is None:
+                return Level(), None
+            symbol, level = found
+        elif isinstance(e, s.Part):
+            return self.level(e), None
+        else:
+            symbol, level = Symbol("this expression", Kind.OPERATOR), Level()
+        if len(symbol.parameters) != arity or any(x.parameters for x in symbol.parameters):
+            raise TlaError(
+                f"{symbol.name} must be an operator of {arity} value{'s' * (arity != 1)} here",
+                f"write `LAMBDA {', '.join(f'x{i + 1}' for i in range(arity))} : ...`",
+                e.at,
+                "TLA106",
+            )
+        return Level(level.value, level.symbols.difference(symbol.parameters)), symbol
+
+
+def position(node: s.Node) -> tuple[int, int]:
+    return node.at.line, node.at.column
+
+
+def parameter(declared: s.Parameter, kind: Kind = Kind.BOUND, level: int = CONSTANT) -> Symbol:
+    """The symbol of a name that something else will replace."""
+    parameters = tuple(placeholder() for _ in range(declared.arity))
+    symbol = Symbol(declared.name, kind, declared.at, parameters)
+    symbol.level = Level(level, frozenset([symbol]))
+    return symbol
+
+
+def arguments(count: int) -> str:
+    return f"{count} argument{'s' * (count != 1)}"
+
+
+def wrong_arity(symbol: Symbol, given: int, at: Span) -> TlaError:
+    return TlaError(
+        f"{symbol.name} takes {arguments(len(symbol.parameters))}, and is given {given}",
+        f"look at the definition of {symbol.name}",
+        at,
+        "TLA106",
+    )
+
+
+def check_temporal(e: s.Apply, levels: Sequence[Level]) -> None:
+    """A temporal formula may contain an action only in a form that stuttering does not affect."""
+    values = [level.value for level in levels]
+    if ACTION not in values:
+        return
+    first = e.args[0]
+    if e.name in ("[]", "<>"):
+        if isinstance(first, s.Let) or (
+            isinstance(first, s.Box) and first.angle == (e.name == "<>")
+        ):
+            return
+        form = "[][A]_vars" if e.name == "[]" else "<><<A>>_vars"
+        what, advice = f"{e.name} is applied to an action", f"write it in the form `{form}`"
+    elif e.name in ("~>", "-+->"):
+        what, advice = f"{e.name} is applied to an action", "use state predicates on both sides"
+    elif e.name in ("/\\", "\\/", "=>", "<=>") and TEMPORAL in values:
+        what = f"{e.name} joins an action and a temporal formula"
+        advice = "write the action as `[][A]_vars` or `<><<A>>_vars`"
+    else:
+        return
+    raise TlaError(what, advice, e.args[values.index(ACTION)].at, "TLA108")

@@ -1,0 +1,166 @@
+"""The symbols of semantic analysis, and the levels of expressions.
+
+**Source** L. Lamport, "Specifying Systems" (2002), section 17.2, for levels; the highest level of
+each argument of a built-in operator is SANY's.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import field
+from enum import Enum
+from functools import cache
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Span
+from ..evaluate.library import EXTENDS, THEOREMS
+from .signatures import IN_EVERY_RELEASE, IN_SOME_RELEASES, STANDARD_EXTENDS, signatures
+
+__all__ = [
+    "ACTION", "BUILT_IN", "CONSTANT", "STATE", "TEMPORAL", "Exports", "Kind", "Level", "Symbol",
+    "built_in_module", "highest", "placeholder",
+]  # fmt: skip
+
+CONSTANT, STATE, ACTION, TEMPORAL = range(4)
+
+
+class Kind(Enum):
+    """What a name denotes. The value is its description in a message."""
+
+    CONSTANT = "a constant"
+    VARIABLE = "a variable"
+    BOUND = "a parameter or bound name"
+    OPERATOR = "a definition"
+    INSTANCE = "an instance"
+    STATEMENT = "an assumption or theorem"
+
+
+@dataclass(frozen=True, slots=True)
+class Level:
+    """The level of an expression. It is at least that of whatever replaces one of ``symbols``."""
+
+    value: int = CONSTANT
+    symbols: frozenset[Symbol] = frozenset()
+
+    def replaced(self, given: Mapping[Symbol, Level]) -> Level:
+        """The level after some symbols are replaced by expressions."""
+        if self.symbols.isdisjoint(given):
+            return self
+        rest = Level(self.value, self.symbols.difference(given))
+        return highest([rest, *(given[x] for x in self.symbols if x in given)])
+
+
+def highest(levels: Iterable[Level]) -> Level:
+    """The level of an expression that is made of parts with these levels."""
+    value, symbols = CONSTANT, frozenset[Symbol]()
+    for level in levels:
+        value = max(value, level.value)
+        symbols |= level.symbols
+    return Level(value, symbols)
+
+
+@dataclass(eq=False, slots=True)
+class Symbol:
+    """A declared or defined name.
+
+    ``limit`` is the highest level that may replace a parameter, and ``applications`` are the
+    argument positions and levels with which an operator parameter is applied. An instance has
+    ``members``, whose levels are read through its ``substitutions`` in order. ``home`` is the
+    built-in module that defines the name. A ``tentative`` name exists in some releases of that
+    module only, so a module may use it or define it. ``pending`` is set from RECURSIVE until the
+    definition. ``indices`` is the number of arguments in the definition of a function.
+    """
+
+    name: str
+    kind: Kind
+    at: Span | None = None
+    parameters: tuple[Symbol, ...] = ()
+    level: Level = Level()
+    limit: int = TEMPORAL
+    applications: list[tuple[int, Level]] = field(default_factory=list)
+    members: Exports | None = None
+    substitutions: tuple[Mapping[Symbol, Level], ...] = ()
+    home: str = ""
+    tentative: bool = False
+    pending: bool = False
+    indices: int = 0
+
+
+@dataclass(slots=True)
+class Exports:
+    """What other modules see of a module.
+
+    ``limits`` has the highest level that may replace each constant or variable. The list of names
+    is ``incomplete`` if it includes a library of the proof system, whose contents are not known.
+    """
+
+    symbols: dict[str, Symbol] = field(default_factory=dict)
+    limits: dict[Symbol, int] = field(default_factory=dict)
+    incomplete: bool = False
+
+    @property
+    def declared(self) -> list[Symbol]:
+        return [x for x in self.symbols.values() if x.kind in (Kind.CONSTANT, Kind.VARIABLE)]
+
+
+def placeholder(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
+    """A parameter without a name."""
+    return Symbol("_", Kind.BOUND, parameters=(ANONYMOUS,) * arity, limit=limit)
+
+
+ANONYMOUS = Symbol("_", Kind.BOUND)
+
+
+def operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
+    """An operator of the language. Without a ``level``, it has that of its arguments."""
+    parameters = tuple(placeholder(0, limit) for limit in limits)
+    made = Level(CONSTANT, frozenset(parameters)) if level is None else Level(level)
+    return Symbol(name, Kind.OPERATOR, parameters=parameters, level=made)
+
+
+BUILT_IN = {
+    symbol.name: symbol
+    for symbol in (
+        *(operator(name, ()) for name in ("TRUE", "FALSE", "BOOLEAN", "STRING")),
+        *(operator(name, [ACTION]) for name in ("SUBSET", "UNION", "DOMAIN")),
+        *(
+            operator(name, [ACTION] * 2)
+            for name in ("=", "#", "\\in", "\\notin", "\\subseteq", "\\", "\\cap", "\\cup", "\\X")
+        ),
+        *(operator(name, [TEMPORAL] * 2) for name in ("/\\", "\\/", "=>", "<=>")),
+        operator("~", [TEMPORAL]),
+        operator("'", [STATE], ACTION),
+        operator("UNCHANGED", [STATE], ACTION),
+        operator("ENABLED", [ACTION], STATE),
+        operator("\\cdot", [ACTION] * 2, ACTION),
+        *(operator(name, [TEMPORAL], TEMPORAL) for name in ("[]", "<>")),
+        *(operator(name, [TEMPORAL] * 2, TEMPORAL) for name in ("~>", "-+->")),
+    )
+}
+"""The operators that every module has."""
+
+
+@cache
+def built_in_module(name: str) -> Exports:
+    """The exports of a standard or community module. Callers must not change them."""
+    found = Exports(incomplete=name in THEOREMS)
+    standard = name in STANDARD_EXTENDS
+    for other in STANDARD_EXTENDS[name] if standard else EXTENDS.get(name, ()):
+        inherited = built_in_module(other)
+        found.incomplete |= inherited.incomplete
+        for x in inherited.symbols.values():
+            arities = tuple(len(p.parameters) for p in x.parameters)
+            found.symbols[x.name] = x if standard else library_operator(x.name, arities, x.home)
+    for op, arities in signatures(IN_SOME_RELEASES.get(name, "")):
+        found.symbols[op] = library_operator(op, arities, name)
+    for op, arities in signatures(IN_EVERY_RELEASE.get(name, "")):
+        found.symbols[op] = library_operator(op, arities, name, tentative=False)
+    return found
+
+
+def library_operator(
+    name: str, arities: tuple[int, ...], home: str, *, tentative: bool = True
+) -> Symbol:
+    parameters = tuple(placeholder(arity) for arity in arities)
+    level = Level(CONSTANT, frozenset(parameters))
+    return Symbol(name, Kind.OPERATOR, None, parameters, level, home=home, tentative=tentative)

@@ -1,0 +1,111 @@
+"""The symbol table: TLA+ lets no name hide another, and no name be used before it is introduced."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from difflib import get_close_matches
+
+from ....spec.lang.errors import Span, shown_path
+from .. import syntax as s
+from ..errors import TlaError
+from .signatures import IN_EVERY_RELEASE, signatures
+from .symbols import BUILT_IN, Exports, Kind, Symbol
+
+__all__ = ["Table"]
+
+
+class Table:
+    """The names that are visible at one point of a module. ``outer`` is the table of the module
+    around an inner one."""
+
+    def __init__(self, module: s.Module, outer: Table | None = None) -> None:
+        self.module = module
+        self.visible: dict[str, Symbol] = dict(BUILT_IN if outer is None else outer.visible)
+        self.incomplete: bool = outer is not None and outer.incomplete
+        self.modules: dict[str, Exports] = {} if outer is None else dict(outer.modules)
+        self.exports = Exports()
+        self.undo: list[tuple[str, Symbol | None]] = []
+
+    @contextmanager
+    def nested(self) -> Iterator[None]:
+        """A scope, whose names are gone afterwards."""
+        depth = len(self.undo)
+        yield
+        while len(self.undo) > depth:
+            name, before = self.undo.pop()
+            if before is None:
+                del self.visible[name]
+            else:
+                self.visible[name] = before
+
+    def put(self, symbol: Symbol, *, export: bool = False) -> None:
+        self.undo.append((symbol.name, self.visible.get(symbol.name)))
+        self.visible[symbol.name] = symbol
+        if export:
+            self.exports.symbols[symbol.name] = symbol
+
+    def define(self, symbol: Symbol, *, export: bool = False) -> None:
+        """Add a name that must be new. **Errors** TlaError."""
+        old = self.visible.get(symbol.name)
+        if old is not None and not old.tentative:
+            raise clash(symbol, old, symbol.at)
+        self.put(symbol, export=export)
+
+    def merge(
+        self, symbol: Symbol, at: Span | None, *, export: bool, any_arity: bool = False
+    ) -> None:
+        """Add a declared or imported name. If it repeats one of the same kind and arity, the first
+        one counts; SANY only warns of that. **Errors** TlaError."""
+        old = self.visible.get(symbol.name)
+        if old is None or (old.tentative and not symbol.tentative):
+            self.put(symbol, export=export)
+            return
+        alike = any_arity or len(old.parameters) == len(symbol.parameters)
+        if not symbol.tentative and (
+            old.kind is not symbol.kind or not alike or symbol.name in BUILT_IN
+        ):
+            raise clash(symbol, old, at)
+        if export and (old.home or old is symbol):
+            self.exports.symbols.setdefault(symbol.name, old)
+
+    def find(self, name: str, at: Span) -> Symbol | None:
+        """The symbol of a name; None if it may be in a library whose contents are not known.
+
+        **Errors** TlaError if it is not defined at this point."""
+        found = self.visible.get(name)
+        if found is not None or self.incomplete:
+            return found
+        shown = "unary -" if name == "-." else name
+        raise TlaError(f"{shown} is not defined here", self.advice(name, at), at, "TLA105")
+
+    def advice(self, name: str, at: Span) -> str:
+        if name == s.AT:
+            return "use @ only in the new value of an EXCEPT"
+        module = self.module
+        units: list[s.Definition | s.Parameter]
+        units = [*module.definitions, *module.constants, *module.variables]
+        for later in units:
+            if later.name == name:
+                if isinstance(later, s.Definition) and later.at.line <= at.line:
+                    holes = f"({', '.join('_' * len(later.parameters))})" * bool(later.parameters)
+                    return f"write `RECURSIVE {name}{holes}` before its definition"
+                return f"move line {later.at.line}, which introduces {name}, above this one"
+        close = get_close_matches(name, [n for n in self.visible if n.isidentifier()], n=1)
+        advice = f"did you mean {close[0]}?" if close else "define it, or EXTEND a module that does"
+        for home, text in IN_EVERY_RELEASE.items():
+            if name in dict(signatures(text)):
+                return f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
+        return advice
+
+
+def clash(new: Symbol, old: Symbol, at: Span | None) -> TlaError:
+    """The error for a name that is introduced a second time."""
+    if old.at is not None:
+        before = f"{old.kind.value}, at {shown_path(old.at.file)}:{old.at.line}"
+    else:
+        before = f"defined by the module {old.home}" if old.home else "an operator of TLA+"
+    advice = "rename or remove one of the two"
+    if new.kind is Kind.BOUND:
+        advice = f"choose another name, such as {new.name}1: in TLA+ no name may hide another"
+    return TlaError(f"{new.name} is already {before}", advice, at, "TLA107")

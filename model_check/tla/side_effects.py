@@ -1,0 +1,163 @@
+"""Models in which it matters how often a formula is evaluated, or at which level.
+
+The usual search evaluates constraints and invariants once for each distinct state. TLC evaluates
+the constraints for each generated state, and the invariants for each that is new or outside them.
+The two agree unless these formulas use TLCSet or ``TLCGet("level")``.
+
+**Source** ``Worker.addElement`` of TLC, in tlaplus/tlaplus.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+from .evaluate.machine import Machine, State
+from .evaluate.registers import REGISTERS, refusal
+from .model import Claim
+from .search import NO_PARENT, Search
+
+__all__ = ["RepeatingSearch", "check_temporal", "needs_repetition"]
+
+Compiled = Callable[..., Any] | None
+
+
+def reachable(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
+    """The names in some compiled code, and in the functions that it calls."""
+    sources, waiting, seen = machine.x.sources, list(trees), set[str]()
+    for tree in waiting:  # grows while it is read
+        for node in ast.walk(tree):
+            if isinstance(node, ast.Name):
+                yield node
+                if node.id in sources and node.id not in seen:
+                    seen.add(node.id)
+                    waiting.append(sources[node.id])
+
+
+def use(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
+    """Where one of the functions calls ``level``, ``get_register`` or ``set_register``."""
+    trees = [machine.x.sources[f.__name__] for f in functions if f is not None]
+    return next((name for name in reachable(machine, *trees) if name.id == helper), None)
+
+
+def needs_repetition(
+    machine: Machine, invariants: Sequence[Claim], step_claims: Sequence[Claim]
+) -> bool:
+    """Whether only a RepeatingSearch gives TLC's result. **Errors** TlaError if none does."""
+    model, x = machine.model, machine.x
+    if "TLCGet" not in model.root.facts.used:
+        return False
+    holds, steps_hold = machine.claims(invariants), machine.claims(step_claims, steps=True)
+    within = machine.claims(model.constraints)
+    allowed = machine.claims(model.action_constraints, steps=True)
+    successors, starts = machine.successors()[0], machine.starts()
+    view = machine.function((model.view.formula, model.view.scope)) if model.view else None
+    checks = holds, within, allowed
+    end = model.postcondition
+    impure = x.impure  # of the search, which the postcondition is no part of
+    after, x.impure = machine.assumption(end.formula, end.scope) if end else None, impure
+    others = successors, view, steps_hold
+    if use(machine, "get_register", starts, after, *others, *checks):
+        written = use(machine, "set_register", *checks)
+        read = written and use(machine, "get_register", *others)
+        if found := use(machine, "set_register", *others) or read:
+            raise refusal(
+                f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
+                "that is both read and changed during the search,",
+                "its value would depend on TLC's order of evaluation; use a variable, or use the "
+                "register in invariants and constraints only",
+                x.code.span(found.lineno),
+            )
+        if written:
+            return True
+    if not x.asks_level or not (within or allowed):
+        return False
+    return bool(use(machine, "level", holds)) or not (
+        within is None or only_bounds_level(machine, x.sources[within.__name__])
+    )
+
+
+def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
+    """Whether a predicate that is false of a state is false of it at every deeper level too."""
+
+    def free(tree: ast.AST) -> bool:
+        return all(name.id != "level" for name in reachable(machine, tree))
+
+    def is_level(e: ast.expr) -> bool:
+        match e:
+            case ast.Call(ast.Name("number"), [inner]):
+                return is_level(inner)
+            case ast.Call(ast.Name(name), []) if name not in machine.x.recursive:
+                match machine.x.sources.get(name):
+                    case ast.FunctionDef(body=[ast.Return(ast.expr() as value)]):
+                        return is_level(value)
+                    case _:
+                        return name == "level"
+            case _:
+                return False
+
+    match code:
+        case ast.AST() if free(code):
+            return True
+        case ast.FunctionDef(body=[ast.Return(value)]) | ast.Call(ast.Name("truth"), [value]):
+            return only_bounds_level(machine, value)
+        case ast.Call(ast.Name(name), args) if name in machine.x.sources and all(map(free, args)):
+            simple = name not in machine.x.recursive
+            return simple and only_bounds_level(machine, machine.x.sources[name])
+        case ast.BoolOp(_, values):
+            return all(only_bounds_level(machine, value) for value in values)
+        case ast.Compare(small, [ast.Lt() | ast.LtE()], [large]) | ast.Compare(
+            large, [ast.Gt() | ast.GtE()], [small]
+        ):
+            return is_level(small) and free(large)
+        case _:
+            return False
+
+
+def check_temporal(machine: Machine, *functions: Compiled) -> None:
+    """Check the compiled parts of temporal formulas and of fairness.
+
+    **Errors** TlaError if one depends on more than a state or a step."""
+    for helper, what in (("level", 'TLCGet("level")'), ("get_register", "TLCGet")):
+        if found := use(machine, helper, *functions):
+            raise refusal(
+                f"{what} in a liveness property or a fairness condition",
+                "count the steps in a variable, or check the safety properties alone",
+                machine.x.code.span(found.lineno),
+            )
+
+
+class RepeatingSearch(Search):
+    """A search that evaluates constraints and invariants as often as TLC does with one worker."""
+
+    every_step = True
+
+    def __init__(self, *args: Any, **settings: Any) -> None:
+        super().__init__(*args, **settings)
+        self.constraint, self.within = self.within, None
+        self.outside: set[State] = set()
+        self.found.slow = "TLCGet or TLCSet in a constraint or an invariant"
+
+    def is_outside(self, state: State, parent: int) -> bool:
+        if self.constraint is None or self.constraint(state) is True:
+            return False
+        self.outside.add(state)
+        self.found.outside = len(self.outside)
+        self.judge(state, parent)
+        return True
+
+    def meet(self, state: State, parent: int) -> int | None:
+        if parent == NO_PARENT and self.is_outside(state, parent):
+            return None
+        return super().meet(state, parent)
+
+    def step(self, number: int, state: State, target: State) -> int:
+        self.place = number, target
+        REGISTERS["level"] = self.depth + 1
+        outside = self.is_outside(target, number)
+        REGISTERS["level"] = self.depth
+        if not outside:
+            return super().step(number, state, target)
+        self.judge_step(number, state, target)
+        return number

@@ -1,0 +1,66 @@
+"""Semantic analysis, replacements in the configuration, TLCGet and TLCSet give TLC's verdict."""
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.tla.command import Order, check_file
+from ballotproof.model_check.tla.engines import Engine
+from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.spec.lang.errors import Unsupported
+
+from .test_command import run
+from .verdicts import BASE, CASES, INV, LEVEL, REGISTERS, Case
+
+CODES = {"holds": {0}, "violated": {11, 12, 13}, "error": {65}}
+
+
+def written(case, folder):
+    for name, text in case.modules.items():
+        (folder / f"{name}.tla").write_text(text, encoding="utf-8")
+    (folder / "It.cfg").write_text(case.configuration, encoding="utf-8")
+    return folder / "It.tla"
+
+
+def code(path, engine="auto"):
+    return check_file(Order(module=path, quiet=True, engine=Engine(engine, 1 << 28)))[1]
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.text[-40:])
+def test_verdict(case, tmp_path):
+    path = written(case, tmp_path)
+    if case.verdict in CODES:
+        assert code(path) in CODES[case.verdict]
+        return
+    if case.verdict == "refused":  # may be met in a state, which is then shown
+        found = run("check", str(path))
+        assert found.exit_code == ExitCode.SPEC
+        assert case.says in found.output
+        return
+    with pytest.raises(TlaError) as error:
+        code(path)
+    assert case.says in str(error.value)
+    assert error.value.span is not None
+
+
+def test_native_code_knows_the_level_or_declines(tmp_path):
+    declined = 0
+    for case in REGISTERS:
+        if case.verdict in CODES:
+            try:
+                assert code(written(case, tmp_path), "native") in CODES[case.verdict], case
+            except Unsupported:
+                declined += 1
+    assert declined == 4
+
+
+def test_a_walk_counts_its_levels(tmp_path):
+    path = written(Case("holds", LEVEL + "Inv == (Level - 1) % 4 = n", INV), tmp_path)
+    assert run("simulate", str(path), "--walks", "2", "--steps", "9").exit_code == 14
+
+
+def test_a_replacement_is_refused_where_tlc_may_use_either_constant(tmp_path):
+    text = "EXTENDS Base\nMore == K + 1\nB == INSTANCE Base WITH K <- 5\nInv == B!Small"
+    others = {"Base": BASE["Base"] + "\nCONSTANT K"}
+    case = Case("refused", text, INV + "CONSTANT K = 7 Limit <- More", others=others)
+    with pytest.raises(TlaError, match="substitutes something else for K"):
+        code(written(case, tmp_path))

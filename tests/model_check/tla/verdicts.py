@@ -1,0 +1,197 @@
+"""Small models with the verdict of TLC (April 2026, one worker).
+
+The verdict is ``holds``, ``violated``, ``rejected`` before the search, or ``error`` during it;
+``refused`` marks a model that TLC checks and that is refused here.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+COUNTER = """EXTENDS Integers, Sequences, FiniteSets, TLC
+VARIABLE n
+Init == n = 0
+Next == n' = (n + 1) % 4
+Spec == Init /\\ [][Next]_n
+"""
+SPEC = "SPECIFICATION Spec "
+BASE = {"Base": COUNTER + "Start == 0\nBegin == n = Start\nLimit == 9\nSmall == n < Limit"}
+LIMITED = {"Base": "EXTENDS Naturals\nCONSTANT K\nVARIABLE v\nStep == v' = K"}
+
+
+@dataclass(frozen=True)
+class Case:
+    """``text`` follows COUNTER unless it begins with EXTENDS. ``says`` is in the error message."""
+
+    verdict: str
+    text: str
+    configuration: str = SPEC
+    says: str = ""
+    others: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def modules(self) -> dict[str, str]:
+        own = self.text if self.text.startswith("EXTENDS") else COUNTER + self.text
+        texts = {**self.others, "It": own}
+        return {name: f"---- MODULE {name} ----\n{text}\n====\n" for name, text in texts.items()}
+
+
+def rejected(text: str, says: str, configuration: str = SPEC, **others: str) -> Case:
+    return Case("rejected", text, configuration, says, others)
+
+
+def accepted(text: str, configuration: str = SPEC, **others: str) -> Case:
+    return Case("holds", text, configuration, others=others)
+
+
+def broken(text: str, configuration: str, **others: str) -> Case:
+    return Case("violated", text, configuration, others=others)
+
+
+INV = SPEC + "INVARIANT Inv "
+STEPS = "INIT Start NEXT Step INVARIANT Inv CHECK_DEADLOCK FALSE "
+LEVEL = 'Level == TLCGet("level")\n'
+
+NAMES = [
+    rejected("Inv == n < 3\nInv == n < 9", "Inv is already a definition", INV),
+    rejected("Inv == \\A n \\in {0} : n < 3", "n is already a variable", INV),
+    rejected("F(n) == 1", "n is already a variable"),
+    rejected("F(a, a) == 1", "a is already a parameter"),
+    rejected("F == LET Next == 1 IN 2", "Next is already a definition"),
+    rejected("F == \\E a \\in {1} : {a : a \\in {2}} = {}", "a is already a parameter"),
+    rejected("F == SelectSeq(<<>>, LAMBDA n : TRUE)", "n is already a variable"),
+    rejected("Len(q) == 0", "defined by the module Sequences"),
+    rejected("CONSTANT n", "n is already a variable"),
+    rejected("THEOREM Init == TRUE", "Init is already a definition"),
+    rejected("F == [a |-> 1, a |-> 2]", "field a twice"),
+    rejected("F == Missing", "Missing is not defined"),
+    rejected("F == G\nG == 1", "move line 8"),
+    rejected("F(i) == F(i)", "RECURSIVE F(_)"),
+    rejected("RECURSIVE F(_)", "never defined"),
+    rejected("F == @", "EXCEPT"),
+    rejected("F == Len(<<>>, 1)", "Len takes 1 argument"),
+    rejected("F == SelectSeq(<<>>, Append)", "Append must be an operator of 1 value"),
+    rejected("f[i \\in {1}] == i\nG == f[1, 2]", "takes 1 argument"),
+    rejected("EXTENDS Sequences\nASSUME 1 + 1 = 2", "add Naturals to EXTENDS", ""),
+    rejected("EXTENDS Naturals\nASSUME -1 < 0", "add Integers to EXTENDS", ""),
+    rejected("EXTENDS Base", "depends on itself", Base="EXTENDS It"),
+    rejected("I == INSTANCE Base WITH v <- n", "nothing is substituted for K", **LIMITED),
+    rejected("I == INSTANCE Base WITH v <- n, K <- 1, L <- 2", "no constant or var", **LIMITED),
+    rejected("I == INSTANCE Base\nF == I!Hidden", "I has no Hidden", Base="LOCAL Hidden == 1"),
+    rejected("F == TRUE \\/ TRUE /\\ FALSE", "add parentheses"),
+    rejected("F == TRUE => TRUE => FALSE", "add parentheses"),
+    accepted("F == \\E later \\in {1} : TRUE\nlater == 1\nG == LET a == 1 IN a\nH(a) == a"),
+    accepted("VARIABLE n\nINSTANCE Naturals"),
+    accepted("Hidden == 2\nINSTANCE Base", Base="LOCAL Hidden == 1"),
+    accepted("RECURSIVE F(_), G(_)\nF(i) == G(i)\nG(i) == IF i = 0 THEN 0 ELSE F(i - 1)"),
+    broken("Inv == n < 3\nINSTANCE Base", INV, Base="Inv == TRUE"),
+    broken("EXTENDS A, B", INV, A=COUNTER + "Inv == n < 3", B="Inv == TRUE"),
+    broken("EXTENDS A\nINSTANCE B", INV, A=COUNTER + "Inv == n < 3", B="Inv == TRUE"),
+]
+
+LEVELS = [
+    rejected("F == (n')'", "the primed expression is an action"),
+    rejected("P(a) == a'\nF == P(n')", "argument 1 of P"),
+    rejected("F == UNCHANGED Next", "argument 1 of UNCHANGED"),
+    rejected("F == ENABLED Spec", "argument 1 of ENABLED"),
+    rejected("F == {Spec}", "temporal formula"),
+    rejected("F == [](n' > n)", "[][A]_vars"),
+    rejected("F == <>[Next]_n", "<><<A>>_vars"),
+    rejected("F == Next ~> Init", "state predicates"),
+    rejected("F == Next /\\ Spec", "joins an action and a temporal formula"),
+    rejected("F == WF_(n')(Next)", "the subscript"),
+    rejected("ASSUME n = 0", "an assumption is a state expression"),
+    rejected("I == INSTANCE Base WITH v <- n, K <- n", "substituted for K", **LIMITED),
+    rejected("I == INSTANCE Base WITH v <- n', K <- 1", "substituted for v", **LIMITED),
+    rejected("I(a) == INSTANCE Base WITH v <- n, K <- a\nF == I(n)!Step", "of I", **LIMITED),
+    rejected("Inv == n' > n", "Inv is an action", INV),
+    rejected("Inv == [](n < 9)", "Inv is a temporal formula", INV),
+    rejected("Grows == [n' > n]_n", "[][A]_vars", SPEC + "PROPERTY Grows"),
+    rejected("Grows == Init /\\ n' > n", "[][A]_vars", SPEC + "PROPERTY Grows"),
+    rejected("S == Init /\\ [Next]_n", "[][A]_vars", "SPECIFICATION S"),
+    rejected("S == Spec /\\ [](n < 2)", "CONSTRAINT", "SPECIFICATION S"),
+    rejected("", "both SPECIFICATION and INIT", SPEC + "INIT Init NEXT Next"),
+    rejected("CONSTANT K\nNow == n", "uses a variable", SPEC + "CONSTANT K <- Now"),
+    accepted("I == INSTANCE Base WITH K <- n", Base="CONSTANT K\nSame == K"),
+    accepted("Can(A) == ENABLED A\nInv == Can(Next)", INV),
+    broken(
+        "Can(A) == ENABLED A\nStep == n < 2 /\\ Next\nGoes == []Can(Step)",
+        "INIT Init NEXT Step PROPERTY Goes CHECK_DEADLOCK FALSE",
+    ),
+]
+
+AGAIN = "EXTENDS Base\nTwo == 2\nB == INSTANCE Base\n"
+LIMIT = INV + "CONSTANT Limit <- Two"
+REPLACEMENTS = [
+    broken(AGAIN + "Inv == B!Small", LIMIT, **BASE),
+    accepted(AGAIN + "Inv == B!Limit = 9 /\\ Limit = 2", LIMIT, **BASE),
+    accepted(AGAIN + "Inv == B!Limit = 2", INV + "CONSTANT Limit <- [Base]Two", **BASE),
+    accepted(AGAIN + "Inv == B!Limit = 1", INV + "CONSTANT Limit = [Base]1", **BASE),
+    accepted(AGAIN + "Inv == Limit = 1", LIMIT + " Two = 1", **BASE),
+    broken(AGAIN + "Inv == B!Small", INV + "CONSTANT Limit = 1", **BASE),
+    broken(AGAIN + "I(a) == INSTANCE Base WITH n <- a\nInv == I(n)!Small", LIMIT, **BASE),
+    broken(AGAIN + "Inv == LET I == INSTANCE Base IN I!Small", LIMIT, **BASE),
+    broken(
+        AGAIN + "M == INSTANCE Mid\nInv == M!Less",
+        LIMIT,
+        Mid="VARIABLE n\nLOCAL INSTANCE Base\nLess == Small",
+        **BASE,
+    ),
+    accepted(
+        "EXTENDS Naturals\nVARIABLE n\nINSTANCE Base\nTwo == 2\nInv == Small /\\ Limit = 2",
+        LIMIT,
+        **BASE,
+    ),
+    accepted(
+        "EXTENDS Base\nNine == n = 9\nB == INSTANCE Base WITH n <- 9\nInv == B!Is",
+        INV + "CONSTANT Here <- Nine",
+        Base=COUNTER + "Here == n < 0\nIs == Here",
+    ),
+    broken("Few == 0..2\nInv == n \\in Nat", INV + "CONSTANT Nat <- [Naturals]Few"),
+    broken(
+        AGAIN + "Yes == n < 9",
+        SPEC + "INVARIANT Small CONSTANT Limit <- Two Small <- [Base]Yes",
+        **BASE,
+    ),
+    rejected(AGAIN, "no module Nowhere", SPEC + "CONSTANT Limit <- [Nowhere]Two", **BASE),
+    rejected(AGAIN, "replaced itself", SPEC + "CONSTANT Limit <- Two Two <- Start", **BASE),
+    rejected(AGAIN + "F(a) == a", "takes 0 arguments", SPEC + "CONSTANT Limit <- F", **BASE),
+]
+
+COUNTING = "ASSUME TLCSet(1, 0)\nCount == TLCSet(1, TLCGet(1) + 1)\n"
+REGISTERS = [
+    broken(LEVEL + "Start == n = 1\nStep == n < 3 /\\ n' = Level'\nInv == n < 3", STEPS),
+    broken(LEVEL + "Start == n = Level\nStep == UNCHANGED n\nInv == n > 0", STEPS),
+    accepted(LEVEL + "Inv == Level = n + 1\nASSUME Level = 0", INV),
+    accepted(LEVEL + "First == Level + n = 1", SPEC + "PROPERTY First"),
+    accepted(LEVEL + "Up == [][Level' = Level + 1]_n", SPEC + "PROPERTY Up"),
+    broken(LEVEL + "C == Level < 5\nInv == Level < 5", INV + "CONSTRAINT C"),
+    broken(
+        LEVEL + "Start == n \\in 0..1\nStep == n' = CASE n = 0 -> 2 [] n = 1 -> 5 [] n = 5 -> 2 "
+        "[] OTHER -> 7\nC == n = 2 => Level > 2\nInv == n # 7",
+        STEPS + "CONSTRAINT C",
+    ),
+    broken(
+        LEVEL + "Start == Init\nStep == Level < 200 /\\ UNCHANGED n\nV == <<n, Level>>\n"
+        "Inv == Level < 150",
+        STEPS + "VIEW V",
+    ),
+    accepted(COUNTING + "Post == TLCGet(1) = 5", SPEC + "CONSTRAINT Count POSTCONDITION Post"),
+    accepted(COUNTING + "Post == TLCGet(1) = 4", SPEC + "INVARIANT Count POSTCONDITION Post"),
+    accepted(
+        'Post == TLCGet("distinct") = 4 /\\ TLCGet("stats").diameter = 4',
+        SPEC + "POSTCONDITION Post",
+    ),
+    *(
+        Case("refused", f'Inv == TLCGet("{name}") # n - 9', INV, f'TLCGet("{name}")')
+        for name in ("distinct", "queue", "generated", "diameter", "duration")
+    ),
+    Case("refused", 'Inv == TLCGet("stats").distinct # n - 9', INV, 'TLCGet("stats")'),
+    Case("refused", 'Inv == TLCSet("exit", n = 2)', INV, 'TLCSet("exit"'),
+    Case(
+        "refused", COUNTING + "Start == Init\nStep == Next /\\ Count\nInv == n < 9", STEPS, "TLCSet"
+    ),
+    Case("refused", LEVEL + "Deep == <>(Level > n)", SPEC + "PROPERTY Deep", "liveness"),
+]
+
+CASES = [*NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS]
