@@ -469,7 +469,7 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
     lines = [f"{x}{y}".rstrip() for x, y in zip(columns(rows), fragments, strict=True)]
     if good == len(attempts):
         scopes = [a.made.scope for a in attempts if a.made is not None]
-        whole = all(s is None or not (s.limits or s.absences or s.network) for s in scopes)
+        whole = not any(s and (s.limits or s.absences or s.network or s.restricted) for s in scopes)
         how = "for every size" if whole else "as far as each of them says"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
     else:

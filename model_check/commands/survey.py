@@ -175,9 +175,9 @@ def shown(table: Mapping[str, Row], steps: int) -> list[str]:
 
 
 def is_limited(attempt: Attempt[Proved]) -> bool:
-    """Whether an assumption of the proof bounds a sort, so that it is not for every size."""
+    """Whether an assumption or a restriction keeps the proof from being for every size."""
     scope = None if attempt.made is None else attempt.made.scope
-    return scope is not None and bool(scope.limits)
+    return scope is not None and bool(scope.limits or scope.restricted)
 
 
 def verdicts(results: Sequence[Judged]) -> str:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import field, replace
 from itertools import combinations
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.model import Model, laws_of, sorts_of
 from ...spec.lang.network import SetNetwork
+from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.signature import Style
@@ -48,13 +49,18 @@ class Scope:
     left_out: dict[str, str]
     network: str | None = None
     """The one network that the proof is about, if that is no set."""
+    fixed: dict[str, int] = field(default_factory=dict)
+    """The sizes of the sets that the protocol writes out, as ``restrict`` declares them."""
+    restrictions: tuple[str, ...] = ()
+    """The conditions under which the protocol stands for its original, likewise."""
 
     def __str__(self) -> str:
         """``every size if quorums meet, without crashes``."""
         sizes = [f"at most {most} of {sort}" for sort, most in self.limits.items()]
+        sizes += [f"the {size} of {name}" for name, size in self.fixed.items()]
         said = " and ".join(sizes) or "every size"
-        if self.assumptions:
-            said += f" if {' and '.join(self.assumptions)}"
+        if conditions := (*self.assumptions, *self.restrictions):
+            said += f" if {' and '.join(conditions)}"
         if self.crashes is False:
             said += ", without crashes"
         if self.absences:
@@ -62,6 +68,11 @@ class Scope:
         if self.network is not None:
             said += f", on the network {self.network}"
         return said
+
+    @property
+    def restricted(self) -> bool:
+        """Whether the protocol declares that it stands for some instances only."""
+        return bool(self.fixed or self.restrictions)
 
     def advice(self) -> Iterator[str]:
         """How to make the proof wider, a line for each way."""
@@ -84,7 +95,10 @@ def scope_of(conditions: Conditions) -> Scope:
     found: tuple[n.Node, ...] = ()
     if sends and keeps:
         found = absences(spec, conditions.goals) or tuple(_against_standing_still(conditions))
+    fixed, restrictions = restrictions_of(proof.of, proof.protocol)
     return Scope(
+        fixed=fixed,
+        restrictions=restrictions,
         assumptions=(*(["quorums meet"] if quorums else []), *declared),
         limits=_limits(conditions, declared) | _refuted_sizes(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,

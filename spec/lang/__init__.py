@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from .protocol import Durable, Protocol, Volatile, action, implies, require
     from .quorum import any_set, at_least, columns, explicit, grid, majority, rows, weighted
     from .recursion import recursive
+    from .restriction import restrict
     from .values import Bag, Const, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder, fill, record
 
 __all__ = [
@@ -76,6 +77,7 @@ __all__ = [
     "recursive",
     "refines",
     "require",
+    "restrict",
     "rows",
     "sequences",
     "step_invariant",
@@ -99,6 +101,7 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
         "recursion",
         "model",
         "proof",
+        "restriction",
     )
 
     def __getattr__(name):

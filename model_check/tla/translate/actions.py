@@ -20,6 +20,7 @@ from .code import (
     number,
 )
 from .fields import Store
+from .narrowing import line_of
 from .sets import Loops
 from .statements import Assertion, Branch, Draw, Line, Statement, Write, reaches
 from .texts import Texts
@@ -78,6 +79,7 @@ class Methods:
                 found = self.guarded(self.t.test(e, scope), m) if found is None else found
             except Never:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
+                self.t.narrowing.assume(f"no step gets past {line_of(e.at)}")
                 return []
             if len(found) > MOST_METHODS:
                 raise beyond("an action with so many cases")

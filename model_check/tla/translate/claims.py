@@ -256,6 +256,8 @@ class Claims:
                 [n for b in e.bounds for n in b.names],
                 [*self.reader.instances(e, scope)],
             )
+            for bound in e.bounds:
+                self.t.narrowing.fix(bound.domain or e, scope)
             if len(cases) > MOST_INSTANCES:
                 raise beyond("a claim about the long run for each of very many values") from None
             shown = {

@@ -4,6 +4,7 @@ that is needed there."""
 from __future__ import annotations
 
 import re
+from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -44,7 +45,7 @@ class Helper:
     depth: int = 0
 
 
-class Context:
+class Context(ABC):
     """``used`` are the names of Python at the place being written, ``facts`` what tests have shown
     there. ``risks`` counts texts that may have no value, and so stay behind their guards."""
 
@@ -57,6 +58,10 @@ class Context:
         self.facts: Mapping[str, Type] = {}
         self.risks = 0
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
+
+    @abstractmethod
+    def relies_on(self, *codes: Code) -> None:
+        """Note that the translation depends on the values that these have in the model."""
 
     # ------------------------------------------------------------------------------- names
     @contextmanager
@@ -228,6 +233,7 @@ class Context:
         labels = code.type if to == INT else to
         numbers = self.types.numbers(only(labels))
         if code.value in numbers and to != INT:
+            self.relies_on(code)
             return self.label(code.value)
         self.risks += 1
         if (key := ("numbered", code.type, to)) not in self.helpers:

@@ -38,9 +38,11 @@ FIRST_DEPTH = 4
 def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
     """A call of the method that a definition becomes; where it cannot be one, its body."""
     if (found := extreme_of(t.machine, defined)) is not None:
+        t.narrowing.assume(f"{defined.definition.name} is the {found[0]}imum, as on samples")
         return extreme(t, t.test(e.args[0], scope), *found)
     if not t.types.lessons.no_bags and (change := bag_operator(t.machine, defined)):
         how, place = change
+        t.narrowing.assume(f"{defined.definition.name} is an operation on bags, as on samples")
         one = bags.of_set(t, t.set_of([t.of(e.args[1 - place], scope)]))
         return bags.changed(how, t, t.code(e.args[place], scope), one)
     definition, body = defined.definition, unfold(defined, e, scope)

@@ -166,12 +166,16 @@ class Translator(Texts):
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
         if isinstance(value, frozenset) and (sort := self.types.sort(e.name, value)):
+            if sort.name not in (e.name, self.narrowing.constant_of(e, scope)):
+                if self.opened(e, scope)[0] != s.Apply(sort.name):
+                    self.narrowing.assume(f"{e.name} is {sort.name}")
             return self.all_of(typed("sort", sort))
         if isinstance(meaning, Defined) and not isinstance(value, ModelValue | str):
             made = definitions.applied(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
             if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):
                 # The configuration has bounded a set of numbers: a proof is for every such bound.
+                self.narrowing.bounded[e.name] = f"{made.how[1].text}..Max{e.name}"
                 return self.range(
                     made.how[1], self.constant(f"Max{e.name}", INT, made.how[2].value)
                 )
@@ -183,7 +187,11 @@ class Translator(Texts):
         if sort := self.types.sort_of(value):
             return self.constant(e.name, typed("sort", sort), value)
         made = self.literal(value)
+        kind = ""
         if isinstance(made, Code) and made.how[:1] == ("set",):
-            if only(self.element(made)).kind in ("int", "sort", "label"):
-                return self.constant(e.name, made.type, value)
+            kind = only(self.element(made)).kind
+        if kind not in ("int", "sort"):  # labels are an Enum of the configured ones
+            self.fix(e, scope, value)
+        if isinstance(made, Code) and kind in ("int", "sort", "label"):
+            return self.constant(e.name, made.type, value)
         return made

@@ -40,6 +40,8 @@ class Store:
                     > 1
                 ):
                     raise self.no_map(name, depth)
+            for ours, theirs in zip(shape, before, strict=False):
+                self.t.same_values(ours, theirs)
             self.fields.keys[name] = shape
         made = self.written(name, (), 0, value)
         return [Write(name, (), "=", self.whole(name, value))] if made is None else made
@@ -105,7 +107,7 @@ class Store:
     def row(self, name: str, keys: tuple[str, ...], value: Table) -> list[Statement] | None:
         """A loop that resets the entries with these first keys."""
         t, (over, *more) = self.t, self.fields.keys[name][-1]
-        if more or [x.value for x in value.domains] != [over.value]:
+        if more or not t.same_values(value.domains, [over]):
             return None
         with t.knowing():
             key, loop = t.keys(value.domains, "other")
@@ -151,9 +153,7 @@ class Store:
             return self.stored(name, value)
         with t.knowing():
             for depth, domains in enumerate(self.fields.keys[name]):
-                if not isinstance(value, Table) or [x.value for x in value.domains] != [
-                    x.value for x in domains
-                ]:
+                if not isinstance(value, Table) or not t.same_values(value.domains, domains):
                     raise self.no_map(name, depth)
                 parts = [
                     t.local(t.types.text(t.element(x))[0].lower(), t.element(x)) for x in domains

@@ -327,6 +327,8 @@ class _Writer:
             for x in (*sorts, *labels, *types.records.values(), *unions, self)
             if x in blocks
         ]
+        general = {*(x.name for x in sorts), *constants}
+        classes += self.restriction(general)
         text = "\n\n\n".join([*classes, "\n".join(self.models(settings, expected, compared))])
         standard = ["from dataclasses import replace"] * mentioned("replace", bare(text))
         standard += ["from enum import Enum"] * bool(labels)
@@ -340,6 +342,28 @@ class _Writer:
             *import_lines([name for name in lang.__all__ if mentioned(name, bare(text))]),
         ]
         return "\n".join([*head, "", "", text]) + "\n"
+
+    def restriction(self, general: set[str]) -> list[str]:
+        """The call of ``restrict`` that says what the import has fixed or left out, if anything."""
+        sizes, conditions = self.t.narrowing.declared(general)
+        safety = {c.name for c in self.model.invariants}
+        conditions += dict.fromkeys(
+            f"{x.claim} is left out"
+            for x in self.left()
+            if x.claim in safety or x.claim.startswith(("a part of ", "an Assert"))
+        )
+        if not sizes and not conditions:
+            return []
+        lines = ["# A proof of this text covers the module only within these limits.", "restrict("]
+        lines += [f"    {p.name}," for p in (*self.others, self.protocol)]
+        lines += laid_out(f"sizes={json.dumps(sizes)},", "    ") if sizes else []
+        if conditions:
+            lines += [
+                "    conditions=[",
+                *(f"        {json.dumps(x)}," for x in conditions),
+                "    ],",
+            ]
+        return ["\n".join([*lines, ")"])]
 
     def models(self, settings: dict[str, list[str]], expected: str, compared: str) -> list[str]:
         """Within a constraint nothing is shown of the long run: that gets a model of its own."""

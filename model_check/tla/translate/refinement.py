@@ -85,7 +85,7 @@ def refine(protocol: Protocol, abstract: Abstract, claim: str) -> tuple[Protocol
     """The other class, and the name of the method that has been added to this one."""
     t, module = protocol.t, abstract.module
     texts = Translator(t.machine, t.types, abstract.fields)
-    texts.constants, texts.notes = t.constants, t.notes
+    texts.constants, texts.notes, texts.narrowing = t.constants, t.notes, t.narrowing
     wanted = "Abstract" * (module.name in t.types.defined) + module.name
     other = Protocol(t.types.name(id(abstract), wanted), module.comment, texts)
     other.behave(abstract.initial, abstract.step)

@@ -114,6 +114,7 @@ class Loops:
         if (form := only(t.element(over))).kind == "sort" and type(form.of.members[0]) is int:
             raise t.types.no_sort(form.of)
         if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
+            t.relies_on(over)
             entries = {k: self.each(f"{name}_{k}", e.range, scope) for k in in_order(over.value)}
             return Table(overs, t.listed(entries).entry)
         values = self.source(t.test(e.range, scope))
@@ -261,6 +262,7 @@ def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
         case _:
             pass
     if isinstance(known := t.known(e, scope), Integers):
+        t.narrowing.fix(e, scope)
         natural = known.low == 0
         return if_present(
             t,
@@ -332,7 +334,7 @@ def is_function(t: Texts, e: s.FunctionSet, scope: Scope, f: Thing) -> Code:
         pairs = [*zip(f.domains, overs, strict=False)]
         if len(overs) != len(f.domains):
             pairs = [(t.domain(f), t.code(e.domain, scope))]
-        same = [t.equal(a, b) for a, b in pairs if a.value is None or a.value != b.value]
+        same = [t.equal(a, b) for a, b in pairs if a.value is None or not t.same_values([a], [b])]
         return joined(
             "and", [*same, t.every(f.domains, lambda k: belongs(t, e.range, scope, f.entry(k)))]
         )

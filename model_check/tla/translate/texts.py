@@ -18,6 +18,7 @@ from ..names import Defined, Local, Meaning, Native, Scope, Substituted
 from .code import Code, Table, Thing, mentioned
 from .idioms import is_recursive
 from .library import definition_of
+from .narrowing import Narrowing
 from .types import (
     BOOL,
     NEVER,
@@ -105,6 +106,20 @@ class Texts(Values, ABC):
         self.spelled: s.Expr | None = None
         self.work = 0
         self.notes: set[str] = set()
+        self.narrowing = Narrowing(machine)
+
+    def relies_on(self, *codes: Code) -> None:
+        for code in codes:
+            self.narrowing.fix_text(code.text)
+
+    def same_values(self, ours: Sequence[Code], theirs: Sequence[Code]) -> bool:
+        """Whether constant sets are equal in this model, which the translation then relies on."""
+        if [x.value for x in ours] != [x.value for x in theirs]:
+            return False
+        for a, b in zip(ours, theirs, strict=True):
+            if a.text != b.text:
+                self.relies_on(a, b)
+        return True
 
     @contextmanager
     def seen(self, state: str) -> Iterator[None]:
@@ -160,14 +175,28 @@ class Texts(Values, ABC):
             with placed(self.spelled):
                 raise beyond("a string as a sequence of letters")
 
+    def fix(self, e: s.Expr, scope: Scope, value: Value) -> None:
+        """Note that an expression is written as its value. That loses nothing for a CHOOSE that
+        becomes any element of a sort, or a value outside all sets."""
+        inner, around = e, scope
+        if self.narrowing.constant_of(e, scope) is None:
+            inner, around = self.opened(e, scope)
+        if isinstance(inner, s.Choose) and isinstance(value, ModelValue):
+            over, sort = inner.bound.domain, self.types.sort_of(value)
+            if over is None or (sort and self.narrowing.constant_of(over, around) == sort.name):
+                return
+        self.narrowing.fix(e, scope)
+
     def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
         """The value that a constant expression has in this model."""
         if self.levels.of(e, scope):
             return None
         try:
-            made = self.literal(self.machine.value(e, scope))
+            value = self.machine.value(e, scope)
+            made = self.literal(value)
         except TlaError:
             return None
+        self.fix(e, scope, value)
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
@@ -191,6 +220,8 @@ class Texts(Values, ABC):
                 return made
             if len(made.text) > LONGEST:
                 raise beyond("an expression that is very long when it is written out")
+            if made.type != BOOL and not self.levels.of(e, scope) and made.how != ("number",):
+                self.narrowing.sources.setdefault(made.text, []).append((e, scope))
             if made.value is None and made.type != BOOL and not self.levels.of(e, scope):
                 value = self.known(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
@@ -216,6 +247,7 @@ class Texts(Values, ABC):
         kinds = set(map(type, value)) if isinstance(value, frozenset) else set()
         if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
             self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
+            self.narrowing.fix(e, scope)
             return (self.enumeration(value),)
         return (self.test(e, scope),)
 

@@ -159,12 +159,14 @@ class Values(Context):
         if more or self.element(over) != INT:
             return None
         if over.how[:1] == ("range",) and over.how[1].value is not None:
+            self.relies_on(over.how[1])
             return over
         if (
             over.value
             and all(type(x) is int for x in over.value)
             and len(over.value) == max(over.value) - min(over.value) + 1
         ):
+            self.relies_on(over)
             return self.range(number(min(over.value)), number(max(over.value)))
         return None
 

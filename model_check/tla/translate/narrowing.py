@@ -1,0 +1,131 @@
+"""Records where the import says less than the module, so that a proof can name those limits.
+
+A constant stays general if it becomes a sort or a ``Const``. Wherever the translation uses the
+value that the configuration gives it instead, the result stands for that value only.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from ....spec.lang.errors import Span
+from .. import syntax as s
+from ..errors import TlaError
+from ..evaluate.levels import children
+from ..evaluate.machine import Machine
+from ..evaluate.values import ModelValue, Value, show
+from ..model import Formula
+from ..names import Defined, Meaning, Scope, Substituted
+
+__all__ = ["Narrowing", "line_of"]
+
+LONGEST = 40
+"""A value is shown if it has at most this many characters."""
+
+
+def line_of(at: Span) -> str:
+    return f"{Path(at.file).name}:{at.line}"
+
+
+class Narrowing:
+    """``fixed`` are constants of the root module whose configured value has been used."""
+
+    def __init__(self, machine: Machine) -> None:
+        self.machine, self.root, self.levels = machine, machine.model.root, machine.x.levels
+        self.fixed: set[str] = set()
+        self.conditions: dict[str, None] = {}
+        self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
+        self.sources: dict[str, list[Formula]] = {}  # of the texts of constant expressions
+        self.names = {id(constant): name for name, constant in self.root.constants.items()}
+
+    def assume(self, condition: str) -> None:
+        self.conditions[condition] = None
+
+    def fix(self, e: s.Expr, scope: Scope) -> None:
+        """The value of this expression in the configured model has been used."""
+        self.fixed.update(self.constants_in(e, scope))
+
+    def fix_text(self, text: str) -> None:
+        """The same for whatever has been translated to this text."""
+        for formula in self.sources.pop(text, ()):
+            self.fix(*formula)
+
+    def constant_of(self, e: s.Expr, scope: Scope) -> str | None:
+        """The constant of the root module for which an expression is only another name."""
+        while isinstance(e, s.Apply) and not e.args:
+            meaning, inside = self.levels.find(e, scope)
+            if name := self.names.get(id(inside.find(e.name))):
+                return name
+            if (inner := body_of(meaning)) is None:
+                break
+            e, scope = inner
+        return None
+
+    def constants_in(self, e: s.Expr, scope: Scope) -> Iterator[str]:
+        """The constants of the root module on which an expression may depend."""
+        waiting, seen = [(e, scope)], set[int]()
+        for part, around in waiting:  # grows while it is read
+            if isinstance(part, s.Part):
+                waiting.append((part.whole, around))
+            elif isinstance(part, s.Apply):
+                waiting += [(x, around) for _, args in part.path for x in args]
+                with suppress(TlaError):  # a name that is bound inside the expression
+                    meaning, inside = self.levels.find(part, around)
+                    if name := self.names.get(id(inside.find(part.name))):
+                        yield name
+                    if id(meaning) not in seen and (body := body_of(meaning)):
+                        seen.add(id(meaning))
+                        waiting.append(body)
+            inner = self.levels.let(part.definitions, around) if isinstance(part, s.Let) else around
+            waiting += [(x, inner) for x, _ in children(part)]
+
+    def declared(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
+        """The fixed sizes and the conditions. ``general`` has the names of sorts and ``Const``."""
+        model, sizes, conditions = self.machine.model, dict[str, int](), list[str]()
+        claims = (*model.invariants, *model.properties, *model.action_constraints)
+        formulas = [*model.initial, *filter(None, [model.next])]
+        formulas += [(claim.formula, claim.scope) for claim in claims]
+        used = {name for formula in formulas for name in self.constants_in(*formula)}
+        replaced = set[str]()
+        for given in model.configuration.constants:
+            declared = given.module is None and given.name in self.root.constants
+            if declared and given.replaces and given.name in used - general:
+                replaced.add(given.name)
+            if given.name in replaced or not (declared or self.is_placeholder(given.name)):
+                if declared or given.replaces or given.module or self.root.scope.find(given.name):
+                    text = self.bounded.get(given.name) or " ".join(given.text.split())
+                    conditions.append(f"{given.name} is {text}")
+        for name, constant in self.root.constants.items():
+            if name in self.fixed and not constant.arity:
+                value = self.machine.value(s.Apply(name), self.root.scope)
+                if isinstance(value, frozenset) and value:
+                    sizes[name] = len(value)
+                elif name not in replaced:
+                    conditions.append(f"{name} is {described(value)}")
+        conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
+        return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
+
+    def is_placeholder(self, name: str) -> bool:
+        """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value."""
+        old = self.root.scope.find(name)
+        if not isinstance(old, Defined) or not isinstance(body := old.definition.body, s.Choose):
+            return False
+        known = self.machine.x.known(s.Apply(name), self.root.scope)
+        return body.bound.domain is None and bool(known and isinstance(known[0], ModelValue))
+
+
+def body_of(meaning: Meaning | None) -> Formula | None:
+    if isinstance(meaning, Substituted):
+        return meaning.expression, meaning.scope
+    if isinstance(meaning, Defined) and not isinstance(meaning.definition.body, s.Instance):
+        return meaning.definition.body, meaning.scope
+    return None
+
+
+def described(value: Value) -> str:
+    if isinstance(value, ModelValue):
+        return "a value of its own"
+    text = show(value)
+    return "empty" if text == "{}" else text if len(text) <= LONGEST else "as configured"

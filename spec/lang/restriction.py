@@ -1,0 +1,40 @@
+"""Declares that a protocol models only some instances of the design that it was written from.
+
+``ballotproof import`` writes such a declaration when it fixes a constant of a TLA+ module or leaves
+something out. The headline of every proof of the protocol then names the restriction.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from weakref import WeakKeyDictionary
+
+__all__ = ["restrict", "restrictions_of"]
+
+_DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
+
+
+def restrict(
+    *protocols: type, sizes: Mapping[str, int] | None = None, conditions: Sequence[str] = ()
+) -> None:
+    """Say for which instances these protocols, and their subclasses, stand. It changes no verdict.
+
+    ``sizes`` has the number of elements of each set that is written out, as an ``Enum`` is.
+    ``conditions`` are phrases that can follow "if".
+
+    >>> class Voting: ...
+    >>> restrict(Voting, sizes={"Server": 3}, conditions=["Faulty is empty"])
+    >>> restrictions_of(Voting)
+    ({'Server': 3}, ('Faulty is empty',))
+    """
+    for protocol in protocols:
+        known_sizes, known_conditions = _DECLARED.setdefault(protocol, ({}, []))
+        known_sizes.update(sizes or {})
+        known_conditions += [conditions] if isinstance(conditions, str) else conditions
+
+
+def restrictions_of(*protocols: type) -> tuple[dict[str, int], tuple[str, ...]]:
+    """The sizes and conditions that are declared for these classes and their bases."""
+    found = [_DECLARED[c] for p in protocols for c in reversed(p.__mro__) if c in _DECLARED]
+    sizes = {name: size for declared, _ in found for name, size in declared.items()}
+    return sizes, tuple(dict.fromkeys(x for _, conditions in found for x in conditions))

@@ -1,0 +1,65 @@
+"""What ``import`` fixes or leaves out is declared, and stands in a proof's headline."""
+
+import json
+
+import pytest
+
+from ballotproof.model_check.tla.command import deeply
+from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.translate.module import write
+
+from .test_command import run
+from .test_native import put
+
+LOCK = r"""EXTENDS Naturals, FiniteSets
+CONSTANTS Node, Other
+VARIABLE held  Limit == 0
+Init == held = {}
+Take(n) == held = {} /\ held' = {n}
+Steal(n) == held' = held \cup {n}
+Next == (\E n \in Node : Take(n)) \/ (STEP)
+Safe == \A a, b \in held : a = b
+Calm == Cardinality(held') < 2"""
+STEAL = r"\E n \in Other : Steal(n)"
+IDLE = "UNCHANGED held"
+NODES = "Node = {a, b} "
+PROOFS = """
+from ballotproof import Proof
+PROOFS = [Proof(name="any size", protocol=It, of=It, instances=MODELS)]
+"""
+
+
+def imported(folder, step, constants):
+    configuration = f"INIT Init NEXT Next INVARIANT Safe CHECK_DEADLOCK FALSE CONSTANT {constants}"
+    path = put(folder, LOCK.replace("STEP", step), configuration)
+    return deeply(lambda: write(load(path)))
+
+
+@pytest.mark.parametrize(("step", "constants", "covers"), [
+    (IDLE, NODES + "Other = {}", "every size"),
+    (IDLE, 'Node = {"s1", "s2", "s3"} Other = {}', "the 3 of Node"),
+    (STEAL, NODES + "Other = {}", "every size if Other is empty and no step gets past It.tla:8"),
+])  # fmt: skip
+def test_the_headline_of_a_proof(step, constants, covers, tmp_path):
+    path = tmp_path / f"lock_{len(covers)}.py"
+    path.write_text(imported(tmp_path, step, constants) + PROOFS, encoding="utf-8")
+    assert f"proved for {covers};" in run("prove", str(path)).output
+    assert json.loads(run("prove", str(path), "--json").stdout)["proofs"][0]["covers"] == covers
+
+
+@pytest.mark.parametrize(("step", "constants", "declared"), [
+    (r'Other = "on" /\ \E n \in Node : Steal(n)', NODES + 'Other = "off"', r"Other is \"off\""),
+    (r"\E n \in Other : Take(n)", NODES + "Other = {a, b}", "Other is Node"),
+    (r"Other[1] > 0 /\ " + IDLE, NODES + "Other = <<0, 1>>", "Other is <<0, 1>>"),
+    (r"Limit > 0 /\ " + IDLE, NODES + "Other = 1 Limit = 2", "Limit is 2"),
+    (r"Other > 0 /\ " + IDLE, NODES + "Other <- Limit", "Other is Limit"),
+    (r"\E n \in Node : Steal(n)", NODES + "Other = 1 ACTION_CONSTRAINT Calm", "satisfies Calm"),
+])  # fmt: skip
+def test_what_is_declared(step, constants, declared, tmp_path):
+    assert declared in imported(tmp_path, step, constants).partition("restrict(\n")[2]
+
+
+def test_a_constant_that_stays_general_is_no_restriction(tmp_path):
+    text = imported(tmp_path, r"Other > 0 /\ " + IDLE, NODES + "Other = 1")
+    assert "Other = Const[int]()" in text
+    assert "restrict" not in text
