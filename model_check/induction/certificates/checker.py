@@ -24,11 +24,12 @@ only. A formula is a term of sort Bool, and -n is the negation of formula n. Sor
 
 A SYSTEM has ``sorts`` (with the members of enumerations), ``functions`` (argument sorts, then the
 result sort), ``terms``, ``axioms``, ``invariants``, ``step_invariants``, an ``initial`` action and
-``actions``. All its formulas are closed and speak about one arbitrary state. An action has
-``cases``, whose parameters are constants. A case gives its ``guard`` and, for every property, the
-formula that says it holds ``after`` the step (its weakest precondition). ``defined`` says that
-evaluating an action or invariant raises no error. ``stuttering`` has step invariants for a step
-that changes nothing, where the verdict relies on that.
+``actions``. All its formulas are closed and speak about one arbitrary state; the axioms hold in
+every state. An action has ``cases``, whose parameters are constants. A case gives its ``guard``
+and, for every property, the formula that says it holds ``after`` the step (its weakest
+precondition). ``defined`` says that evaluating an action or invariant raises no error.
+``stuttering`` has step invariants for a step that changes nothing, where the verdict relies on
+that. ``proof``, ``goals`` and ``scope`` say what is claimed of the specification.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
@@ -60,6 +61,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import signal
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
@@ -72,6 +74,8 @@ BOOL, INT = "Bool", "Int"
 TRUE = 1  # the first term of every table is the empty conjunction
 CONSTANT = 0  # the key of the constant in a linear combination; no term has this number
 ARITHMETIC = {"<=": BOOL, "+": INT, "*": INT, "div": INT, "mod": INT}
+# The premises that speak of the same state as the goal, marked (*) above.
+IN_SAME_STATE = {"initiation": "after", "consecution": "after", "implication": "invariant"}
 
 Clause = Sequence[int]
 Linear = dict[int, int]  # the coefficient of each term
@@ -450,10 +454,9 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
     missing = []
     for obligation, cases in system.obligations():
         kind, _, name = obligation
-        inductive = kind in ("initiation", "consecution")
         if kind == "implication" and name not in implied:
             continue
-        if inductive and name in implied:
+        if kind in ("initiation", "consecution") and name in implied:
             verified["covered by an implication"] += 1
             continue
         refutations = given.pop(obligation, None)
@@ -468,7 +471,7 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
             for source, _, lemma in (x.partition(" ") for x in used):
                 if source == "axiom":
                     axioms.add(lemma)
-                elif (inductive and source == "after") or (kind, source) == IMPLIED_BY:
+                elif source == IN_SAME_STATE.get(kind):
                     rests_on[name].add(lemma)
         verified[kind.split()[0]] += 1
     require(not missing, f"no certificate for {', '.join(missing)}")
@@ -480,12 +483,10 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
     kinds = ", ".join(f"{number} {kind}" for kind, number in sorted(verified.items()))
     return [
         f"hold in every reachable state or step: {', '.join(system.data['goals'])}",
+        f"for {system.data['scope']}",
         f"{sum(verified.values())} proof obligations: {kinds}",
         *(f"trusted axiom: {name}" for name in sorted(axioms)),
     ]
-
-
-IMPLIED_BY = ("implication", "invariant")
 
 
 # ------------------------------------------------------------------------------------------ files
@@ -597,4 +598,6 @@ def main(arguments: Sequence[str]) -> int:
 
 if __name__ == "__main__":
     sys.setrecursionlimit(20_000)  # substitution recurses over the depth of a formula
+    if hasattr(signal, "SIGPIPE"):
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # end quietly in `--show | head`
     sys.exit(main(sys.argv[1:]))

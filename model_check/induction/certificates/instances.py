@@ -1,8 +1,9 @@
 """Ask Z3 which instances of quantifiers refute a question. Nothing here is trusted.
 
-Z3 gets the prover's formulas in a flat form. Each quantifier is replaced by an atom over its free
-variables, and a rule with the quantifier's patterns says what follows from that atom. Z3's proof
-then names the values of all variables of each instance, and they are translated for the checker.
+Z3 gets the prover's formulas in a flat form. An existential quantifier is replaced by Skolem
+functions. Any other is replaced by an atom over its free variables, and a rule with the
+quantifier's patterns says what follows from that atom. Z3's proof then names the values of all
+variables of each instance, and they are translated for the checker.
 """
 
 from __future__ import annotations
@@ -29,10 +30,16 @@ from .ground import Instance
 
 __all__ = ["Instantiator"]
 
-OLDER_SIMPLEX = 2
+TUNINGS = ((2, 4.0), (6, 10.0), (2, 10.0))
+"""By seed: Z3's arithmetic solver, and up to which generation of terms it instantiates eagerly. The
+second are its defaults, which are several times slower while it records a proof."""
 
 Values = dict[Term, int]
 """The checker's terms for some of the prover's variables."""
+
+
+Polarity = bool | None
+"""Whether a subformula has to be true or false; None if both can matter."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,10 +47,10 @@ class _Rule:
     """What follows from a quantifier's atom: every instance, or else one for Skolem functions."""
 
     quantifier: Term
-    universal: bool
+    positive: bool
+    name: str
     text: str
     mentioned: tuple[Term, ...]
-    inner: tuple[tuple[Term, bool], ...]
 
 
 class Instantiator:
@@ -52,7 +59,8 @@ class Instantiator:
     def __init__(self, translate: Translator) -> None:
         self.translate = translate
         self.terms = translate.vocabulary.terms
-        self._flat: dict[Term, Term] = {}
+        self._atoms: dict[Term, Term] = {}
+        self._flat: dict[tuple[Term, Polarity], Term] = {}
         self._rules: dict[tuple[Term, bool], _Rule] = {}
         self._quantifiers: dict[str, Term] = {}  # by the name of the atom
         self._skolems: dict[str, tuple[Term, Term]] = {}
@@ -63,13 +71,13 @@ class Instantiator:
     ) -> list[Instance] | None:
         """The instances in Z3's refutation of a question; None if it finds no refutation."""
         formulas = self._problem(question, style)
-        rules: dict[tuple[Term, bool], _Rule] = {}
+        rules: dict[str, _Rule] = {}
         work = [x for f in formulas for x in _occurrences(f, True)]
-        for key in work:
-            if key not in rules:
-                rules[key] = self._rule(*key)
-                work += rules[key].inner
-        flat = [self._flattened(f) for f in formulas]
+        for q, positive, skolemised in work:
+            if not skolemised and (rule := self._rule(q, positive)).name not in rules:
+                rules[rule.name] = rule
+                work += _occurrences(q.args[0], positive)
+        flat = [self._flattened(f, True) for f in formulas]
         mentioned = [*flat, *(x for rule in rules.values() for x in rule.mentioned)]
         lines = self.translate.lowering.signature.declared(mentioned, str)
         lines += [f"(assert {assertion(f)})" for f in flat]
@@ -79,16 +87,14 @@ class Instantiator:
             return None
         functions = {f.name: f for x in mentioned for f in t.functions_in(x)}
         read = _Reader(self, functions)
-        found: list[Instance] = []
-        for rule in rules.values():
-            if not rule.universal and not rule.quantifier.free:
-                found += self._witnesses(rule.quantifier, {})
-        for name, bindings in _instantiations(proof):
-            kind, _, atom = name.partition(".")
-            q = self._quantifiers[atom]
-            variables = (*_free(q), *q.binders) if kind == "all" else _free(q)
-            values = {x: read.value_of(x, bindings) for x in variables}
-            found += self._instances(q, values) if kind == "all" else self._witnesses(q, values)
+        found = [x for f in formulas for x in self._witnesses_in(f, True, {})]
+        ground = [r.name for r in rules.values() if not _variables(r.quantifier, r.positive)]
+        used: list[tuple[str, dict[str, Any]]] = [(name, {}) for name in ground]
+        for name, bindings in (*used, *_instantiations(proof)):
+            q, positive = rules[name].quantifier, rules[name].positive
+            values = {x: read.value_of(x, bindings) for x in _variables(q, positive)}
+            found += (self._instances if _is_universal(q, positive) else self._witnesses)(q, values)
+            found += self._witnesses_in(q.args[0], positive, values)
         return list(dict.fromkeys(found))
 
     # ------------------------------------------------------------------------------ the flat form
@@ -108,50 +114,53 @@ class Instantiator:
                 self._origins[t.negate(looked), False] = part
         return [f for _, f in problem]
 
-    def _flattened(self, f: Term) -> Term:
-        if f not in self._flat:
-            if f.binders:
-                name = f"Q{len(self._quantifiers)}"
-                self._quantifiers[name] = f
-                function = Function(name, tuple(x.sort for x in _free(f)), BOOL)
-                self._flat[f] = t.app(function, _free(f))
+    def _flattened(self, f: Term, polarity: Polarity) -> Term:
+        if (f, polarity) not in self._flat:
+            if not f.binders:
+                polarities = iter(_polarities(f, polarity))
+                made = t.rebuild(f, lambda x: self._flattened(x, next(polarities))) if f.args else f
+            elif polarity is None or _is_universal(f, polarity):
+                made = self._atom(f)
             else:
-                self._flat[f] = t.rebuild(f, self._flattened) if f.args else f
-        return self._flat[f]
+                made = self._skolemised(f, polarity)
+            self._flat[f, polarity] = made
+        return self._flat[f, polarity]
+
+    def _atom(self, q: Term) -> Term:
+        if q not in self._atoms:
+            name = f"Q{len(self._atoms)}"
+            self._quantifiers[name] = q
+            self._atoms[q] = t.app(Function(name, tuple(x.sort for x in _free(q)), BOOL), _free(q))
+        return self._atoms[q]
+
+    def _skolemised(self, q: Term, positive: bool) -> Term:
+        """The body of a quantifier, with Skolem functions for its variables."""
+        atom, skolems = self._atom(q), {}
+        for i, x in enumerate(q.binders):
+            function = Function(f"{atom.name}.{i}", tuple(y.sort for y in atom.args), x.sort)
+            self._skolems[function.name] = q, x
+            skolems[x] = t.app(function, atom.args)
+        return t.substitute(self._flattened(q.args[0], positive), skolems)
 
     def _rule(self, q: Term, positive: bool) -> _Rule:
         """The rule for a quantifier where it is taken as true, or as false."""
-        if (q, positive) in self._rules:
-            return self._rules[q, positive]
-        atom, free = self._flattened(q), _free(q)
-        universal = (q.op == "forall") == positive
-        premise, body = atom, self._flattened(q.args[0])
-        if not positive:
-            premise, body = t.negate(atom), t.negate(body)
-        patterns = [(atom, *p) if free else p for p in q.patterns]
-        if universal and free:
-            text = _forall(
-                (*free, *q.binders), t.implies(premise, body), patterns, f"all.{atom.name}"
-            )
-        elif universal:
-            text = (
-                f"(=> {written(premise)} {_forall(q.binders, body, patterns, f'all.{atom.name}')})"
-            )
-        else:
-            skolems = {}
-            for i, x in enumerate(q.binders):
-                function = Function(f"{atom.name}.{i}", tuple(y.sort for y in free), x.sort)
-                self._skolems[function.name] = q, x
-                skolems[x] = t.app(function, free)
-            body, patterns = t.substitute(body, skolems), []
-            whole = t.implies(premise, body)
-            text = (
-                _forall(free, whole, [(atom,)], f"some.{atom.name}") if free else assertion(whole)
-            )
-        mentioned = (atom, body, *q.binders, *(x for p in patterns for x in p))
-        inner = _occurrences(q.args[0], positive)
-        made = self._rules[q, positive] = _Rule(q, universal, f"(assert {text})", mentioned, inner)
-        return made
+        if (q, positive) not in self._rules:
+            atom, variables = self._atom(q), _variables(q, positive)
+            name = f"{atom.name}.{str(positive).lower()}"
+            if _is_universal(q, positive):
+                body = self._flattened(q.args[0], positive)
+                patterns = [(atom, *p) if q.free else p for p in q.patterns]
+            else:
+                body, patterns = self._skolemised(q, positive), [(atom,)]
+            premise, body = (atom, body) if positive else (t.negate(atom), t.negate(body))
+            if q.free:
+                text = _forall(variables, t.implies(premise, body), patterns, name)
+            else:
+                rest = _forall(variables, body, patterns, name) if variables else assertion(body)
+                text = f"(=> {written(premise)} {rest})"
+            mentioned = (atom, body, *variables, *(x for p in patterns for x in p))
+            self._rules[q, positive] = _Rule(q, positive, name, f"(assert {text})", mentioned)
+        return self._rules[q, positive]
 
     # --------------------------------------------------------------------- in the checker's terms
     def symbol(self, f: Function, arguments: Sequence[int]) -> int:
@@ -188,6 +197,11 @@ class Instantiator:
             for x in dict.fromkeys((*chain, q))
             if (bound := self._bound(x)) and x.free.union(bound) <= values.keys()
         ]
+
+    def _witnesses_in(self, f: Term, positive: bool, values: Values) -> list[Instance]:
+        """The witnesses of the quantifiers that were skolemised in a formula."""
+        inside = [q for q, _, skolemised in _occurrences(f, positive) if skolemised]
+        return [x for q in inside for x in self._witnesses(q, values)]
 
     def _witnesses(self, q: Term, values: Values) -> list[Instance]:
         """The same for Skolem functions, whose terms are added to ``values``."""
@@ -274,21 +288,43 @@ def _free(q: Term) -> tuple[Term, ...]:
     return tuple(x for x in t.subterms(q) if x in q.free) if q.free else ()
 
 
+def _is_universal(q: Term, positive: bool) -> bool:
+    return (q.op == "forall") == positive
+
+
+def _variables(q: Term, positive: bool) -> tuple[Term, ...]:
+    """The variables of a quantifier's rule."""
+    return (*_free(q), *q.binders) if _is_universal(q, positive) else _free(q)
+
+
+def _polarities(f: Term, polarity: Polarity) -> list[Polarity]:
+    """The polarity of each argument."""
+    opposite = None if polarity is None else not polarity
+    match f.op:
+        case "not":
+            return [opposite]
+        case "implies":
+            return [opposite, polarity]
+        case "and" | "or":
+            return [polarity] * len(f.args)
+        case "ite" if f.sort == BOOL:
+            return [None, polarity, polarity]
+        case _:
+            return [None] * len(f.args)
+
+
 @cache
-def _occurrences(f: Term, positive: bool) -> tuple[tuple[Term, bool], ...]:
-    """The outermost quantifiers of a formula, each with the truth values that can matter."""
-    if f.binders:
-        return ((f, positive),)
-    found: dict[tuple[Term, bool], None] = {}
-    for i, part in enumerate(f.args):
-        if f.op == "not" or (f.op == "implies" and i == 0):
-            signs: tuple[bool, ...] = (not positive,)
-        elif f.op in ("and", "or", "implies") or (f.op == "ite" and f.sort == BOOL and i):
-            signs = (positive,)
-        else:
-            signs = (True, False)
-        found.update(dict.fromkeys(x for sign in signs for x in _occurrences(part, sign)))
-    return tuple(found)
+def _occurrences(f: Term, polarity: Polarity) -> tuple[tuple[Term, bool, bool], ...]:
+    """The quantifiers of a formula that lie under no atom, outermost first: each with a truth value
+    that can matter, and whether it is skolemised in place."""
+    if not f.binders:
+        parts = zip(f.args, _polarities(f, polarity), strict=True)
+        return tuple(dict.fromkeys(x for part, p in parts for x in _occurrences(part, p)))
+    if polarity is None:
+        return (f, True, False), (f, False, False)
+    if _is_universal(f, polarity):
+        return ((f, polarity, False),)
+    return ((f, polarity, True), *_occurrences(f.args[0], polarity))
 
 
 @cache
@@ -305,33 +341,31 @@ def _merged(f: Term) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
 def _forall(variables: Sequence[Term], body: Term, patterns: Sequence[t.Pattern], name: str) -> str:
     binders = " ".join(f"({symbol(x.name)} {symbol(x.sort)})" for x in variables)
     marks = "".join(f" :pattern ({' '.join(map(written, p))})" for p in patterns)
-    if name.startswith("some."):  # a Skolem term does not count as a further generation of terms
-        marks += " :weight 0"
     return f"(forall ({binders}) (! {assertion(body)} :qid {name}{marks}))"
 
 
 @contextmanager
-def _variables_kept() -> Iterator[None]:
-    """Z3 would eliminate a variable that equals a term, and not report that instance."""
-    option = "rewriter.enable_der"
-    before = z3.get_param(option)
-    z3.set_param(option, False)
+def _options(options: Mapping[str, object]) -> Iterator[None]:
+    """Set options that Z3 takes only globally."""
+    before = {name: z3.get_param(name) for name in options}
     try:
+        for name, value in options.items():
+            z3.set_param(name, value)
         yield
     finally:
-        z3.set_param(option, before)
+        for name, value in before.items():
+            z3.set_param(name, value)
 
 
 def _refutation(text: str, resources: int, seed: int, *, models: bool) -> Any:
     """Z3's proof that the formulas are contradictory, or None."""
     keep_freed_memory()
-    with _variables_kept():
+    arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
+    # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
+    with _options({"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}):
         solver = z3.SimpleSolver(ctx=z3.Context(proof=True))
-        solver.set(
-            mbqi=models, random_seed=seed, rlimit=resources, **({} if models else BY_RELEVANCE)
-        )
-        if seed % 2 == 0:  # with proofs the default arithmetic solver is several times slower
-            solver.set("arith.solver", OLDER_SIMPLEX)
+        solver.set(mbqi=models, random_seed=seed, rlimit=resources)
+        solver.set(**{"arith.solver": arithmetic}, **({} if models else BY_RELEVANCE))
         solver.from_string(text)
         return solver.proof() if solver.check() == z3.unsat else None
 

@@ -55,7 +55,7 @@ def produce(
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.goals if relies_on_stuttering(conditions, scope) else ()
-    statement = Statement(name, conditions, style, stuttering)
+    statement = Statement(name, str(scope), conditions, style, stuttering)
     producer = _Producer(statement, style, settings.resources)
     wanted: list[tuple[Obligation, Cell]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []

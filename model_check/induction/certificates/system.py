@@ -28,12 +28,17 @@ class Statement:
     """The system of one proof. ``data`` is the content of its file, and ``cells`` says which of the
     prover's conditions each of the checker's obligations is.
 
-    ``style`` decides how orders and records are encoded; ``stuttering`` names the step invariants
-    that have to hold of a step that changes nothing.
+    ``scope`` is what the verdict covers, in words. ``style`` decides how orders and records are
+    encoded; ``stuttering`` names the step invariants that must hold of a step that changes nothing.
     """
 
     def __init__(
-        self, name: str, conditions: Conditions, style: Style, stuttering: Collection[str]
+        self,
+        name: str,
+        scope: str,
+        conditions: Conditions,
+        style: Style,
+        stuttering: Collection[str],
     ) -> None:
         self.conditions = conditions
         self.style = Style(order=style.order, sealed=style.sealed)
@@ -72,6 +77,7 @@ class Statement:
         self.data = {
             "proof": name,
             "goals": list(conditions.goals),
+            "scope": scope,
             "sorts": dict(self.vocabulary.terms.members),
             "functions": dict(self.vocabulary.terms.functions),
             "axioms": axioms,
