@@ -16,6 +16,7 @@ from ..frontend.discover import FoundProof, slug_of
 from ..induction.file_names import file_names
 from ..induction.prover import Settings
 from ..prove import Proved, Report
+from ..validation.proof import validate_proof
 
 __all__ = ["CertificateAnswer", "Certifier"]
 
@@ -49,7 +50,8 @@ class Certifier:
         self.answers: dict[str, CertificateAnswer] = {}
 
     def certify(self, name: str, p: Proved, settings: Settings, report: Report) -> None:
-        """**Errors** InternalError when the checker rejects a complete certificate."""
+        """**Errors** InternalError when the statement disagrees with plain Python, or the checker
+        rejects a complete certificate."""
         from ..induction.certificates.produce import produce  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
@@ -60,6 +62,8 @@ class Certifier:
         except Unsupported as error:
             self.refuse(name, str(error))
             return
+        # The statement has its own formulas, so they are compared with plain Python as well.
+        validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
         self.directory.add(name, made)
         lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateAnswer(

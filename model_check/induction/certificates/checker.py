@@ -549,7 +549,7 @@ def show(terms: Terms, term: int, arguments: Sequence[str] = (), depth: int = 0)
         binders = " ".join(f"(x{depth + 1}.{i} {sort})" for i, sort in variables)
         text = f"(forall ({binders}) {show(terms, label, shown, depth + 1)})"
     elif operator in ("variable", "parameter"):
-        text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[label[0]]
+        text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[int(label[0])]
     else:
         head = "true" if abs(term) == TRUE else operator if label is None else str(label)
         text = f"({head} {' '.join(shown)})" if shown else head

@@ -34,8 +34,10 @@ Refutation = dict[str, Any]
 @dataclass(frozen=True, slots=True)
 class Certificate:
     """The contents of the two files of a proof. ``missing`` names the obligations, of the
-    ``obligations`` that there are, for which no refutation was found."""
+    ``obligations`` that there are, for which no refutation was found. ``lowering`` has the formulas
+    that the system was made of."""
 
+    lowering: Lowering
     system: Mapping[str, Any]
     entries: Sequence[Mapping[str, Any]]
     obligations: int
@@ -77,7 +79,8 @@ def produce(
             entries.append({"obligation": obligation, "refutations": refutations})
         if report is not None:
             report(i + 1, len(tasks), f"certificate of {cell.name}")
-    return Certificate(statement.data, entries, len(tasks) + covered, tuple(missing))
+    total = len(tasks) + covered
+    return Certificate(statement.lowering, statement.data, entries, total, tuple(missing))
 
 
 FEW = 200

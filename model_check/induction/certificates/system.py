@@ -51,8 +51,8 @@ class Statement:
         still = replace(conditions.spec.init, parameters=(), body=())
         resting = [Cell(Part.STEP, still, p) for p in conditions.steps if p.name in stuttering]
         self.cells |= {("stuttering", "", cell.claim): cell for cell in resting}
-        self._translate = Translator(self.vocabulary, Lowering(conditions, self.style))
-        lowering = self._translate.lowering
+        lowering = self.lowering = Lowering(conditions, self.style)
+        self._translate = Translator(self.vocabulary, lowering)
         stated = {
             "invariants": {
                 x: {
@@ -90,7 +90,7 @@ class Statement:
 
     def _defined(self, cell: Cell) -> int:
         """That evaluating an action or an invariant raises no error."""
-        lowering = self._translate.lowering
+        lowering = self.lowering
         laws = set(lowering.assumptions)
         return self._number(
             t.both(
@@ -100,7 +100,7 @@ class Statement:
         )
 
     def _action(self, definedness: Cell, steps: Iterable[n.Property]) -> dict[str, Any]:
-        lowering = self._translate.lowering
+        lowering = self.lowering
         cases = []
         for case in self._translate.cases(definedness):
             after = {x: lowering.after(x, case) for x in self.conditions.by_name}
@@ -116,7 +116,7 @@ class Statement:
 
     def _axioms(self) -> dict[str, int]:
         """The assumptions of the protocol, and the laws of the symbols that the formulas use."""
-        lowering = self._translate.lowering
+        lowering = self.lowering
         signature = lowering.signature
         grouped: dict[str, list[t.Term]] = {
             f"the assumption {p.name}": [f]

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.backends.fol.execute import Case
+from ballotproof.model_check.backends.fol.terms import FALSE
 from ballotproof.model_check.frontend.discover import shipped_proofs
-from ballotproof.model_check.induction.certificates import checker, produce
+from ballotproof.model_check.induction.certificates import checker, produce, system
+from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.ir.nodes import Action
 
 from .helpers import certify, check, example
 
@@ -103,6 +108,21 @@ def test_a_certificate_that_the_checker_rejects_is_an_internal_error(
     code, text = certify(tmp_path, "consensus")
     assert code == ExitCode.INTERNAL
     assert "the checker rejects the certificate" in text
+    assert check(tmp_path)[0] == 1
+
+
+def test_a_statement_that_disagrees_with_plain_python_is_not_certified(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The planted fault disables every action in the statement only."""
+
+    class Disabled(Lowering):
+        def cases(self, action: Action) -> list[Case]:
+            return [replace(case, guard=FALSE) for case in super().cases(action)]
+
+    monkeypatch.setattr(system, "Lowering", Disabled)
+    code, text = certify(tmp_path, example("Mutex"))
+    assert code == ExitCode.INTERNAL, text
     assert check(tmp_path)[0] == 1
 
 
