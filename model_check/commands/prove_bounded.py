@@ -17,7 +17,9 @@ from ...spec.lang.model import Model
 from ..answers.paint import paint_for
 from ..answers.verdict import ExitCode, worst
 from ..backends.z3.solver import Name, version
-from ..check import versions
+from ..check import Mistake, check, versions
+from ..engine import Engine
+from ..explore.search import Limits
 from ..frontend.discover import FoundProof
 from ..induction.answer import (
     BoundedAnswer,
@@ -35,6 +37,9 @@ from .common import complain, describe, say_json
 from .options import Options
 
 __all__ = ["run_bounded"]
+
+CROSS_CHECKED = 1_000
+"""Translation validation takes its sample from this many reachable states."""
 
 CODES = {
     Outcome.INDUCTIVE: ExitCode.HOLDS,
@@ -126,6 +131,8 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
             ctis=options.ctis,
             effort=_effort(options),
         )
+        if made.outcome is Outcome.INDUCTIVE:
+            made.cross_checked = _cross_checked(conditions, made.model)
     except (SpecError, Unsupported) as error:
         said, code = describe(error)
         return _Looked(found.identity, code, said, failed(found, error, code, model))
@@ -137,6 +144,19 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
     if options.quiet:
         text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.proviso}"
     return _Looked(found.identity, code, text, instance(found, made, code, seconds))
+
+
+def _cross_checked(conditions: Conditions, model: Model) -> int:
+    """Validate the translation on the first states of an instance; return how many were compared.
+    **Errors** InternalError when it disagrees with plain Python."""
+    names = [p.name for p in (*conditions.invariants, *conditions.steps)]
+    unbounded = replace(model, properties=names, lengths=None, integers=None, fairness=())
+    limits = Limits(states=CROSS_CHECKED)
+    try:
+        verdict = check(unbounded, engine=Engine.INTERPRET, limits=limits, keep_going=True)
+    except Mistake:  # beyond the limits that the induction was asked about
+        return 0
+    return verdict.evidence.cross_checked
 
 
 def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) -> BoundedProofAnswer:

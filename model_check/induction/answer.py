@@ -128,6 +128,7 @@ class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
     seconds: float
     limits: tuple[str, ...] = ()
     """Of the states asked about, beyond the bounds of the model."""
+    cross_checked: int = 0
 
 
 class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
@@ -198,6 +199,7 @@ def instance(one: FoundProof, made: BoundedProof, code: ExitCode, seconds: float
         seen=None if made.seen is None else said.seen(made.seen),
         seconds=seconds,
         limits=made.limits,
+        cross_checked=made.cross_checked,
     )
 
 

@@ -69,6 +69,8 @@ class BoundedProof:
     gates: int = 0
     partial: bool = False
     limits: tuple[str, ...] = ()
+    cross_checked: int = 0
+    """The states on which the translation was compared with plain Python."""
 
     @property
     def ctis(self) -> list[Cti]:
@@ -123,6 +125,10 @@ class BoundedProof:
             lines += [*self._in_general(self.seen, paint), ""]
         if self.vacuity is not None:
             lines += [f"  {line}" for line in self.vacuity.text()]
+        if self.cross_checked:
+            lines.append(
+                f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
+            )
         good = self.outcome is Outcome.INDUCTIVE
         said = f"{self.matrix.summary()}: {self.outcome.value}{self.proviso}"
         lines.append(paint("good" if good else "bad", said))

@@ -231,13 +231,15 @@ def test_a_wrong_circuit(function, old, new, message):
 
 
 # ------------------------------------------------------------------------------- the commands
-@pytest.mark.parametrize("command", ["check", "bound", "simulate", "sweep", "prove"])
+@pytest.mark.parametrize(
+    "command", ["check", "bound", "simulate", "sweep", "prove", "prove --bounded"]
+)
 def test_a_disagreement_is_exit_code_70_with_the_state_and_the_line(command, tmp_path):
     case, reverted = MUTANTS["or_of_sets"]
-    file = tmp_path / f"{command}_sets.py"
+    file = tmp_path / f"{command.replace(' --', '_')}_sets.py"
     file.write_text(case.read_text(encoding="utf-8"), encoding="utf-8")
     with reverted():
-        result = CliRunner().invoke(main, [command, str(file)])
+        result = CliRunner().invoke(main, [*command.split(), str(file)])
     assert result.exit_code == 70, result.output
     assert f"{file.name}:28:9: translation validation failed: same_members" in result.output
     assert "in the state\n    old = {n1" in result.output
