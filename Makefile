@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-versions test-lowest test-newest agree-tlc kill-test test-scale soak bench verify lint types mypy pyright pytest docs site translations player support fix coverage build lock venv clean
+.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text bench verify lint types mypy pyright pytest docs site translations player support fix coverage build lock venv clean
 
 help:  ## this list (the first call of any target also installs: half a minute)
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -155,6 +155,9 @@ test-lowest test-newest: test-%:
 
 soak: $(READY_DEV)  ## 50,000 random specifications by all engines: how many disagree (40 minutes on two cores; goes on where it was left)
 	$(BIN)/python -m tests.agree.soak --jobs --resume soak.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
+
+soak-text: $(READY_DEV)  ## 50,000 source texts from Python's grammar: each is refused or agrees with Python, proofs too (15 minutes on two cores; resumes)
+	$(BIN)/python -m tests.agree.soak --text --jobs --resume soak-text.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
 
 bench: $(READY_DEV)  ## measure speed, memory and proofs, beside TLC and Spin where installed (half an hour)
 	$(BIN)/python -m benchmarks $(ROWS) $(if $(MYPYVY),--mypyvy $(MYPYVY))

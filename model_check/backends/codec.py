@@ -190,8 +190,8 @@ class Codec:
                 return list(self.enum(sort))[v]
             case RecordSort() | UnionSort():
                 record = self.records[v[0]]
-                parts = (self.decode(s, x) for (_, s), x in zip(record.fields, v[1:], strict=True))
-                return self.record(record)(*parts)
+                parts = zip(record.fields, v[1:], strict=True)
+                return self.record(record)(**{name: self.decode(s, x) for (name, s), x in parts})
             case OptionSort():
                 return None if v is None else self.decode(sort.of, v)
             case TupleSort():

@@ -153,6 +153,8 @@ class _Expander:
                 if e.function not in self.helpers.spared:
                     self.helpers.spared.append(e.function)
                 return replace(e, args=args)
+            case n.IsRecord() | n.As():
+                return replace(e, of=self.as_declared(self.expr(e.of, meaning), e.of.sort))
             case n.Fold():
                 return self.fold(e, meaning)
             case n.MapOf():
@@ -164,6 +166,13 @@ class _Expander:
                 return replace(e, name=name, value=value, body=self.expr(e.body, inner))
             case _:
                 return walk.map_children(lambda x: self.expr(x, meaning), e)
+
+    def as_declared(self, e: n.Expr, sort: Sort) -> n.Expr:
+        """A record as the union that was declared: a helper may always return one class of it."""
+        if e.sort == sort:
+            return e
+        name = self.names.fresh("record")
+        return n.Bind(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
 
     def renamed(self, meaning: Meaning, names: tuple[str, ...]) -> tuple[Meaning, tuple[str, ...]]:
         """New names for those bound inside a helper."""

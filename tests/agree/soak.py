@@ -8,6 +8,9 @@ a disagreement or a refusal is printed with its seed, and the comparison goes on
 if there was one. With ``--resume FILE`` it notes how far it is, and goes on from there.
 One in five is also searched as if it were :mod:`.large`; with ``--large`` every one.
 With ``--expanded`` the specifications are those of :mod:`.random_expanded`.
+
+With ``--text`` they are source texts that the front end may refuse, and some are proved: see
+:mod:`.from_text`. ``--show`` prints the text of the first seed.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ import signal
 import sys
 import time
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -35,7 +38,7 @@ from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
-from . import large, random_expanded
+from . import from_text, large, random_expanded
 from .formulas import by_formulas
 from .random_specs import from_seed
 from .settings import quickly
@@ -128,8 +131,23 @@ def _in_time(seed: int) -> Iterator[None]:
         signal.signal(signal.SIGVTALRM, before)
 
 
-def _outcome(seed: int, states: int, expanded: bool, share: float) -> tuple[str, str]:
-    """How the comparison has ended, and what there is to say."""
+Outcome = tuple[list[str], str]
+"""What is counted of one specification, and what there is to say."""
+
+
+def _text_outcome(seed: int) -> Outcome:
+    counted: list[str] = []
+    try:
+        with _in_time(seed):
+            counted += from_text.outcomes(seed)  # keeps what came before an exception
+    except _GivenUp as error:
+        return [*counted, "given up"], str(error)
+    except Exception as error:
+        return [*counted, "differ"], f"seed {seed}: {type(error).__name__}: {error}"
+    return counted, ""
+
+
+def _outcome(seed: int, states: int, expanded: bool, share: float) -> Outcome:
     try:
         with _in_time(seed):
             compare(
@@ -142,21 +160,30 @@ def _outcome(seed: int, states: int, expanded: bool, share: float) -> tuple[str,
             )
     except (AssertionError, Unsupported, _GivenUp) as error:
         ends = {Unsupported: "refused", _GivenUp: "given up"}
-        return ends.get(type(error), "differ"), str(error)
-    return "agree", ""
+        return [ends.get(type(error), "differ")], str(error)
+    return ["agree"], ""
 
 
-def _outcomes(
-    seeds: range, states: int, jobs: int, expanded: bool, share: float
-) -> Iterator[tuple[str, str]]:
+def _outcomes(one: Callable[[int], Outcome], seeds: range, jobs: int) -> Iterator[Outcome]:
     """In the order of the seeds. Processes are replaced now and then: they keep machine code."""
-    one = partial(_outcome, states=states, expanded=expanded, share=share)
     if jobs == 1:
         yield from map(one, seeds)
         return
     for first in range(0, len(seeds), jobs * FOR_A_PROCESS):
         with ProcessPoolExecutor(jobs) as pool:
             yield from pool.map(one, seeds[first : first + jobs * FOR_A_PROCESS])
+
+
+def _summary(ends: Counter[str], *, text: bool) -> str:
+    said = f"{ends['done']:,} specifications, {ends['differ']} disagreements, "
+    if not text:
+        return f"{said}{ends['refused']} refused by the native engine, {ends['given up']} given up"
+    return (
+        f"{said}{ends['accepted']:,} accepted ({ends['stricter']} stricter about None than "
+        f"Python), {ends['refused']:,} refused, {ends['invalid']:,} not importable, "
+        f"{ends['attempted']:,} proofs attempted, {ends['proved']:,} proved, "
+        f"{ends['beyond the prover']} refused by the prover, {ends['given up']} given up"
+    )
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -168,8 +195,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--jobs", type=int, nargs="?", default=1, const=os.cpu_count())
     parser.add_argument("--expanded", action="store_true", help="with recursion, subsets, ...")
     parser.add_argument("--large", action="store_true", help="all by the ways of large searches")
+    parser.add_argument("--text", action="store_true", help="from Python's grammar, with proofs")
+    parser.add_argument("--show", action="store_true", help="print the first text of --text")
     start_s = time.monotonic()
     given = parser.parse_args(arguments)
+    if given.show:
+        print(from_text.text_of(given.start)[0])
+        return 0
     ends = Counter(start=given.start)
     if given.resume is not None and given.resume.exists():
         noted = Counter(json.loads(given.resume.read_text(encoding="utf-8")))
@@ -178,23 +210,21 @@ def main(arguments: Sequence[str] | None = None) -> int:
     seeds = range(given.start + ends["done"], given.start + given.count)
     print(f"seeds from {seeds.start} to {seeds.stop - 1}", flush=True)
     command = parser.prog + " --expanded" * given.expanded + " --large" * given.large
+    command += " --text" * given.text
     share = 1.0 if given.large else AS_IF_LARGE
-    outcomes = _outcomes(seeds, given.states, given.jobs, given.expanded, share)
-    for seed, (end, message) in zip(seeds, outcomes, strict=True):
-        ends[end] += 1
+    one = partial(_outcome, states=given.states, expanded=given.expanded, share=share)
+    outcomes = _outcomes(_text_outcome if given.text else one, seeds, given.jobs)
+    for seed, (counted, message) in zip(seeds, outcomes, strict=True):
+        ends.update(counted)
         if message:
             print(f"{message}\n  {command} --start {seed} --count 1", flush=True)
         ends["done"] += 1
-        if ends["done"] % EVERY == 0 or seed == seeds[-1]:
-            print(
-                f"{ends['done']:,} specifications, {ends['differ']} disagreements, "
-                f"{ends['refused']} refused by the native engine, {ends['given up']} given up "
-                f"({time.monotonic() - start_s:,.0f} s in this run)",
-                flush=True,
-            )
+        if ends["done"] % (10 * EVERY if given.text else EVERY) == 0 or seed == seeds[-1]:
+            taken = f"{time.monotonic() - start_s:,.0f} s in this run"
+            print(f"{_summary(ends, text=given.text)} ({taken})", flush=True)
             if given.resume is not None:
                 given.resume.write_text(json.dumps(ends), encoding="utf-8")
-    return 1 if ends["differ"] or ends["refused"] else 0
+    return 1 if ends["differ"] or (ends["refused"] and not given.text) else 0
 
 
 if __name__ == "__main__":

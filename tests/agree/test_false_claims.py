@@ -200,7 +200,7 @@ def judged(a, b, use, network=None):
             return "refused"
         system = Interpreter(spec, model)
         false = refuted(system)
-        by_formulas(spec, model, system)
+        assert by_formulas(spec, model, system) != "no formula"
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol, network=model.network)
         conditions = conditions_of(proof)
         cells = conditions.selected(["written", "unknown"])
@@ -217,7 +217,9 @@ def judged(a, b, use, network=None):
 @pytest.mark.slow
 @pytest.mark.parametrize("use", USES)
 def test_every_use_of_kindred_sorts(use):
-    assert Counter(judged(a, b, use) for a, b in PAIRS)[PROVES]
+    found = Counter(judged(a, b, use) for a, b in PAIRS)
+    print("COUNT", repr(use), dict(found))
+    assert found[PROVES]
 
 
 POSTED = """require(not any(True for _ in self.net))
@@ -231,6 +233,7 @@ out = Post(s, r, a) in self.net and all(p.load == b for p in self.net.of(Post))"
 @pytest.mark.parametrize("network", ["SetNetwork()", "FifoNetwork()", "BagNetwork()"])
 def test_every_sort_in_a_message(network):
     found = Counter(judged(a, a, POSTED, network) for a in VALUES)
+    print("COUNT", network, dict(found))
     assert found["no first-order form" if "Bag" in network else PROVES]
 
 

@@ -117,7 +117,7 @@ def by_all_engines(text):
         system = Interpreter(spec, model)
         explored = compare(model, lambda *_: system, spec=spec)
         agree(model, Limits(), Interpreted, (), checked=True, system=system)
-        by_formulas(spec, model, system)
+        assert by_formulas(spec, model, system) != "no formula"
     return explored
 
 

@@ -151,30 +151,36 @@ def test_counts_beyond_the_reach_of_the_interpreter(
 
 def test_random_specifications_agree() -> None:
     """With all claims, of which most soon break, and without, so that all states are seen."""
+    refused = []
     for seed in SEEDS:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
                 for selected in (None, ()):
                     agree(model, Limits(states=60), Interpreted, selected)
             except Unsupported:
-                pass
+                refused.append(seed)
             except (AssertionError, SpecError) as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
+    assert refused == []
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(write, "MOST_LINES", 3_000)  # the few that are longer take an hour
+    refused = []
     for seed in range(start, start + 25):
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
                 agree(model, Limits(states=1_000), Interpreted, ())
                 lawful(model, 300)
-            except (MistakeFound, SpecError, Unsupported):
+            except (MistakeFound, SpecError):
                 pass
+            except Unsupported:
+                refused.append(seed)
             except AssertionError as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
+    assert refused == []
 
 
 # ------------------------------------------------------------------- the law of representatives
@@ -221,19 +227,23 @@ def lawful(model: Model, states: int) -> None:
 def test_one_representative_for_each_orbit(found: Found) -> None:
     try:
         lawful(found.model, 25)
-    except (SpecError, Unsupported):
+    except SpecError:
         assert found.module == "every_construct" or found.module.startswith("broken"), found
 
 
 def test_one_representative_for_each_orbit_of_random_specifications() -> None:
+    refused = []
     for seed in SEEDS:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
                 lawful(model, 25)
-            except (SpecError, Unsupported):
+            except SpecError:
                 pass
+            except Unsupported:
+                refused.append(seed)
             except AssertionError as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
+    assert refused == []
 
 
 # ------------------------------------------------------------------------------- orders of things

@@ -179,6 +179,7 @@ def test_all_engines_agree() -> None:
     assert population.with_restarts >= 0.03 * population.specs, population
     assert population.with_refinement >= 0.05 * population.specs, population
     assert population.asked == FORMULAS, population
+    assert population.not_asked["no formula"] == 0, population
     assert population.with_violations >= 0.5 * FORMULAS, population
     assert sum(v for k, v in population.lengths.items() if k > 0) >= 0.25 * FORMULAS, population
     assert sum(v for k, v in population.lengths.items() if k > 1) >= 0.02 * FORMULAS, population

@@ -27,7 +27,6 @@ from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import Model
-from ballotproof.spec.lang.errors import Unsupported
 from ballotproof.spec.lang.protocol import methods_of
 
 from ..model_check import every_construct
@@ -96,12 +95,9 @@ def test_machine_code_with_every_access_checked(threads: int) -> None:
 def test_random_specifications_agree_with_the_interpreter() -> None:
     for seed in range(12):
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
-            try:
-                for selected in (None, ()):
-                    resources = Resources(threads=2 + seed % 3)
-                    agree(model, Limits(states=200), Interpreted, selected, resources)
-            except Unsupported:
-                pass
+            for selected in (None, ()):
+                resources = Resources(threads=2 + seed % 3)
+                agree(model, Limits(states=200), Interpreted, selected, resources)
 
 
 @pytest.mark.usefixtures("in_small_steps")

@@ -35,7 +35,7 @@ from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
 from ballotproof.spec.lang.protocol import methods_of
 
-__all__ = ["Disagreement", "Engine", "Explored", "compare", "interpreter", "loaded"]
+__all__ = ["Disagreement", "Engine", "Explored", "Stricter", "compare", "interpreter", "loaded"]
 
 T = TypeVar("T")
 Steps = Counter[tuple[str, tuple[Any, ...], Snapshot]]
@@ -50,6 +50,10 @@ class Engine(System, Protocol):
 
 class Disagreement(AssertionError):
     """Two engines say different things of one model."""
+
+
+class Stricter(Disagreement):
+    """The engine reports a None that Python passes on and never uses, as the manual allows."""
 
 
 def interpreter(spec: n.Spec, model: Model) -> Engine:
@@ -373,7 +377,8 @@ def attempt(ask: Callable[[], T], codes: set[str], where: str) -> T | None:
     except SpecError as error:
         if error.code not in codes:
             said = f"{sorted(codes)}" if codes else "nothing"
-            raise Disagreement(f"{where}: Python reports {said}, the engine {error}") from error
+            kind = Stricter if error.code == "BP505" else Disagreement
+            raise kind(f"{where}: Python reports {said}, the engine {error}") from error
         return None
     except Exception as error:
         raise Disagreement(f"{where}: the engine fails: {error!r}") from error

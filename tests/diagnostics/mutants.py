@@ -99,11 +99,11 @@ OPERATORS = (
 )
 
 
-def mutant(text: str, package: str, rng: random.Random) -> str:
-    """A file like ``text``, a module of ``package``, with a few of its nodes changed."""
+def mutant(text: str, package: str, rng: random.Random, most: int = 3) -> str:
+    """A file like ``text``, a module of ``package``, with up to ``most`` of its nodes changed."""
     tree = ast.parse(text)
     _make_absolute(tree, package)
-    for _ in range(rng.randint(1, 3)):
+    for _ in range(rng.randint(1, most)):
         _change(tree, *_words(text), rng)
     return ast.unparse(ast.fix_missing_locations(tree))
 

@@ -39,6 +39,9 @@ def call(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.E
         case ast.Subscript(value=of, slice=part) if (
             m.denotes(of, scope) is frozenset and not node.args and not node.keywords
         ):
+            for x in ast.walk(part):  # unlike the annotation of a local, Python evaluates this
+                if isinstance(x, ast.Name) and x.id in (*m.own_names, *scope.locals):
+                    raise m.fail(Diagnostic.FIELD_TYPE, x, type=f"{x.id}, which is a local here,")
             return n.SetOf((), ir.SetSort(m.evaluate(part)), span=m.span(node))
         case _:
             what = f"a call of `{ast.unparse(node.func)}`"

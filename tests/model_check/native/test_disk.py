@@ -15,7 +15,6 @@ import resource
 import subprocess
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -30,7 +29,7 @@ from ballotproof.model_check.native.machine.machine import Code, Compiled, Inter
 from ballotproof.model_check.native.search import checkpoint, levels, store
 from ballotproof.model_check.native.search.checkpoint import Archive
 from ballotproof.model_check.native.search.store import Shard
-from ballotproof.spec.lang.errors import CheckpointError, Unsupported
+from ballotproof.spec.lang.errors import CheckpointError
 
 from ...agree.random_specs import from_seed
 from ...agree.settings import quickly
@@ -95,7 +94,7 @@ def test_random_specifications_agree_with_the_interpreter(
     monkeypatch.setattr(store, "WINDOW", 5)
     for seed in range(60, 69):
         monkeypatch.setattr(store, "MOST_HELD", random.Random(seed).choice((1, 7, 20)))
-        with loaded(from_seed(seed).text) as (model,), quickly(seed), suppress(Unsupported):
+        with loaded(from_seed(seed).text) as (model,), quickly(seed):
             for selected in (None, ()):
                 resources = Resources(threads=1 + seed % 3)
                 agree(model, Limits(states=200), Interpreted, selected, resources)
@@ -108,8 +107,7 @@ def test_shipped_models_agree_with_the_interpreter(
     found: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(store, "MOST_HELD", 100)
-    with suppress(Unsupported):
-        agree(found.model, Limits(states=1_000), Compiled)
+    agree(found.model, Limits(states=1_000), Compiled)
 
 
 @pytest.mark.usefixtures("room_for_few")

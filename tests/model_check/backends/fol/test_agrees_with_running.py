@@ -57,6 +57,7 @@ from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import Model
 
 from ....agree.random_specs import from_seed
+from ....agree.refusals import counting
 from ....agree.two_engines import loaded
 from .structure import Structure, structure_of
 
@@ -336,8 +337,10 @@ def test_formulas_agree_with_the_interpreter_on_random_specifications() -> None:
         with loaded(from_seed(seed).text) as (model,):
             if model.network is not None:
                 continue
-            with suppress(Unsupported, SpecError):
+            with suppress(SpecError), counting(compared, "refused specifications"):
                 random_specification(model, compared, seed)
+    refused = [compared[f"refused {x}"] for x in ("specifications", "claims", "actions")]
+    assert refused == [32, 97, 390]
     assert compared["claims"] >= 40, compared
     assert compared["actions"] >= 80, compared
     assert compared["steps"] >= 80, compared
@@ -350,12 +353,12 @@ def random_specification(model: Model, compared: Counter[str], seed: int) -> Non
     for state in walk(comparison.system, 0)[:3]:
         structure = comparison.structure(state)
         try:
-            with suppress(Unsupported):
+            with counting(compared, "refused claims"):
                 comparison.claims(state, structure)
                 compared["claims"] += 1
             for action in comparison.spec.actions:
                 if action.added is None:
-                    with suppress(Unsupported):
+                    with counting(compared, "refused actions"):
                         compared["steps"] += comparison.steps_of(action, state, structure)
                         compared["actions"] += 1
         except AssertionError as error:

@@ -11,7 +11,6 @@ from __future__ import annotations
 import json
 import random
 from collections.abc import Callable
-from contextlib import suppress
 from functools import partial
 from itertools import pairwise
 from pathlib import Path
@@ -35,7 +34,6 @@ from ballotproof.model_check.native.machine.machine import Code, Compiled, Inter
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.search import levels, store
 from ballotproof.spec.lang import Model
-from ballotproof.spec.lang.errors import Unsupported
 
 from ....agree.random_specs import from_seed
 from ....agree.settings import quickly
@@ -186,7 +184,7 @@ def test_states_beyond_a_constraint(threads: int) -> None:
 @pytest.mark.parametrize("first", range(0, 16, 8))
 def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
     for seed in range(first, first + 8):
-        with loaded(from_seed(seed).text) as (model,), quickly(seed), suppress(Unsupported):
+        with loaded(from_seed(seed).text) as (model,), quickly(seed):
             for selected in (None, ()):
                 resources = Resources(threads=1 + seed % 3, fingerprint=seed)
                 agree(model, Limits(states=200), Interpreted, selected, resources)
@@ -196,16 +194,14 @@ def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped() if f.identity == identity]
-    with suppress(Unsupported):
-        agree(found.model, Limits(), Compiled, None, Resources(threads=1, fingerprint=SEED))
+    agree(found.model, Limits(), Compiled, None, Resources(threads=1, fingerprint=SEED))
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("found", [f for f in shipped() if not f.model.slow], ids=str)
 def test_all_shipped_models_agree_with_the_interpreter(found: Any) -> None:
-    with suppress(Unsupported):
-        agree(found.model, Limits(states=1_000), Compiled, None, Resources(fingerprint=SEED))
+    agree(found.model, Limits(states=1_000), Compiled, None, Resources(fingerprint=SEED))
 
 
 BROKEN = (

@@ -7,7 +7,6 @@ that what they believe turns out to be wrong, against the interpreter.
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -37,7 +36,6 @@ from ballotproof.spec.lang import (
     record,
     require,
 )
-from ballotproof.spec.lang.errors import Unsupported
 from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
@@ -182,5 +180,5 @@ def test_random_specifications_with_beliefs_that_are_wrong(
 ) -> None:
     shown_nothing(monkeypatch)
     for seed in range(40, 52):
-        with loaded(from_seed(seed).text) as (model,), suppress(Unsupported):
+        with loaded(from_seed(seed).text) as (model,):
             agree(model, Limits(states=200), Interpreted, ())

@@ -42,7 +42,7 @@ from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.room import cells_of, sample
 from ballotproof.model_check.native.search.walks import Plan, compiled, native_walks
 from ballotproof.model_check.passes.inline import inline
-from ballotproof.spec.lang.errors import SpecError, Unsupported
+from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 
 from ....agree.random_specs import from_seed
@@ -264,8 +264,6 @@ def test_random_specifications() -> None:
             try:
                 plan = Plan(seed=seed, walks=3, steps=12)
                 compared += compare(model, plan, code=by_cpython, checked=True) is not None
-            except Unsupported:
-                pass
             except (AssertionError, SpecError) as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
     assert compared > 8

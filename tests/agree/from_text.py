@@ -1,0 +1,157 @@
+"""Differential testing that starts from source text, and not from what the IR can express.
+
+Each seed gives a module: written from Python's grammar (:mod:`.random_python`), or a shipped
+specification with a mutated syntax tree (:mod:`..diagnostics.mutants`). The front end must refuse
+it with a diagnostic, or the interpreter must agree with plain Python on the successors, property
+values and run-time errors of a bounded number of states. Some modules also go through ``prove``,
+and whatever is proved is searched for a violation in plain Python at the sizes 1 to 4.
+"""
+
+from __future__ import annotations
+
+import ast
+import warnings
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+from random import Random
+from unittest.mock import patch
+
+from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.induction import witnesses
+from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.prove import prove
+from ballotproof.spec import lang
+from ballotproof.spec.lang import Model, Proof
+from ballotproof.spec.lang.errors import SpecError, Unsupported
+from ballotproof.spec.lang.model import laws_of
+
+from ..diagnostics.mutants import mutant, specifications
+from .random_python import written
+from .settings import quickly
+from .test_native import agree
+from .two_engines import Disagreement, Stricter, compare, loaded
+
+__all__ = ["outcomes", "text_of"]
+
+MUTATED, PROVABLE = 0.08, 0.24
+"""The shares of mutated shipped specifications, and of those written to be proved."""
+STATES = 8
+"""The number of states that are compared, and that are expanded at each size after a proof."""
+NATIVELY = 40
+"""One seed in so many is also searched by the program of the native engine."""
+SIZES = (1, 2, 3, 4)
+LONGEST = 4_500
+"""Shipped specifications with more characters of code take too long to be mutated here."""
+PROVING = Settings(resources=50_000)
+
+
+def text_of(seed: int) -> tuple[str, bool]:
+    """The module of a seed, and whether it is to be proved."""
+    chance = Random(f"text {seed}")
+    share = chance.random()
+    if share < MUTATED:
+        return mutant(*chance.choice(_shipped()), chance, most=1), False
+    provable = share < MUTATED + PROVABLE
+    return written(seed, provable=provable), provable
+
+
+@cache
+def _shipped() -> list[tuple[str, str]]:
+    """The short shipped specifications, without docstrings."""
+    found = []
+    for text, package in specifications(Path(lang.__file__).parents[1]):
+        tree = ast.parse(text)
+        for node in ast.walk(tree):
+            if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef):
+                if ast.get_docstring(node):
+                    node.body = node.body[1:] or [ast.Pass()]
+        if len((code := ast.unparse(tree)).partition("\nMODELS")[0]) <= LONGEST:
+            found.append((code, package))
+    return found
+
+
+def outcomes(seed: int) -> Iterator[str]:
+    """What becomes of a seed: "invalid" (Python cannot import it), "refused" or "accepted"; then
+    possibly "stricter" (see :class:`.Stricter`), "attempted", and "proved" or "beyond the prover".
+
+    **Errors** any exception is a disagreement.
+    """
+    text, provable = text_of(seed)
+    with ExitStack() as stack:
+        stack.enter_context(warnings.catch_warnings(action="ignore", category=SyntaxWarning))
+        try:
+            model = stack.enter_context(loaded(text))[0]
+        except Exception:
+            yield "invalid"
+            return
+        try:
+            spec = read(model.protocol, model)
+            model.universe()
+        except SpecError as error:
+            str(error)  # it can be shown
+            yield "refused"
+            return
+        yield "accepted"
+        wellformed(spec, Stage.READ)
+        try:
+            explored = compare(model, spec=spec, states=STATES, steps=5 * STATES)
+        except Stricter:
+            yield "stricter"
+            return
+        if seed % NATIVELY == 0:
+            with quickly(seed):
+                agree(model, Limits(states=2 * STATES), Interpreted)
+        if provable and not explored.broken and not explored.codes:
+            yield from _proved(model, Random(seed))
+
+
+def _proved(model: Model, chance: Random) -> Iterator[str]:
+    proof = Proof(
+        name="any size",
+        protocol=model.protocol,
+        of=model.protocol,
+        instances=[model],
+        network=model.network,
+        restarts=model.restarts > 0,
+    )
+    yield "attempted"
+    try:
+        # A long search of the instance would take time, and keep false claims from the solver.
+        with patch.multiple(witnesses, STATES=30, LEAST=STATES, FEW_WALKS=0, WALKS=0):
+            result = prove(proof, PROVING, cache=False)
+    except (SpecError, Unsupported):
+        yield "beyond the prover"
+        return
+    if result.scope is not None:
+        yield "proved"
+        for size in SIZES:
+            _search(replace(model, sizes=dict.fromkeys(model.sizes, size)), chance)
+
+
+def _search(model: Model, chance: Random) -> None:
+    """Expand states in random order, which goes deeper than breadth first, and check all their
+    successors. **Errors** Disagreement for a violation, SpecError for a run-time error."""
+    assert all(laws_of(model.protocol, model.universe()).values())
+    python = PlainPython(model)
+    waiting = list(python.initial())
+    seen = set(waiting)
+    broken = [name for state in waiting for name in python.broken_invariants(state)]
+    for _ in range(STATES):
+        if broken or not waiting:
+            break
+        state = waiting.pop(chance.randrange(len(waiting) // 2, len(waiting)))
+        for target in dict.fromkeys(step.target for step in python.successors(state)):
+            broken += python.broken_step_invariants(state, target)
+            if target not in seen:
+                seen.add(target)
+                waiting.append(target)
+                broken += python.broken_invariants(target)
+    if broken:
+        raise Disagreement(f"{broken[0]} is proved, and false in Python with {model.sizes}")
