@@ -11,8 +11,7 @@ import inspect
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
-from types import FunctionType
-from typing import Any, cast
+from typing import Any
 
 from .source import method_ast
 
@@ -35,7 +34,7 @@ def lookup(method: Callable[..., Any], name: str) -> Any:
         return closure_of(method).get(name, Missing)
     if name in method.__globals__:
         return method.__globals__[name]
-    return cast("FunctionType", method).__builtins__.get(name, Missing)
+    return getattr(method, "__builtins__", {}).get(name, Missing)
 
 
 def denoted(method: Callable[..., Any], node: ast.expr) -> Any:

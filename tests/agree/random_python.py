@@ -340,7 +340,8 @@ class _Writer:
             if name in words:
                 declared[name] = (self.pick(table, nowhere) or "").replace("$", "\n")
                 words.update(re.findall(r"\w+", declared[name]))
-        order = sorted([*declared][::-1], key=lambda name: name == "FAVOURITE")
+        order = list(reversed(declared))
+        order.sort(key=lambda name: name == "FAVOURITE")
         return "\n".join(
             [
                 "from __future__ import annotations",

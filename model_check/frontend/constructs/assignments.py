@@ -285,6 +285,7 @@ def _take_apart(m: Method, target: ast.Tuple, value: ast.expr, scope: Scope) -> 
     for i, x in enumerate(names):
         item = n.Item(whole, i, e.sort.items[i], span=m.span(x))
         local = local_for(m, x.id, item.sort, scope, x)
+        m.value(local, x)
         made.append(n.Let(local.name, item, span=m.span(x)))
     return made
 

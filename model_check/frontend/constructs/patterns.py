@@ -60,6 +60,7 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
         lets: list[n.Stmt] = []
         for pattern, name, e in captured:
             var = local_for(m, name, e.sort, inner, pattern)
+            m.value(var, pattern)
             lets.append(n.Let(var.name, e, span=m.span(pattern)))
         facts = facts_of(m, case.guard, inner, True) if case.guard is not None else {}
         if case.guard is not None:

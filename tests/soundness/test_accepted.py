@@ -1,0 +1,137 @@
+"""Unusual Python that the front end accepts, and Python that it refuses for a similar reason.
+
+Each row is the text before a protocol, and members of it. What is accepted must take the same
+steps as plain Python, and reach the given number of states.
+"""
+
+from __future__ import annotations
+
+from textwrap import indent
+
+import pytest
+
+from ballotproof.model_check.frontend.read import read
+from ballotproof.spec.lang.errors import SpecError
+
+from ..agree.two_engines import compare, loaded
+
+TEXT = """
+from __future__ import annotations
+import enum
+from ballotproof.spec import lang
+from ballotproof.spec.lang import *
+@record
+class Ask:
+    number: int
+@record
+class Tell:
+    number: int
+{before}
+class Spec(Protocol):
+    n: int
+    log: tuple[int, ...]
+    up: Set[int]
+    def init(self) -> None:
+        self.n = 0
+        self.log = ()
+        self.up = Set()
+{members}
+MODELS = [Model(name="row", protocol=Spec)]
+"""
+STEP = "@action\ndef step(self) -> None:\n "
+DRAW = "@action\ndef step(self, i: int) -> None:\n "
+SAFE = STEP + "self.n = 1\n@invariant\ndef safe(self) -> bool:\n "
+CLOSED = """
+def make(given):
+    def safe(self) -> bool:
+        return given(len(self.log) > 0, self.log[self.n - 1] > 0)
+    return safe
+"""
+
+ACCEPTED = {
+    "alias of require": ("need = require", DRAW + "need(i in range(3))\n self.n = i", 3),
+    "require of a module": ("", DRAW + "lang.require(i in range(3))\n self.n = i", 3),
+    "alias of range": ("upto = range", DRAW + "require(i in upto(4))\n self.n = i", 4),
+    "swapped builtins": ("min, max = max, min", STEP + "self.n = min(self.n, 5)", 2),
+    "alias of implies": ("imp = implies", SAFE + "return imp(self.n > 1, self.log[0] > 0)", 2),
+    "implies in a closure": (CLOSED, STEP + "self.n = 1\nsafe = invariant(make(implies))", 2),
+    "drawn by another action": (
+        "",
+        DRAW + "require(i in range(3))\n self.n = i\n"
+        "@action\ndef again(self, j: int) -> None:\n self.step(j)\n self.n += 1",
+        4,
+    ),
+    "optional record": (
+        "",
+        "@action\ndef step(self, m: Ask | None) -> None:\n"
+        " require(m in (Ask(1), None))\n self.n = 5 if m is None else m.number",
+        3,
+    ),
+    "truth of a collection": ("", SAFE + "return self.log or self.n < 2", 2),
+    "truth in a local": ("", STEP + "x = self.log or self.n < 2\n require(x)\n self.n += 1", 3),
+    "truth from a helper": (
+        "",
+        STEP + "require(self.ok())\n self.n += 1\n"
+        "def ok(self) -> bool:\n return self.log or self.n < 2",
+        3,
+    ),
+    "set with one name": ("", STEP + "x = {1}\n x |= {2}\n self.n = len(x)", 2),
+    "alias that is not read": ("", STEP + "x = {1}\n y = x\n y |= {2}\n self.n = len(y)", 2),
+    "name for a field": ("", SAFE + "up = self.up\n return up == self.up and 1 not in up", 2),
+    "frozenset for the next state": ("", STEP + "self.up = frozenset({1})", 2),
+}
+
+REFUSED = {
+    "truth compared": ("", SAFE + "x = self.log or True\n return x == True", "BP338"),
+    "truth of a helper compared": (
+        "",
+        SAFE + "return self.ok() == False\ndef ok(self) -> bool:\n return self.log and True",
+        "BP338",
+    ),
+    "alias from an earlier round": (
+        "",
+        STEP + "x = frozenset({1})\n for i in range(2):\n  y = x\n  y |= {2}\n"
+        "  self.n = len(x)\n  x = {1}",
+        "BP226",
+    ),
+    "name for a field, unpacked into": (
+        "",
+        SAFE + "up = self.up\n up, k = frozenset(self.up), 1\n return up == self.up",
+        "BP414",
+    ),
+    "drawn in a branch": (
+        "",
+        DRAW + "if self.n > 0:\n  require(i in range(2))\n require(i in range(3))",
+        "BP109",
+    ),
+    "None in an enumeration": (
+        "class Color(enum.Enum):\n RED = 1",
+        SAFE + "return (Color.RED if self.n > 0 else None) in Color",
+        "BP301",
+    ),
+    "local that hides a type": ("", STEP + "x = frozenset[Ask]()\n Ask = 1", "BP105"),
+    "yield in dead code": (
+        "def step(self) -> None:\n self.n = 1\n return\n yield",
+        "step = action(step)",
+        "BP123",
+    ),
+}
+
+
+def text_of(before: str, members: str) -> str:
+    return TEXT.format(before=before, members=indent(members, "    "))
+
+
+@pytest.mark.parametrize("name", ACCEPTED)
+def test_it_agrees_with_python(name: str) -> None:
+    before, members, states = ACCEPTED[name]
+    with loaded(text_of(before, members)) as (model,):
+        explored = compare(model)
+    assert (explored.states, explored.codes, explored.broken) == (states, set(), set())
+
+
+@pytest.mark.parametrize("name", REFUSED)
+def test_it_is_refused(name: str) -> None:
+    before, members, code = REFUSED[name]
+    with loaded(text_of(before, members)) as (model,), pytest.raises(SpecError, match=code):
+        read(model.protocol, model)
