@@ -111,6 +111,9 @@ class _Reader:
                     raise TlaError(
                         f"{name} takes one name", f"write `{name} Name`", self.at(keyword), "TLA110"
                     )
+                if getattr(self.found, SINGLE[name]) not in (None, names[0]):
+                    advice = "keep one; to use both, define their conjunction in the module"
+                    raise TlaError(f"{name} is given twice", advice, self.at(keyword), "TLA110")
                 setattr(self.found, SINGLE[name], names[0])
             elif name == "CHECK_DEADLOCK":
                 if len(rest) != 1 or rest[0].text not in ("TRUE", "FALSE"):

@@ -343,7 +343,11 @@ class Reader:
         model.view = self.named(config.view) if config.view else None
         model.alias = self.named(config.alias) if config.alias else None
         if config.postcondition:
-            model.postcondition = self.named(config.postcondition)
+            model.postcondition = claim = self.named(config.postcondition)
+            if self.levels.of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
+                what = f"the POSTCONDITION {claim.name} uses a variable"
+                advice = "use only constants and TLCGet in it, or name it as an INVARIANT"
+                raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
         return model
 
     def predicate(self, name: str, keyword: str) -> Claim:

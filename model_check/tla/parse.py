@@ -488,7 +488,7 @@ class _Reader:
             left = sides[0]
             if left is not None and left.type == "bound_infix_op":
                 args[0:1] = args[0].args
-        return s.Apply(name, tuple(args), at=self.at(node))
+        return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.at(node))
 
     def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
         """The grammar groups any two operators; TLA+ demands parentheses around some."""

@@ -42,11 +42,12 @@ class String(Node):
 @dataclass(frozen=True, slots=True)
 class Apply(Node):
     """An operator with its arguments, or a name. ``path`` are the instances before it, as in
-    ``Abstract(x)!Next``."""
+    ``Abstract(x)!Next``. A chain of conjunctions or disjunctions is ``infix``, unlike a list."""
 
     name: str
     args: tuple[Expr, ...] = ()
     path: tuple[tuple[str, tuple[Expr, ...]], ...] = ()
+    infix: bool = field(default=False, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

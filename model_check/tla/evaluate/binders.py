@@ -77,7 +77,12 @@ def quantified(x: Reader, e: s.Quantified, scope: Scope, frame: Frame) -> ast.ex
 def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
     """Of what is chosen, only the ``field`` is used, if there is one."""
     if e.bound.domain is None:
-        return x.code.call("anything_else", x.code.constant(f"{e.at.line}:{e.at.column + 1}"))
+        where = x.code.constant(f"{e.at.line}:{e.at.column + 1}")
+        name = x.code.fresh("other")
+        inside = scope.inside({n: Local(name) for n in e.bound.names})
+        value = x.code.call("anything_else", where)
+        body = x.code.call("unless_false", x.truth(e.body, inside, frame), x.code.name(name))
+        return x.code.call(x.code.function([name], body), value)
     over = x.expression(e.bound.domain, scope, frame)
     test = predicate(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
     if x.choices is None:

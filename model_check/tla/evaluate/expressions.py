@@ -444,6 +444,10 @@ class Expressions:
         # ENABLED may prime an argument, or take it for an action.
         by_name = level & ENABLES and any(self.levels.of(*arg) & (NOW | NEXT) for arg in args)
         by_name = by_name and not mentions(body, definition.name)
+        by_name = by_name or any(
+            p.arity and self.levels.of(*arg) & PRIMED
+            for p, arg in zip(definition.parameters, args, strict=True)
+        )
         if by_name or level & PRIMED or (level & NEXT and frame.then is None):
             names = [p.name for p in definition.parameters]
             given = {n: Substituted(*a) for n, a in zip(names, args, strict=True)}

@@ -6,7 +6,8 @@ temporal.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from .. import syntax as s
 from ..errors import TlaError
@@ -77,6 +78,9 @@ class Levels:
             case s.Box(action, subscript):
                 inner = self.of(action, scope) | self.of(subscript, scope)
                 return inner | primed(self.of(subscript, scope))
+            case s.Lambda(names, body):
+                level = self.of(body, scope.inside({name: Parameterised(0) for name in names}))
+                return self.of(body, self.bound(e, scope)) | level & PRIMED
             case s.Fair():
                 return TEMPORAL | NOW
             case s.Quantified("\\AA" | "\\EE"):
@@ -136,12 +140,19 @@ class Levels:
             counted = [a for p, a in pairs if p.at not in self.root.facts.without_level]
             if not any(self.of(a, scope) & NEXT for a in counted):
                 level &= ~NEXT
-        if own & PRIMED:
+        if own & PRIMED or (isinstance(meaning, Defined) and self.primes(meaning, e.args, scope)):
             level |= primed(level)
-        return own & ~(PARAMETER | PRIMED) | level
+        # Unless the operator uses a parameter of a definition around it, PRIMED was about its own.
+        return (own if own & PARAMETER else own & ~PRIMED) | level
+
+    def primes(self, defined: Defined, args: tuple[s.Expr, ...], scope: Scope) -> bool:
+        """Whether a definition is given an operator that primes its arguments."""
+        pairs = zip(defined.definition.parameters, args, strict=False)
+        return any(p.arity and self.of(arg, scope) & PRIMED for p, arg in pairs)
 
     def of_meaning(self, meaning: Meaning) -> int:
-        """The level of a name by itself; PARAMETER and PRIMED speak of its parameters."""
+        """The level of a name by itself; PRIMED says that it primes a parameter, PARAMETER that
+        it uses one of a definition around it."""
         match meaning:
             case Variable():
                 return NOW
@@ -195,9 +206,18 @@ class Levels:
         if definition.function:
             names[definition.name] = Parameterised(-1)
         scope = defined.scope.inside(names) if names else defined.scope
-        level = self.of(definition.body, scope) & ~PARAMETER
+        level = self.of(definition.body, scope)
+        if level & (PARAMETER | PRIMED):
+            nested = defined.scope.module is None or bool(defined.scope.context)
+            outer = nested and self.uses_outer(definition.body, defined.scope, names)
+            level = level & ~PARAMETER | (PARAMETER if outer else 0)
         # As in TLC, a constant of a module is drawn once.
         return 0 if level == DRAWN and not names and scope.module is not None else level
+
+    def uses_outer(self, body: s.Expr, scope: Scope, own: Iterable[str]) -> bool:
+        """Whether the body of an operator depends on a parameter that is not its own."""
+        inside = scope.inside({name: Parameterised(-1) for name in own})
+        return bool(self.of(body, inside) & (PARAMETER | PRIMED))
 
     # --------------------------------------------------------------------------- finding
     def find(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
@@ -251,7 +271,12 @@ class Levels:
             if step == ":":
                 continue
             parts = [x for x, _ in children(body)]
-            if bound_names(body) or not 0 < int(step) <= len(parts):
+            if isinstance(body, s.Apply) and body.infix and len(parts) > 2:
+                parts = [replace(body, args=body.args[:-1]), body.args[-1]]  # (a /\ b) /\ c
+            numbered_otherwise = isinstance(body, s.Case | s.Let) or (
+                isinstance(body, s.Index) and len(body.args) > 1
+            )
+            if numbered_otherwise or bound_names(body) or not 0 < int(step) <= len(parts):
                 raise TlaError(
                     f"{e.whole.name} has no part {step} that stands by itself",
                     "give that part a definition of its own, and use its name",

@@ -103,7 +103,7 @@ def cardinality(s: Any) -> int:
 
 FINITE_SETS: dict[str, Operator] = {
     "Cardinality": cardinality,
-    "IsFiniteSet": lambda s: not isinstance(s, LazySet) or s.finite,
+    "IsFiniteSet": lambda s: not isinstance(a_set(s), LazySet) or s.finite,
 }
 
 
@@ -143,9 +143,20 @@ def permutations(s: Any) -> frozenset[Value]:
 def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
     found: list[Value] = []
     for x in a_sequence(q):
-        place = next((i for i, y in enumerate(found) if less(x, y)), len(found))
+        place = next((i for i, y in enumerate(found) if truth(less(x, y))), len(found))
         found.insert(place, x)
     return tuple(found)
+
+
+def canonical(value: Value) -> Value:
+    """The value with the fields of its records in order, so that equal values look the same."""
+    match value:
+        case Function():
+            return Function({canonical(k): canonical(value[k]) for k in in_order(value)})
+        case tuple() | frozenset():
+            return type(value)(map(canonical, value))
+        case _:
+            return value
 
 
 class Anything(LazySet):
@@ -168,7 +179,7 @@ TLC: dict[str, Operator] = {
     "Permutations": permutations,
     "SortSeq": sort_seq,
     "RandomElement": lambda s: random.choice(in_order(s)),
-    "ToString": show,
+    "ToString": lambda value: show(canonical(value)),
     "TLCEval": lambda x: x,
     "Any": Anything,
     "JavaTime": lambda: int(time.time()) & 0x7FFFFFFF,

@@ -104,6 +104,16 @@ def anything_else(where: str) -> Value:
     return ModelValue.named(f"CHOOSE@{where}")
 
 
+def unless_false(fits: bool, value: Value) -> Value:
+    """The value of an unbounded CHOOSE, if it has the property that is asked for."""
+    if not fits:
+        raise EvaluationError(
+            "a CHOOSE without a set can only give one value that is new to the model",
+            "write `CHOOSE x \\in S : ...`, or give the definition a value in the configuration",
+        )
+    return value
+
+
 def no_case() -> Value:
     raise EvaluationError("no arm of the CASE is true", "add `[] OTHER -> ...`")
 
@@ -139,6 +149,8 @@ def power(a: int, b: int) -> int:
     strict.number(a)
     if strict.number(b) < 0:
         raise EvaluationError(f"{a} ^ {b} is no integer", "use exponents from 0 on")
+    if a == b == 0:
+        raise EvaluationError("0 ^ 0 is undefined", "guard the expression with a condition")
     return int(a**b)
 
 
@@ -157,7 +169,7 @@ HELPERS: dict[str, Any] = {
     "domain": domain, "function": function, "interval": interval,
     "no_case": no_case, "power": power, "put": put, "range": range, "recursive": recursive,
     "remainder": remainder, "spread": spread, "tuple": tuple, "union": union,
-    "between": between, "listing": listing, "too_early": too_early,
+    "unless_false": unless_false, "between": between, "listing": listing, "too_early": too_early,
     "level": lambda: REGISTERS["level"],
     "get_register": get_register, "set_register": set_register,
     **{name: getattr(strict, name) for name in strict.__all__},

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from itertools import pairwise
 
 from ....spec.lang.errors import InternalError, Span
 from ..errors import EvaluationError, TlaError
@@ -22,6 +23,7 @@ from ..evaluate.strict import Conflated
 from ..evaluate.symmetry import permuter
 from ..evaluate.values import contains, same, show
 from ..model import Claim
+from ..search import NO_PARENT
 from .probes import PackedProbe, Probe
 from .sample import choose_sample
 
@@ -58,7 +60,7 @@ class CrossCheck:
                 if i > 1 and self.spent > 2 * self.ration:
                     break
                 state = self.found.states[number]
-                with self.evaluating(state, 1 if i else FIRST_RATIONS):
+                with self.evaluating(state, 1 if i else FIRST_RATIONS, number):
                     self.state(number, state)
                     self.checked.append(number)
                 self.spent *= i > 0  # the first state has paid for the constants
@@ -71,8 +73,11 @@ class CrossCheck:
             self.initial_states(len(sample))
 
     @contextmanager
-    def evaluating(self, state: State, rations: int = 1) -> Iterator[None]:
-        """Run the evaluator where the kernel has met no error."""
+    def evaluating(
+        self, state: State, rations: int = 1, number: int | None = None
+    ) -> Iterator[None]:
+        """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
+        value; the evaluator's error then counts, if it reaches the state with this number too."""
         try:
             with within(None), rationed(rations * self.ration) as used, self.machine.explained():
                 yield
@@ -81,8 +86,22 @@ class CrossCheck:
             pass  # the evaluator cannot hold TRUE and 1 in one set
         except EvaluationError as error:
             if not isinstance(error.__cause__, RecursionError):
+                if not state or (number is not None and self.reaches(number)):
+                    self.search.place = NO_PARENT if number is None else number, None
+                    raise
                 what = f"the evaluator finds an error ({error.message}), native code none"
                 raise self.disagreement(what, state, error.span) from error
+
+    def reaches(self, number: int) -> bool:
+        """Whether the evaluator takes every step of the path to a stored state."""
+        successors = self.machine.successors()[0]
+        with suppress(EvaluationError), within(None), self.machine.explained():
+            for level, (state, target) in enumerate(pairwise(self.found.path(number)), 1):
+                REGISTERS["level"] = level
+                if not any(same(target, reached) for _, reached in successors(state)):
+                    return False
+            return True
+        return False
 
     def disagreement(self, what: str, state: State, at: Span | None) -> TlaError | InternalError:
         """The error to raise."""

@@ -9,7 +9,7 @@ from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import Unsupported
 
 from .test_command import run
-from .verdicts import BASE, CASES, INV, LEVEL, REGISTERS, Case
+from .verdicts import BASE, CASES, EVALUATION, INV, LEVEL, REGISTERS, Case
 
 CODES = {"holds": {0}, "violated": {11, 12, 13}, "error": {65}}
 
@@ -51,6 +51,12 @@ def test_native_code_knows_the_level_or_declines(tmp_path):
             except Unsupported:
                 declined += 1
     assert declined == 4
+
+
+@pytest.mark.parametrize("case", EVALUATION, ids=lambda case: case.text[-40:])
+def test_native_code_evaluates_as_tlc_does(case, tmp_path):
+    found = run("check", str(written(case, tmp_path)), "--engine", "native")
+    assert found.exit_code in CODES.get(case.verdict, {65})
 
 
 def test_a_walk_counts_its_levels(tmp_path):

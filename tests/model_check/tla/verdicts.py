@@ -1,7 +1,7 @@
 """Small models with the verdict of TLC (April 2026, one worker).
 
 The verdict is ``holds``, ``violated``, ``rejected`` before the search, or ``error`` during it;
-``refused`` marks a model that TLC checks and that is refused here.
+``refused`` marks a model that TLC begins to check and that is refused here.
 """
 
 from __future__ import annotations
@@ -194,4 +194,27 @@ REGISTERS = [
     Case("refused", LEVEL + "Deep == <>(Level > n)", SPEC + "PROPERTY Deep", "liveness"),
 ]
 
-CASES = [*NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS]
+STAYS = SPEC + "PROPERTY P"
+EVALUATION = [
+    *(
+        broken(f"{operator}\nP == [][{step}]_n", STAYS, Base="VARIABLE v\nValue == v")
+        for operator, step in [
+            ("Op(a) == LET b == a IN UNCHANGED b", "Op(n)"),
+            ("Op(a) == LET b(z) == a + z IN b(0)' = b(0)", "Op(n)"),
+            ("Op(a) == LET b(z) == a' + z IN b(0) = a", "Op(n)"),
+            ("Op(F(_)) == F(0)' = F(0)", "Op(LAMBDA z : n + z)"),
+            ("Op(F(_), a) == F(a)", "Op(LAMBDA z : z' = z, n)"),
+            ("Op(F(_), a) == F(a)\nSame(z) == z' = z", "Op(Same, n)"),
+            ("I(a) == INSTANCE Base WITH v <- a\nOp(a) == UNCHANGED I(a)!Value", "Op(n)"),
+        ]
+    ),
+    broken("All == n < 9 /\\ n < 8 /\\ n < 3\nInv == All!2", INV),
+    Case("error", "Inv == (CHOOSE v : v = n) # n", INV),
+    Case("error", "Inv == 0 ^ n >= 0", INV),
+    Case("error", "Inv == IsFiniteSet(n)", INV),
+    Case("error", "Inv == Assert(n < 9, 1 \\div 0)", INV),
+    Case("refused", "P == TRUE\nQ == 1 = 2", SPEC + "POSTCONDITION Q POSTCONDITION P", "twice"),
+    Case("refused", "P == n >= 0", SPEC + "POSTCONDITION P", "uses a variable"),
+]
+
+CASES = [*NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
