@@ -11,8 +11,10 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from typing import Any
 
+from .errors import TlaError
 from .evaluate.machine import Machine, State
 from .evaluate.registers import REGISTERS, refusal
 from .model import Claim
@@ -56,7 +58,10 @@ def needs_repetition(
     checks = holds, within, allowed
     end = model.postcondition
     impure = x.impure  # of the search, which the postcondition is no part of
-    after, x.impure = machine.assumption(end.formula, end.scope) if end else None, impure
+    after = None
+    with suppress(TlaError):  # reported if the search gets that far
+        after = machine.assumption(end.formula, end.scope) if end else None
+    x.impure = impure
     others = successors, view, steps_hold
     if use(machine, "get_register", starts, after, *others, *checks):
         written = use(machine, "set_register", *checks)

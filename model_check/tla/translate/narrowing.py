@@ -97,13 +97,19 @@ class Narrowing:
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
                     text = self.bounded.get(given.name) or " ".join(given.text.split())
                     conditions.append(f"{given.name} is {text}")
+        distinct = []
         for name, constant in self.root.constants.items():
             if name in self.fixed and not constant.arity:
                 value = self.machine.value(s.Apply(name), self.root.scope)
                 if isinstance(value, frozenset) and value:
                     sizes[name] = len(value)
+                elif isinstance(value, ModelValue) and value.name == name:
+                    distinct.append(name)
                 elif name not in replaced:
                     conditions.append(f"{name} is {described(value)}")
+        if distinct:
+            verb = "differ" if distinct[1:] else "differs"
+            conditions.append(f"{', '.join(distinct)} {verb} from all other values")
         conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
 
@@ -125,7 +131,5 @@ def body_of(meaning: Meaning | None) -> Formula | None:
 
 
 def described(value: Value) -> str:
-    if isinstance(value, ModelValue):
-        return "a value of its own"
     text = show(value)
     return "empty" if text == "{}" else text if len(text) <= LONGEST else "as configured"
