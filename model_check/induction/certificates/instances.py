@@ -30,7 +30,7 @@ from .ground import Instance
 
 __all__ = ["Instantiator"]
 
-TUNINGS = ((2, 4.0), (6, 10.0), (2, 10.0))
+TUNINGS = ((2, 5.0), (6, 10.0), (2, 10.0))
 """By seed: Z3's arithmetic solver, and up to which generation of terms it instantiates eagerly. The
 second are its defaults, which are several times slower while it records a proof."""
 
