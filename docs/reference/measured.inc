@@ -211,31 +211,31 @@ Made by `python -m benchmarks second-opinions` on Linux, AMD EPYC, Python 3.11.7
 | raft.history, 444 conditions with 10 other seeds: proved with each, answers unknown | 440, 0.25 % |
 | raft.history, conditions that cvc5 closes too | 98.6 % (438 of 444) |
 
-Made by `python -m benchmarks certificates --repeats 2` on Linux, AMD EPYC, Python 3.11.2:
+Made by `python -m benchmarks certificates --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| paxos.single_decree, all 79 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s (0.8-0.8); 64 kB) | 0.53 times (0.43-0.63) and 0.08 times (0.07-0.09) |
-| raft.replication, all 765 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.6 s (8.1-9.1); 1,299 kB) | 1.10 times (0.92-1.28) and 0.06 times (0.06-0.07) |
-| raft.election, all 102 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s (0.8-0.8); 113 kB) | 0.66 times (0.63-0.68) and 0.09 times (0.09-0.09) |
-| raft.history, all 913 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.3 s (8.3-8.4); 1,413 kB) | 1.05 times (1.02-1.08) and 0.06 times (0.06-0.06) |
-| consensus, all 6 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.3 s (0.3-0.3); 3 kB) | 0.27 times (-0.02-0.56) and 0.18 times (0.14-0.22) |
-| voting, all 24 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.5 s (1.5-1.5); 56 kB) | 0.18 times (0.17-0.19) and 0.04 times (0.04-0.04) |
-| commit.transaction_commit, all 18 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.4 s (0.3-0.5); 10 kB) | 0.24 times (0.20-0.29) and 0.15 times (0.10-0.19) |
-| commit.two_phase, all 70 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.5 s (0.5-0.5); 31 kB) | 0.44 times (0.43-0.46) and 0.10 times (0.10-0.11) |
-| paxos.flexible, all 79 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s (0.8-0.8); 65 kB) | 0.64 times (0.60-0.68) and 0.08 times (0.08-0.08) |
-| paxos.multi, all 167 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.4 s (1.3-1.5); 121 kB) | 0.95 times (0.86-1.03) and 0.07 times (0.05-0.09) |
-| paxos.fast, all 263 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.7 s (2.7-2.8); 278 kB) | 1.11 times (1.06-1.17) and 0.06 times (0.04-0.07) |
-| sharding.handover, all 64 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.4 s (1.2-1.5); 212 kB) | 0.56 times (0.51-0.61) and 0.08 times (0.07-0.09) |
-| commit.paxos_commit, all 144 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.5 s (1.4-1.5); 103 kB) | 0.84 times (0.52-1.16) and 0.05 times (0.05-0.06) |
-| paxos.cas, all 36 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s (0.7-0.9); 48 kB) | 0.42 times (0.30-0.54) and 0.09 times (0.08-0.10) |
-| paxos.disk, all 77 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.7 s (1.7-1.7); 161 kB) | 0.63 times (0.55-0.70) and 0.06 times (0.05-0.07) |
-| paxos.egalitarian, all 235 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 11.6 s (11.4-11.8); 453 kB) | 0.42 times (0.28-0.56) and 0.02 times (0.01-0.02) |
-| paxos.vertical, all 49 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s (0.8-0.8); 51 kB) | 0.56 times (0.43-0.69) and 0.09 times (0.08-0.10) |
-| primary.viewstamped, all 126 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.7 s (2.7-2.7); 204 kB) | 0.49 times (0.49-0.50) and 0.04 times (0.04-0.04) |
-| primary.zab, all 111 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.1 s (2.1-2.2); 190 kB) | 2.09 times (1.92-2.27) and 0.04 times (0.04-0.05) |
-| raft.logless, all 68 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.1 s (2.1-2.1); 105 kB) | 0.32 times (0.30-0.34) and 0.03 times (0.03-0.03) |
-| sharding.sharded_store, all 25 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.4 s (0.4-0.4); 36 kB) | 0.62 times (0.60-0.64) and 0.13 times (0.13-0.13) |
+| paxos.single_decree, all 79 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.9 s; 64 kB) | 0.50 times and 0.07 times |
+| raft.replication, all 765 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.2 s; 1,303 kB) | 1.14 times and 0.06 times |
+| raft.election, all 102 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.0 s; 113 kB) | 0.40 times and 0.08 times |
+| raft.history, all 913 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 9.5 s; 1,417 kB) | 1.24 times and 0.06 times |
+| consensus, all 6 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.3 s; 3 kB) | 0.25 times and 0.18 times |
+| voting, all 24 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.4 s; 56 kB) | 0.21 times and 0.04 times |
+| commit.transaction_commit, all 18 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.3 s; 10 kB) | 0.22 times and 0.13 times |
+| commit.two_phase, all 70 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.5 s; 31 kB) | 0.49 times and 0.12 times |
+| paxos.flexible, all 79 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s; 65 kB) | 0.70 times and 0.07 times |
+| paxos.multi, all 167 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.3 s; 122 kB) | 0.86 times and 0.06 times |
+| paxos.fast, all 263 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.5 s; 277 kB) | 1.20 times and 0.05 times |
+| sharding.handover, all 64 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.2 s; 212 kB) | 0.74 times and 0.09 times |
+| commit.paxos_commit, all 144 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.2 s; 103 kB) | 0.79 times and 0.06 times |
+| paxos.cas, all 36 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.6 s; 48 kB) | 0.36 times and 0.08 times |
+| paxos.disk, all 77 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.3 s; 161 kB) | 0.71 times and 0.07 times |
+| paxos.egalitarian, all 235 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.5 s; 454 kB) | 0.51 times and 0.02 times |
+| paxos.vertical, all 49 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s; 51 kB) | 0.47 times and 0.07 times |
+| primary.viewstamped, all 126 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 3.2 s; 204 kB) | 0.55 times and 0.03 times |
+| primary.zab, all 111 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.0 s; 190 kB) | 1.33 times and 0.04 times |
+| raft.logless, all 68 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.1 s; 105 kB) | 0.26 times and 0.03 times |
+| sharding.sharded_store, all 25 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.4 s; 36 kB) | 0.51 times and 0.12 times |
 
 Made by `python -m benchmarks bounded` on Linux, AMD EPYC, Python 3.11.7:
 
