@@ -117,10 +117,12 @@ def _untouched(before: Conditions, after: Conditions) -> list[str]:
     kept = hypotheses(after)
     if not all(x in kept for x in hypotheses(before)):
         return []
-    old = [before.spec.init, *before.spec.actions, *before.invariants, *before.steps]
+    old = [*before.spec.actions, *before.invariants, *before.steps]
     new: list[n.Action | n.Property]
-    new = [after.spec.init, *after.spec.actions, *after.invariants, *after.steps]
+    new = [*after.spec.actions, *after.invariants, *after.steps]
     same = {id(x) for x in new if x in old}
+    if after.spec.init == before.spec.init:  # apart from the actions: one may be called init
+        same.add(id(after.spec.init))
     return [c.name for c in after.cells if all(id(x) in same for x in (c.action, c.goal) if x)]
 
 

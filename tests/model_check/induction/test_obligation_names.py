@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,9 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
+from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.variant import _untouched
 from ballotproof.model_check.prove import prove
 
 SPECIFICATION = """
@@ -93,3 +96,12 @@ def test_no_smtlib_file_replaces_another(tmp_path: Path) -> None:
     names = [file.name.casefold() for file in first.iterdir()]
     assert len(set(names)) == len(names)
     assert "action-init-two_at_most.smt2" in names
+
+
+def test_a_variant_that_marks_init_as_an_action_has_new_obligations(tmp_path: Path) -> None:
+    (found,) = find_proofs(written(tmp_path / "variant.py"))
+    after = conditions_of(found.proof)
+    before = replace(after, spec=replace(after.spec, actions=()))
+    assert {name.partition("/")[0] for name in _untouched(before, after)} == {
+        "init", "two_at_most", "all_hold", "All_hold",
+    }  # fmt: skip
