@@ -218,7 +218,7 @@ def judged(a, b, use, network=None):
 @pytest.mark.parametrize("use", USES)
 def test_every_use_of_kindred_sorts(use):
     found = Counter(judged(a, b, use) for a, b in PAIRS)
-    print("COUNT", repr(use), dict(found))
+    assert found["no first-order form"] == 0
     assert found[PROVES]
 
 
@@ -233,8 +233,7 @@ out = Post(s, r, a) in self.net and all(p.load == b for p in self.net.of(Post))"
 @pytest.mark.parametrize("network", ["SetNetwork()", "FifoNetwork()", "BagNetwork()"])
 def test_every_sort_in_a_message(network):
     found = Counter(judged(a, a, POSTED, network) for a in VALUES)
-    print("COUNT", network, dict(found))
-    assert found["no first-order form" if "Bag" in network else PROVES]
+    assert found == {"no first-order form" if "Bag" in network else PROVES: len(VALUES)}
 
 
 @pytest.mark.parametrize(
