@@ -153,7 +153,7 @@ def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [f.module for f in shipped_proofs()])
 def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
-    code, text = certify(tmp_path, f"proofs.{name}", "--all", "--json")
+    code, text = certify(tmp_path, name, "--all", "--json")
     assert code == ExitCode.HOLDS, text
     for proof in json.loads(text)["proofs"]:
         assert proof["certificate"]["obligations"] >= len(proof["conditions"])
