@@ -165,7 +165,7 @@ PARTS = {
     "p": "c; c; w; g[`p`].to; `e`.to",
     "i": r"""0; 1; g[c].k; `e`.k; t[1]; t[2]; t[1 + (`i` % 2)]; Len(`e`.log); (`i` + 1) % 3;
         Cardinality(DOMAIN `e`) % 3; [t EXCEPT ![1 + (`i` % 2)] = `i`][2];
-        LET $[j \in 0..2] == IF j = 0 THEN `i` ELSE $[j - 1] IN $[`i`]""",
+        LET $[$j \in 0..2] == IF $j = 0 THEN `i` ELSE $[$j - 1] IN $[`i`]""",
     "b": r"""w # c; c \in on; t[1] = 0; `i` <= `i`; `e` # `e`; `p` = `p`; `b` \/ `b`; `g` = g;
         \A $ \in on : g[$].k <= `i`; \E $ \in P : `g`[$].k = `i`""",
     "e": r"""g[c]; g[c]; g[w]; `g`[`p`]; [`e` EXCEPT !.k = `i`]; [`e` EXCEPT !.to = `p`];
