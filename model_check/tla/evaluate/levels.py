@@ -6,7 +6,7 @@ temporal.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 
 from .. import syntax as s
@@ -54,6 +54,7 @@ class Levels:
         self.open: dict[int, Defined] = {}  # the definitions being looked at, and all inside
         self.circular = False
         self.instances: dict[tuple[int, int, int], Scope] = {}
+        self.parameters: dict[tuple[int, ...], Scope] = {}
 
     def of(self, e: s.Expr, scope: Scope) -> int:
         key = (id(e), id(scope))
@@ -79,7 +80,7 @@ class Levels:
                 inner = self.of(action, scope) | self.of(subscript, scope)
                 return inner | primed(self.of(subscript, scope))
             case s.Lambda(names, body):
-                level = self.of(body, scope.inside({name: Parameterised(0) for name in names}))
+                level = self.of(body, self.with_parameters(e, scope, dict.fromkeys(names, 0)))
                 return self.of(body, self.bound(e, scope)) | level & PRIMED
             case s.Fair():
                 return TEMPORAL | NOW
@@ -202,22 +203,30 @@ class Levels:
         definition = defined.definition
         if isinstance(definition.body, s.Instance):
             return 0
-        names: dict[str, Meaning] = {p.name: Parameterised(p.arity) for p in definition.parameters}
+        arities = {p.name: p.arity for p in definition.parameters}
         if definition.function:
-            names[definition.name] = Parameterised(-1)
-        scope = defined.scope.inside(names) if names else defined.scope
+            arities[definition.name] = -1
+        scope = self.with_parameters(definition, defined.scope, arities)
         level = self.of(definition.body, scope)
         if level & (PARAMETER | PRIMED):
-            nested = defined.scope.module is None or bool(defined.scope.context)
-            outer = nested and self.uses_outer(definition.body, defined.scope, names)
+            outer = 0
+            if defined.scope.module is None or defined.scope.context:
+                rigid = self.with_parameters(definition, defined.scope, dict.fromkeys(arities, -1))
+                outer = self.of(definition.body, rigid) & (PARAMETER | PRIMED)
             level = level & ~PARAMETER | (PARAMETER if outer else 0)
         # As in TLC, a constant of a module is drawn once.
-        return 0 if level == DRAWN and not names and scope.module is not None else level
+        return 0 if level == DRAWN and not arities and scope.module is not None else level
 
-    def uses_outer(self, body: s.Expr, scope: Scope, own: Iterable[str]) -> bool:
-        """Whether the body of an operator depends on a parameter that is not its own."""
-        inside = scope.inside({name: Parameterised(-1) for name in own})
-        return bool(self.of(body, inside) & (PARAMETER | PRIMED))
+    def with_parameters(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
+        """The scope inside an operator. It is the same one each time, or else the definitions in
+        it would be new in each round of ``_settle``."""
+        if not arities:
+            return scope
+        key = (id(owner), id(scope), *arities.values())
+        if key not in self.parameters:
+            self.parameters[key] = scope.inside({n: Parameterised(a) for n, a in arities.items()})
+            self.kept.append(owner)
+        return self.parameters[key]
 
     # --------------------------------------------------------------------------- finding
     def find(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:

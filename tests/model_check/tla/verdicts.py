@@ -208,6 +208,11 @@ EVALUATION = [
             ("I(a) == INSTANCE Base WITH v <- a\nOp(a) == UNCHANGED I(a)!Value", "Op(n)"),
         ]
     ),
+    broken(
+        "Sum(a) == LET RECURSIVE F(_)\n F(i) == IF i = 0 THEN a ELSE LET r == F(i - 1) IN r + n\n"
+        " IN F(2)\nInv == Sum(1) < 7",
+        INV,
+    ),
     broken("All == n < 9 /\\ n < 8 /\\ n < 3\nInv == All!2", INV),
     Case("error", "Inv == (CHOOSE v : v = n) # n", INV),
     Case("error", "Inv == 0 ^ n >= 0", INV),
