@@ -24,7 +24,7 @@ from .induction.question import unchanged
 from .induction.scope import Scope, scope_of
 from .induction.strategies import first_style, other_styles
 from .induction.witnesses import Witnesses, witnesses
-from .validation.proof import Validated, validate_proof
+from .validation.proofs.instances import Validated, validate_proof
 
 __all__ = ["Proved", "processor_s", "prove"]
 

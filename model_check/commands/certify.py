@@ -16,7 +16,7 @@ from ..frontend.discover import FoundProof, slug_of
 from ..induction.file_names import file_names
 from ..induction.prover import Settings
 from ..prove import Proved, Report
-from ..validation.proof import validate_proof
+from ..validation.proofs.instances import validate_proof
 
 __all__ = ["CertificateAnswer", "Certifier"]
 

@@ -13,6 +13,7 @@ from .test_imports import PACKAGE, imports
 ROAD = (
     "files",
     "ir",
+    "induction.absence",  # an analysis of the IR alone
     "explore",
     "frontend",
     "passes",
@@ -21,11 +22,13 @@ ROAD = (
     "backends.z3",
     "engine",
     "answers",
+    "validation",
     "native.machine",
     "native.lower",
     "native.program",
     "native.search",
     "coverage",
+    "blind_spots",
     "examination",
     "check",
     "keys",
@@ -35,6 +38,7 @@ ROAD = (
     "native",
     "observed",
     "induction",
+    "validation.proofs",
     "prove",
     "tla",
     "export",
@@ -92,11 +96,8 @@ def test_rooms_import_only_what_stands_before_them() -> None:
 
 def test_the_road_is_all_there() -> None:
     root = PACKAGE / "model_check"
-    assert [
-        r
-        for r in ROAD
-        if not Path(root, *r.split(".")).exists() and not (root / f"{r}.py").exists()
-    ] == []
+    paths = [Path(root, *room.split(".")) for room in ROAD]
+    assert [p for p in paths if not p.exists() and not p.with_suffix(".py").exists()] == []
 
 
 def test_no_modules_need_each_other() -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import random
 
-from ..backends.codec import Codec, State, Value
-from ..ir import nodes as n
-from ..ir import sorts as s
-from ..ir.walk import everything_in
+from ...backends.codec import Codec, State, Value
+from ...ir import nodes as n
+from ...ir import sorts as s
+from ...ir.walk import everything_in
 
 __all__ = ["ArbitraryStates"]
 

@@ -12,18 +12,18 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache
 
-from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.model import laws_of
-from ..backends.codec import State
-from ..backends.fol import terms as t
-from ..backends.fol.execute import Case
-from ..backends.fol.terms import Term
-from ..induction.conditions import Cell, Part
-from ..induction.question import Lowering, Question, unchanged
-from ..ir import nodes as n
-from .disagreement import Disagreement
+from ....spec.lang.errors import Span, SpecError
+from ....spec.lang.model import laws_of
+from ...backends.codec import State
+from ...backends.fol import terms as t
+from ...backends.fol.execute import Case
+from ...backends.fol.terms import Term
+from ...induction.conditions import Cell, Part
+from ...induction.question import Lowering, Question, unchanged
+from ...ir import nodes as n
+from ..disagreement import Disagreement
+from ..reference import Arguments, Outcome, Reference
 from .encoding import Encoding, Inconsistent
-from .reference import Arguments, Outcome, Reference
 from .structure import Assignment, Undetermined
 
 __all__ = ["FormulaValidator"]

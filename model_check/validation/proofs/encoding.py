@@ -10,15 +10,15 @@ import itertools
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from typing import Any, TypeVar
 
-from ..backends.codec import Codec, State, Value
-from ..backends.fol import terms as t
-from ..backends.fol import values as v
-from ..backends.fol.evaluate import Env
-from ..backends.fol.signature import Unlowerable
-from ..backends.fol.terms import Term
-from ..induction.question import Lowering
-from ..ir import nodes as n
-from ..ir import sorts as s
+from ...backends.codec import Codec, State, Value
+from ...backends.fol import terms as t
+from ...backends.fol import values as v
+from ...backends.fol.evaluate import Env
+from ...backends.fol.signature import Unlowerable
+from ...backends.fol.terms import Term
+from ...induction.question import Lowering
+from ...ir import nodes as n
+from ...ir import sorts as s
 from .structure import Assignment, Structure
 
 __all__ = ["Encoding", "Inconsistent"]

@@ -9,22 +9,22 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
-from ...spec.lang.errors import SpecError
-from ...spec.lang.model import Model, constants_of, laws_of, sorts_of
-from ...spec.lang.protocol import fields_of, methods_of
-from ...spec.lang.values import SubsetOf
-from ..backends.codec import Codec, State
-from ..backends.fol.signature import Style
-from ..backends.interpret import Interpreter
-from ..explore.system import State as Cells
-from ..induction.conditions import Conditions
-from ..induction.finite import instance_of
-from ..induction.question import Lowering
-from ..induction.witnesses import Witnesses
-from ..ir import nodes as n
+from ....spec.lang.errors import SpecError
+from ....spec.lang.model import Model, constants_of, laws_of, sorts_of
+from ....spec.lang.protocol import fields_of, methods_of
+from ....spec.lang.values import SubsetOf
+from ...backends.codec import Codec, State
+from ...backends.fol.signature import Style
+from ...backends.interpret import Interpreter
+from ...explore.system import State as Cells
+from ...induction.conditions import Conditions
+from ...induction.finite import instance_of
+from ...induction.question import Lowering
+from ...induction.witnesses import Witnesses
+from ...ir import nodes as n
+from ..reference import Arguments, Reference
 from .arbitrary import ArbitraryStates
 from .formulas import FormulaValidator
-from .reference import Arguments, Reference
 
 __all__ = ["Validated", "validate_proof"]
 

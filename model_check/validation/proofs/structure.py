@@ -15,8 +15,8 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from functools import partial
 from typing import Any
 
-from ..backends.fol import terms as t
-from ..backends.fol.terms import Function, Term
+from ...backends.fol import terms as t
+from ...backends.fol.terms import Function, Term
 
 __all__ = ["Assignment", "Structure", "Undetermined"]
 

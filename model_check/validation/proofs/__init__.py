@@ -1,0 +1,1 @@
+"""Translation validation of the first-order encoding on which a proof rests."""
