@@ -72,6 +72,8 @@ def exact(said: Any, annotation: Any) -> tuple[Any, ...]:
             return (known[said],) if isinstance(said, str) and said in known else ()
         case None if getattr(annotation, "__record__", False) and isinstance(said, dict):
             hints = hints_of(annotation)
+            if said.get("is", annotation.__name__) != annotation.__name__:
+                return ()
             if len(said) - ("is" in said) != len(hints) or not hints.keys() <= said.keys():
                 return ()
             inside = {name: exact(said[name], kind) for name, kind in hints.items()}

@@ -9,8 +9,9 @@ happened.
 ``step`` is an action, or several that it may have been; without it the line tells a state only.
 ``with`` are some of its arguments, ``state`` is something of the state after it. ``unseen`` are the
 actions that may happen without a line; all, if it is left out. Of several logs (one of each
-server), lines are ordered by ``at``, a logical clock. ``note`` is for whoever writes the log, and
-not read; there are no other keys.
+server), lines are ordered by ``at``, a logical clock; a line without one has the time of the line
+before it in its file. ``note`` is for whoever writes the log, and not read; there are no other
+keys.
 
 A server that is killed may leave the beginning of a line. :class:`..entries.Objects` leaves it out,
 and it is said to be: whatever the server was going to say, others were not told yet.
@@ -84,12 +85,14 @@ def read_logs(paths: Sequence[Path]) -> Logs:
     cut: list[str] = []
     for path in paths:
         found = Objects(path, dict[str, Any])
+        clock = 0
         for number, raw in found:
             place = f"{path}:{number}"
             if not set(raw).isdisjoint(OF_HEADS[:-1]):
                 heads.append(_head(raw, place))
             else:
-                lines.append(_line(raw, place))
+                lines.append(_line({"at": clock, **raw}, place))
+                clock = lines[-1].at
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
     if not heads:
@@ -110,9 +113,10 @@ def _head(raw: dict[str, Any], place: str) -> Head:
 
 def _line(raw: dict[str, Any], place: str) -> Line:
     _known(raw, OF_LINES, "a line", place)
-    if {"step", "state"}.isdisjoint(raw):
+    stepless = raw.get("step") in (None, [])
+    if stepless and "state" not in raw and ("step" not in raw or "with" not in raw):
         raise UsageError(f"{place}: this line says neither a step nor a state")
-    if raw.get("step") is None and "with" in raw:
+    if stepless and "with" in raw:
         raise UsageError(f"{place}: `with` are arguments of a step, and this line has no `step`")
     line: Line = _as(Line, raw, place)
     line.place = place

@@ -95,6 +95,60 @@ def test_the_state_that_is_another(tmp_path: Path) -> None:
     assert "term[s1] is t1, not t2" in output
 
 
+@pytest.mark.parametrize(("role", "expected"), [("FOLLOWER", 12), ("CANDIDATE", 0)])
+def test_a_line_without_a_clock_keeps_its_place(tmp_path: Path, role: str, expected: int) -> None:
+    code, output = told(tmp_path, HEAD, {**ELECTION[0], "at": 1}, {"state": {"role": {"s1": role}}})
+    assert code == expected, output
+
+
+TWINS = """\
+from ballotproof import Model, Network, Protocol, action, record
+
+
+@record
+class Yes:
+    term: int
+
+
+@record
+class No:
+    term: int
+
+
+class Twins(Protocol):
+    network: Network[Yes | No]
+
+    def init(self) -> None:
+        self.network = Network()
+
+    @action
+    def refuse(self) -> None:
+        self.network.send(No(1))
+
+    @action
+    def on_yes(self, m: Yes) -> None:
+        self.network.receive(m)
+
+    @action
+    def on_no(self, m: No) -> None:
+        self.network.receive(m)
+
+
+MODELS = [Model(name="twins", protocol=Twins)]
+"""
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("Yes", 12), ("No", 0)])
+def test_a_record_is_not_taken_for_another_with_the_same_fields(
+    tmp_path: Path, kind: str, expected: int
+) -> None:
+    spec = tmp_path / f"twins_{expected}.py"
+    spec.write_text(TWINS)
+    either = {"step": ["on_yes", "on_no"], "with": {"m": {"is": kind, "term": 1}}}
+    code, output = told(tmp_path, {"spec": str(spec), "unseen": []}, {"step": "refuse"}, either)
+    assert code == expected, output
+
+
 def test_logs_of_several_servers(tmp_path: Path) -> None:
     """One file for each, ordered by the clock, wherever the lines stand."""
     lines = [{**line, "at": n} for n, line in enumerate(ELECTION)]
@@ -116,6 +170,9 @@ def test_logs_of_several_servers(tmp_path: Path) -> None:
         ),
         ([HEAD, {"state": {"rolle": {}}}], "has no rolle"),
         ([HEAD, {"at": 1}], "trace.ndjson:2: this line says neither a step nor a state"),
+        ([HEAD, {"step": None}], "trace.ndjson:2: this line says neither a step nor a state"),
+        ([HEAD, {"step": []}], "trace.ndjson:2: this line says neither a step nor a state"),
+        ([HEAD, {"step": [], "with": {"s": "s1"}}], "trace.ndjson:2: `with` are arguments of"),
         ([HEAD, {"state": {}, "with": {}}], "trace.ndjson:2: `with` are arguments of a step"),
         ([HEAD, {"step": 7}], "trace.ndjson:2: Expected"),
         ([{**HEAD, "spec": "raft.nonsense"}, {"state": {}}], "nothing is called 'raft.nonsense'"),
