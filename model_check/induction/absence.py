@@ -79,6 +79,8 @@ class _Reader:
                         yield from self.smallest(e, scope)
                 case n.Let():
                     scope[s.name] = self.change(s.value, scope)
+                    if _may_come_to_fail(s.value, scope[s.name]):
+                        yield s.value
                 case n.Assign():
                     change = self.change(s.value, scope)
                     if change.falls if s.field in self.networks else change:
@@ -112,6 +114,8 @@ class _Reader:
             match s:
                 case n.Let():
                     scope[s.name] = self.change(s.value, scope)
+                    if _may_come_to_fail(s.value, scope[s.name]):
+                        yield s.value
                 case n.Return(value=n.Node() as value):
                     if self.change(value, scope).rises:
                         yield value
@@ -146,7 +150,7 @@ class _Reader:
                 return -of(e.of)
             case n.And() | n.Or():
                 return self.in_order(e.parts, scope, until=isinstance(e, n.Or))
-            case n.Implies() if of(e.left).falls and _may_fail(e.right):
+            case n.Implies() if of(e.left).falls and walk.may_fail(e.right):
                 return BOTH
             case n.Implies() | n.Lt() | n.Le() | n.Within():
                 return -of(e.left) | of(e.right)
@@ -165,7 +169,10 @@ class _Reader:
             case n.If() if not of(e.test):
                 return of(e.then) | of(e.orelse)
             case n.Bind():
-                return self.change(e.body, {**scope, e.name: of(e.value)})
+                bound = of(e.value)
+                if _may_come_to_fail(e.value, bound):
+                    return BOTH
+                return self.change(e.body, {**scope, e.name: bound})
             case n.Fold():
                 return self.of_fold(e, scope)
             case _:
@@ -179,7 +186,7 @@ class _Reader:
         """
         found = NONE
         for part in parts:
-            if (found.rises if until else found.falls) and _may_fail(part):
+            if (found.rises if until else found.falls) and walk.may_fail(part):
                 return BOTH
             found |= self.change(part, scope)
         return found
@@ -197,16 +204,16 @@ class _Reader:
             return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
-            if bindings.falls and _may_fail(g.domain):
+            if bindings.falls and walk.may_fail(g.domain):
                 return BOTH
             bindings |= self.change(g.domain, inner)
             inner[g.name] = NONE  # an element is what it is, whatever comes beside it
             if g.where is not None:
                 where = self.change(g.where, inner)
-                if bindings.falls and _may_fail(g.where):
+                if bindings.falls and walk.may_fail(g.where):
                     return BOTH
                 bindings |= where
-        if bindings.falls and _may_fail(e.body):
+        if bindings.falls and walk.may_fail(e.body):
             return BOTH
         body = self.change(e.body, inner)
         match e.op:
@@ -224,11 +231,7 @@ class _Reader:
                 return BOTH if bindings or body else NONE
 
 
-def _may_fail(e: n.Expr) -> bool:
-    """Whether an expression has a part that is a mistake for some values."""
-    partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod)
-    return any(
-        isinstance(x, partial)
-        or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
-        for x in walk.everything_in(e)
-    )
+def _may_come_to_fail(value: n.Expr, change: Change) -> bool:
+    """Whether the value of a local may be an error once a message is gone. That matters even if
+    nothing reads the local."""
+    return change == BOTH and walk.may_fail(value)

@@ -7,7 +7,8 @@ protocol with the ghosts forgotten, and what holds of the extension holds of the
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -19,6 +20,7 @@ from ..ir import walk
 __all__ = ["check_ghosts", "erased", "ghost_fields"]
 
 Block = tuple[n.Stmt, ...]
+Stays = Callable[[n.Stmt], bool]
 
 
 def ghost_fields(of: n.Spec, extended: n.Spec) -> frozenset[str]:
@@ -79,15 +81,29 @@ def _same_claims(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
 
 
 def _same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:
-    body = erased(new.body, ghosts)
+    needed = _unused_but_fallible(old.body)
+    body = erased(new.body, ghosts, needed)
     for e in walk.everything_in(body):
         if isinstance(e, n.Field) and e.name in ghosts:
             raise Diagnostic.GHOST_READ.error(e.span, name=e.name, action=new.name)
     # Parameters keep their names, which no local may take.
     own = {p.name: p.name for p in old.parameters}
     heads = [[(p.name, p.sort, p.drawn) for p in a.parameters] for a in (old, new)]
-    if heads[0] != heads[1] or _canonical(body, own) != _canonical(erased(old.body, ghosts), own):
+    original = erased(old.body, ghosts, needed)
+    if heads[0] != heads[1] or _canonical(body, own) != _canonical(original, own):
         raise Diagnostic.GHOST_CHANGES_ACTION.error(new.span, action=new.name, protocol=of.name)
+
+
+def _unused_but_fallible(body: Block) -> tuple[n.Expr, ...]:
+    """The expressions whose values have no effect, and that may raise an error. The extension has
+    to evaluate them too, since definedness is proved of the extension only."""
+
+    def evaluated(block: Block) -> list[n.Expr]:
+        return [e for s in walk.statements_in(block) for e in walk.expressions_of(s)]
+
+    every = evaluated(body)
+    lost = Counter(map(id, every)) - Counter(map(id, evaluated(erased(body, frozenset()))))
+    return tuple(e for e in every if id(e) in lost and walk.may_fail(e))
 
 
 def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
@@ -99,21 +115,27 @@ def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
 
 
 # ------------------------------------------------------------------------------------ erasure
-def erased(body: Block, ghosts: frozenset[str]) -> Block:
-    """The block without assignments to ghost fields, and without what was only there for them."""
+def erased(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr] = ()) -> Block:
+    """The block without assignments to ghost fields, and without what was only there for them.
+    Statements that evaluate one of the ``needed`` expressions stay."""
+    places = {e.span for e in needed} - {n.NOWHERE}  # expanding a helper renames its locals
+
+    def stays(s: n.Stmt) -> bool:
+        return any(e in needed or e.span in places for e in walk.expressions_of(s))
+
     while True:
-        made = _without_unused(_without_repetition(_without_ghosts(body, ghosts)))
+        made = _without_unused(_without_repetition(_without_ghosts(body, ghosts, stays)), stays)
         if made == body:
             return made
         body = made
 
 
-def _without_ghosts(body: Block, ghosts: frozenset[str]) -> Block:
+def _without_ghosts(body: Block, ghosts: frozenset[str], stays: Stays) -> Block:
     def kept(s: n.Stmt) -> n.Stmt | None:
         match s:
             case n.Assign() if s.field in ghosts:
                 return None
-            case n.Branch(then=(), orelse=()) | n.Loop(body=()):
+            case n.Branch(then=(), orelse=()) | n.Loop(body=()) if not stays(s):
                 return None
             case _:
                 return s
@@ -145,11 +167,11 @@ def _without_repetition(body: Block) -> Block:
     return tuple(made)
 
 
-def _without_unused(body: Block) -> Block:
+def _without_unused(body: Block, stays: Stays) -> Block:
     """The block without locals that nothing mentions."""
     used = walk.variables(body)
     return walk.rewritten(
-        lambda s: None if isinstance(s, n.Let) and s.name not in used else s, body
+        lambda s: None if isinstance(s, n.Let) and s.name not in used and not stays(s) else s, body
     )
 
 

@@ -11,6 +11,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.model import Model, laws_of, sorts_of
 from ...spec.lang.network import SetNetwork
+from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
@@ -89,12 +90,17 @@ def scope_of(conditions: Conditions) -> Scope:
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
     declared = tuple(p.name for p in conditions.assumptions)
-    kept = any(f.persistence is not None for f in spec.fields)
+    # An extension may declare a field again, without what a crash does to it.
+    marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())
+    kept = any(x is not None for x in (*marks, *(f.persistence for f in spec.fields)))
     keeps = proof.network is None or isinstance(proof.network, SetNetwork)
     sends = any(f.network is not None for f in spec.fields)
     found: tuple[n.Node, ...] = ()
     if sends and keeps:
         found = absences(spec, conditions.goals) or tuple(_against_standing_still(conditions))
+    left_out = dict(_left_out(conditions))
+    if sends and keeps and not found:
+        left_out |= dict.fromkeys(_true_only_without_loss(conditions), "invariant")
     fixed, restrictions = restrictions_of(proof.of, proof.protocol)
     return Scope(
         fixed=fixed,
@@ -103,7 +109,7 @@ def scope_of(conditions: Conditions) -> Scope:
         limits=_limits(conditions, declared) | _refuted_sizes(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
-        left_out=dict(_left_out(conditions)),
+        left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,
     )
 
@@ -143,6 +149,14 @@ def _left_out(conditions: Conditions) -> Iterator[tuple[str, str]]:
             yield p.name, p.kind.value.replace("_", " ")
     for r in conditions.spec.refinements:
         yield r.name, "refinement"
+
+
+def _true_only_without_loss(conditions: Conditions) -> Iterator[str]:
+    """The invariants of the protocol that are no goals, and that a lost message may make false.
+    They are proved as lemmas, of the growing set only."""
+    for name in methods_of(conditions.proof.of, "invariant"):
+        if name not in conditions.goals and absences(conditions.spec, (name,)):
+            yield name
 
 
 def _limits(conditions: Conditions, assumptions: tuple[str, ...]) -> dict[str, int]:

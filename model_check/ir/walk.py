@@ -24,6 +24,7 @@ __all__ = [
     "map_children",
     "map_spec",
     "map_statement",
+    "may_fail",
     "names_bound",
     "renamed",
     "rewritten",
@@ -209,6 +210,16 @@ def everything_in(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
         yield e
         if _PARTS[type(e)]:
             work += children(e)[::-1]
+
+
+def may_fail(e: n.Expr) -> bool:
+    """Whether an expression has a part that is an error for some values."""
+    partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod)
+    return any(
+        isinstance(x, partial)
+        or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
+        for x in everything_in(e)
+    )
 
 
 def conditions_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
