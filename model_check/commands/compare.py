@@ -116,7 +116,9 @@ def compared(base: type[Protocol], model: Model, options: Options, paint: Paint)
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not claims_of_long_run(ours) and not claims_of_long_run(theirs)
     there = here = side(replace(theirs, symmetry=orbits), options)
-    if not found.identical:
+    if found.identical:  # by their translations, so that of the variant is validated all the same
+        check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
+    else:
         most = there.states + FEW_STATES
         here = side(replace(ours, symmetry=orbits), options, most)
         if not here.complete and here.states >= most and not here.loses(there):

@@ -110,7 +110,7 @@ def model_of(head: Head, spec: str | None) -> Model:
         sizes=tuple(f"{name}={n}" for name, n in head.sizes.items()),
         constants=tuple(f"{name}={_text(x)}" for name, x in head.constants.items()),
         network=head.network or None,
-        restarts=head.restarts or None,
+        restarts=head.restarts,
     )
     return apply(model, overrides)
 

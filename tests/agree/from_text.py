@@ -43,7 +43,9 @@ __all__ = ["outcomes", "text_of"]
 MUTATED, PROVABLE = 0.08, 0.24
 """The shares of mutated shipped specifications, and of those written to be proved."""
 STATES = 8
-"""The number of states that are compared, and that are expanded at each size after a proof."""
+"""The number of states that are compared."""
+SEARCHED = 200
+"""The states expanded at each size after a proof: for nine in ten, that is all of them."""
 NATIVELY = 40
 """One seed in so many is also searched by the program of the native engine."""
 SIZES = (1, 2, 3, 4)
@@ -143,7 +145,7 @@ def _search(model: Model, chance: Random) -> None:
     waiting = list(python.initial())
     seen = set(waiting)
     broken = [name for state in waiting for name in python.broken_invariants(state)]
-    for _ in range(STATES):
+    for _ in range(SEARCHED):
         if broken or not waiting:
             break
         state = waiting.pop(chance.randrange(len(waiting) // 2, len(waiting)))

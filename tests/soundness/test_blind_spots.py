@@ -21,7 +21,7 @@ from ballotproof.spec.lang import (
     require,
 )
 
-from .mutants import CASES
+from .mutants import CASES, MUTANTS
 
 
 def run(*arguments):
@@ -161,3 +161,46 @@ def test_an_unseen_step_may_keep_the_invariants(most, code, said, tmp_path):
     found, output = run("conform", log)
     assert found == code, output
     assert said in output
+
+
+def test_a_log_may_rule_out_the_restarts_of_the_first_model(tmp_path):
+    log, restart = tmp_path / "log.ndjson", '{"step": "restart", "with": {"node": "n1"}}'
+    for said, code in (({"restarts": 0}, 64), ({"restarts": 1}, 0), ({}, 0)):
+        head = {"spec": str(CASES / "called_node.py"), **said}
+        log.write_text(f"{json.dumps(head)}\n{restart}\n")
+        assert run("conform", log)[0] == code
+
+
+MISREAD = """
+class Base(Protocol):
+    log: tuple[int, ...]
+
+    def init(self) -> None:
+        self.log = ()
+
+    @action
+    def keep(self) -> None:
+        require(self.is_stored())
+
+    def is_stored(self) -> bool:
+        return True
+
+    @invariant
+    def short(self) -> bool:
+        return len(self.log) < 1
+
+class Misread(Base):
+    def is_stored(self) -> bool:
+        return self.log[0] is not None
+
+MODELS = [Model(name="m", protocol=Misread)]
+"""
+
+
+def test_compare_validates_a_variant_that_translates_like_its_base(tmp_path):
+    file = tmp_path / "misread.py"
+    file.write_text(f"from ballotproof import *\n{MISREAD}")
+    with MUTANTS["lost_index"].reverted():
+        code, output = run("compare", file, "--jobs", 1, "--no-proof")
+    assert code == 70, output
+    assert "translation validation failed" in output

@@ -44,7 +44,7 @@ class Head(msgspec.Struct):
     sizes: dict[str, int] = {}
     constants: dict[str, Any] = {}
     network: str = ""
-    restarts: int = 0
+    restarts: int | None = None
     unseen: list[str] | None = None
     place: str = ""
 
