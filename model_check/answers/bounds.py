@@ -12,6 +12,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of, persistence
+from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import Form
 from .rendering import render
@@ -28,7 +29,8 @@ class Bounds:
     are assumptions that are false of the instance, which was checked all the same; ``fairness`` is
     what was assumed of behaviours in the long run; ``steps`` is the greatest number of steps that
     were looked at, if not all were; ``only`` lists the properties that were checked
-    when not all of them were; ``never_restarted`` says that volatile fields were never lost.
+    when not all of them were; ``never_restarted`` says that volatile fields were never lost;
+    ``restrictions`` are what the protocol declares with ``restrict``.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -44,6 +46,7 @@ class Bounds:
     steps: int | None = None
     only: tuple[str, ...] | None = None
     never_restarted: bool = False
+    restrictions: tuple[str, ...] = ()
 
     def phrases(self) -> list[str]:
         """Each bound as a phrase."""
@@ -72,7 +75,8 @@ class Bounds:
         return said
 
     def __str__(self) -> str:
-        return "; ".join(self.phrases()) or "the one instance there is"
+        said = "; ".join(self.phrases()) or "the one instance there is"
+        return f"{said}, where {' and '.join(self.restrictions)}" if self.restrictions else said
 
 
 def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> Bounds:
@@ -86,6 +90,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
             sizes.append((sort.__name__, len(members)))
     declared = fields_of(model.protocol).values()
     has_network = any("Network" in str(annotation) for annotation in declared)
+    fixed, conditions = restrictions_of(model.protocol)
     return Bounds(
         sizes=tuple(sizes),
         quorums=tuple(quorums),
@@ -100,6 +105,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
         only=None if model.properties is None else tuple(model.properties),
         never_restarted=not model.restarts
         and any(persistence(x)[1] == "volatile" for x in declared),
+        restrictions=(*(f"{name} has size {size}" for name, size in fixed.items()), *conditions),
     )
 
 

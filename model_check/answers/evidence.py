@@ -82,7 +82,8 @@ class Evidence:
     states which were looked at, where these were not all. ``growing`` says in lines what seems to
     have no bound, so that the search would not end. ``cut_off``: a constraint allows no state
     but the initial ones. ``cross_checked`` counts the states on which translation validation has
-    compared the engine with plain Python.
+    compared the engine with plain Python, or with the evaluator of TLA+; ``not_cross_checked`` are
+    the formulas that it has left out.
     """
 
     model: str
@@ -120,6 +121,7 @@ class Evidence:
     growing: tuple[str, ...] = ()
     cut_off: bool = False
     cross_checked: int = 0
+    not_cross_checked: tuple[str, ...] = ()
     seed: int | None = None
     found_by_walk: int | None = None
     versions: Mapping[str, str] = field(default_factory=dict)

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cache
+from itertools import chain
 
 from ...spec.lang.classes import dataclass
 from ..answers.bounds import Bounds
@@ -54,8 +55,8 @@ class Answer:
     """The verdict, and a behaviour for each claim that is broken, by its name. ``slow`` is what
     kept the search from machine code, ``doubt`` a line that may not respect SYMMETRY, and
     ``unreduced`` how many states a search without it has seen for that reason. ``unused`` are
-    constants of the configuration that the module does not have. ``not_cross_checked`` are the
-    formulas that translation validation has left out."""
+    constants of the configuration that the module does not have. ``warnings`` say what TLC would
+    reject."""
 
     verdict: Verdict
     traces: Mapping[str, Trace]
@@ -63,7 +64,7 @@ class Answer:
     doubt: str = ""
     unreduced: int = 0
     unused: tuple[str, ...] = ()
-    not_cross_checked: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
 
 
 def check(
@@ -92,10 +93,11 @@ def check(
             parts.initial, parts.long_run = [], []
     try:
         with examination.machine.explained(), within(limits.seconds):
-            return replace(examination.answer(), unused=model.unused)
+            answer = examination.answer()
     except Overdue:
         examination.found.stopped = Why.TIME
-        return examination.judged(long_run=False)
+        answer = examination.judged(long_run=False)
+    return replace(answer, unused=model.unused, warnings=tuple(model.root.library.misnamed))
 
 
 class _Examination:
@@ -116,6 +118,7 @@ class _Examination:
         self.walks: Walks | None = None
         self.parts = {claim.name: self.reader.parts(claim) for claim in model.properties}
         self.found = Found()
+        self.not_cross_checked: list[list[str]] = []  # of further searches, which still add to it
         self.assumed: dict[Value, Value] = {}  # the registers after the assumptions
 
     def answer(self) -> Answer:
@@ -164,7 +167,6 @@ class _Examination:
         return replace(
             self.judged(long_run=judged),
             slow=found.slow,
-            not_cross_checked=tuple(found.not_cross_checked),
             doubt=self.doubt,
             unreduced=self.unreduced,
         )
@@ -183,6 +185,7 @@ class _Examination:
     def count_cross_checked(self, other: Search) -> None:
         """Of several searches of the same model, the largest sample is reported."""
         self.found.cross_checked = max(self.found.cross_checked, other.found.cross_checked)
+        self.not_cross_checked.append(other.found.not_cross_checked)
 
     @property
     def whole(self) -> bool:
@@ -383,7 +386,7 @@ class _Examination:
                     if (text := self.shown(c)) != c.name  # a model value of that name says no more
                 )
                 + (("SYMMETRY", "trusted"),) * bool(self.doubt and self.trusting),
-                constraints=tuple(c.name for c in model.constraints),
+                constraints=tuple(c.name for c in (*model.constraints, *model.action_constraints)),
             ),
             engine=found.engine,
             search="breadth first" if walks is None else "random walks",
@@ -392,6 +395,9 @@ class _Examination:
             found_by_walk=found.walk if found.broken else None,
             states=found.met or len(found.states),
             cross_checked=found.cross_checked,
+            not_cross_checked=tuple(
+                dict.fromkeys(chain(found.not_cross_checked, *self.not_cross_checked))
+            ),
             transitions=found.transitions,
             depth=(len(found.levels) or None) if walks is None else None,
             initial=found.initial,

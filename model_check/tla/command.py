@@ -202,8 +202,8 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
     if evidence.cross_checked:
         states = count(evidence.cross_checked, "state")
         lines.append(f"  {states} cross-checked against the evaluator")
-        if answer.not_cross_checked:
-            lines[-1] += f", which is too slow for {', '.join(answer.not_cross_checked)}"
+        if evidence.not_cross_checked:
+            lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
     if isinstance(verdict, Unknown) and verdict.why is Why.MEMORY:
         lines.append(f"  {MORE_MEMORY}")
     if answer.doubt:
@@ -213,6 +213,7 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
         lines.append(f"  so {again}; --symmetry takes it on trust")
     if answer.unused:
         lines.append(f"  in the configuration, and not in the module: {', '.join(answer.unused)}")
+    lines += [f"  warning: {warning}" for warning in answer.warnings]
     if answer.slow and evidence.seconds > 1:
         lines.append(f"  searched in Python: machine code cannot take {answer.slow}")
     if evidence.seed is not None:

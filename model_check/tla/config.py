@@ -32,10 +32,11 @@ CONSTANTS = ("CONSTANT", "CONSTANTS")
 KEYWORDS = {*LISTS, *SINGLE, *CONSTANTS, "CHECK_DEADLOCK", "TYPE", "TYPE_CONSTRAINT"}
 
 TOKEN = re.compile(
-    r"""(?P<skip>\s+|\\\*[^\n]*|\(\*.*?\*\))|(?P<string>"(?:\\.|[^"\\\n])*")"""
+    r"""(?P<skip>\s+|\\\*[^\n]*)|(?P<comment>\(\*)|(?P<string>"(?:\\.|[^"\\\n])*")"""
     r"""|(?P<name>[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]+)*)|(?P<other><-|<<|>>|.)""",
     re.DOTALL,
 )
+COMMENT_MARK = re.compile(r"\(\*|\*\)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,11 +88,25 @@ class _Reader:
     def __init__(self, text: str, file: str) -> None:
         self.text, self.file = text, file
         self.found = Configuration()
-        self.tokens = [
-            _Token(m.group(), m.start(), m.end(), m.lastgroup or "")
-            for m in TOKEN.finditer(text)
-            if m.lastgroup != "skip"
-        ]
+        self.tokens = list(self.scan())
+        self.deadlock: str | None = None
+
+    def scan(self) -> Iterator[_Token]:
+        position = 0
+        while m := TOKEN.match(self.text, position):
+            token = _Token(m.group(), m.start(), m.end(), m.lastgroup or "")
+            position = self.end_of_comment(token) if token.kind == "comment" else token.end
+            if token.kind not in ("skip", "comment"):
+                yield token
+
+    def end_of_comment(self, opening: _Token) -> int:
+        """Comments nest, as in a module."""
+        depth = 0
+        for mark in COMMENT_MARK.finditer(self.text, opening.start):
+            depth += 1 if mark.group() == "(*" else -1
+            if not depth:
+                return mark.end()
+        raise TlaError("this comment is not closed", "end it with `*)`", self.at(opening), "TLA110")
 
     def at(self, token: _Token) -> Span:
         line = self.text.count("\n", 0, token.start) + 1
@@ -123,7 +138,14 @@ class _Reader:
                         self.at(keyword),
                         "TLA110",
                     )
-                self.found.deadlock = rest[0].text == "TRUE"
+                if self.deadlock not in (None, rest[0].text):
+                    raise TlaError(f"{name} is given twice", "keep one", self.at(keyword), "TLA110")
+                self.deadlock = rest[0].text
+                self.found.deadlock = self.deadlock == "TRUE"
+            else:
+                what = f"{name} is no longer a keyword of TLC, and would not be checked"
+                advice = "write INVARIANT or CONSTRAINT in its place"
+                raise TlaError(what, advice, self.at(keyword), "TLA110")
         return self.found
 
     def sections(self) -> Iterator[tuple[_Token, list[_Token]]]:

@@ -82,7 +82,9 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     configured = config != Configuration()
     for text in constants:
         name, _, value = text.partition("=")
-        config.constants.append(Given(name.strip(), value.strip(), False, s.NOWHERE))
+        name = name.strip()
+        config.constants = [x for x in config.constants if x.name != name or x.module]
+        config.constants.append(Given(name, value.strip(), False, s.NOWHERE))
     root = Root(path, {given.name for given in config.constants})
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"

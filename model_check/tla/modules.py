@@ -84,11 +84,17 @@ class Library:
         self.folder = folder
         self.read: dict[str, s.Module] = {}
         self.files: list[str] = []
+        self.misnamed: list[str] = []  # a warning for each file with another name than its module
 
     def load(self, path: Path) -> s.Module:
         """The first module of a file; others in it are known from then on."""
         module, *others = parse(read_file(path), str(path))
         self.files.append(str(path))
+        if module.name != path.stem:
+            self.misnamed.append(
+                f"{path.name} contains the module {module.name}, which TLC rejects; "
+                f"write `MODULE {path.stem}`, or rename the file"
+            )
         for other in others:
             self.read.setdefault(other.name, other)
         return module
@@ -165,6 +171,8 @@ class Root:
             other = self.elaborate(extended, given, together, inner, context)
             bring(scope.names, other.exported)
             scope.declared |= other.declared
+            scope.variables |= other.variables
+        scope.variables.update(v.name for v in module.variables)
         for declared in (*module.constants, *module.variables):
             if given is None:
                 scope.names[declared.name] = self.declare(declared, declared in module.variables)

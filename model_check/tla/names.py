@@ -105,8 +105,9 @@ Meaning = Variable | Constant | Defined | Native | Substituted | Parameterised |
 @dataclass(eq=False, slots=True)
 class Scope:
     """Names with their meanings, and the scope around them. ``module`` is set for that of one;
-    then ``exported`` is what others see of it, ``declared`` its constants and variables, and
-    ``context`` what the instances around it substitute, by the identity of each declaration."""
+    then ``exported`` is what others see of it, ``declared`` its constants and variables,
+    ``variables`` the latter alone, and ``context`` what the instances around it substitute, by the
+    identity of each declaration."""
 
     names: dict[str, Meaning] = field(default_factory=dict)
     outer: Scope | None = None
@@ -114,6 +115,7 @@ class Scope:
     exported: dict[str, Meaning] = field(default_factory=dict)
     declared: set[str] = field(default_factory=set)
     context: dict[int, Meaning] = field(default_factory=dict)
+    variables: set[str] = field(default_factory=set)
 
     def find(self, name: str) -> Meaning | None:
         scope: Scope | None = self

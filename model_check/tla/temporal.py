@@ -305,7 +305,8 @@ class Reader:
         return Either((Always(Eventually(disabled)), taken))
 
     def atom(self, e: s.Expr, scope: Scope, *, of_step: bool) -> Atom:
-        self.atoms.append(((e, scope), of_step))
+        checked = s.Apply("/\\", (e,), at=e.at)  # anything but TRUE or FALSE is an error there
+        self.atoms.append(((checked, scope), of_step))
         return Atom(len(self.atoms) - 1, of_step)
 
     # -------------------------------------------------------------------------- assumptions

@@ -1,7 +1,7 @@
 """Declares that a protocol models only some instances of the design that it was written from.
 
 ``ballotproof import`` writes such a declaration when it fixes a constant of a TLA+ module or leaves
-something out. The headline of every proof of the protocol then names the restriction.
+something out. The headline of every check and proof of the protocol then names the restriction.
 """
 
 from __future__ import annotations

@@ -16,7 +16,7 @@ from dataclasses import field, replace
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import EvaluationError
+from ..errors import EvaluationError, TlaError
 from ..names import Computed, Defined, Local, Meaning, Scope, Substituted, Variable
 from .binders import bind
 from .expressions import Expressions, simple
@@ -169,6 +169,7 @@ class Steps:
         body: list[ast.stmt] = []
         seen = self.own(scope)
         if seen is not None and now is not None:
+            self.refuse_aliases(e, scope, [v.name for v, _ in seen[1]])
             scope, more = seen
             values = [self.x.expression(m.expression, m.scope, frame) for _, m in more]
             self.variables = [*variables, *(v for v, _ in more)]
@@ -187,6 +188,29 @@ class Steps:
         self.x.define(code.define(made, names, body))
         self.x.globals.setdefault(made, None)
         return code.call(made, *[code.name(n) for n in names])
+
+    def refuse_aliases(self, e: s.Expr, scope: Scope, replaced: list[str]) -> None:
+        """If WITH substitutes one variable for two, TLC keeps them apart under ENABLED, except in
+        an action that the module has passed as an argument or defined by LET."""
+        home = scope.home
+        aliases = [n for n in replaced if self.variable(s.Apply(n), home, primed=False)]
+        for name in scope.known() if aliases else ():
+            meaning = scope.find(name)
+            if (
+                isinstance(meaning, Substituted)
+                and name not in home.declared
+                and meaning.scope.home is home
+                and self.x.levels.of_meaning(meaning) & NEXT
+                and mentions(e, name)
+            ):
+                raise TlaError(
+                    f"TLC departs from TLA+ on ENABLED of the action {name}, as the INSTANCE "
+                    f"substitutes the same variable for {aliases[0]} and for another",
+                    "apply ENABLED to the action itself or to a definition of the module, "
+                    "and not to a parameter or a LET definition",
+                    e.at,
+                    "TLA200",
+                )
 
     def own(self, scope: Scope) -> tuple[Scope, list[tuple[Variable, Substituted]]] | None:
         """The scope of an instance with variables of its own, in the place of expressions that
@@ -212,7 +236,7 @@ class Steps:
         found: list[tuple[Variable, Substituted]] = []
         taken: list[Variable | None] = [None]
         for name, meaning in sorted(given.items()):
-            if isinstance(meaning, Substituted) and self.x.levels.of_meaning(meaning) & NOW:
+            if isinstance(meaning, Substituted) and name in scope.variables:
                 variable = self.variable(s.Apply(name), scope, primed=False)
                 if variable in taken:
                     index = len(self.variables) + len(found)

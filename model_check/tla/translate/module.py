@@ -346,15 +346,18 @@ class _Writer:
     def restriction(self, general: set[str]) -> list[str]:
         """The call of ``restrict`` that says what the import has fixed or left out, if anything."""
         sizes, conditions = self.t.narrowing.declared(general)
-        safety = {c.name for c in self.model.invariants}
+        model = self.model
+        claims = {c.name for c in (*model.invariants, *model.properties, model.postcondition) if c}
         conditions += dict.fromkeys(
             f"{x.claim} is left out"
             for x in self.left()
-            if x.claim in safety or x.claim.startswith(("a part of ", "an Assert"))
+            if x.claim in claims or x.claim.startswith(("a part of ", "an Assert"))
         )
+        if model.action_constraints and model.configuration.deadlock:
+            conditions.append("deadlock is left out")
         if not sizes and not conditions:
             return []
-        lines = ["# A proof of this text covers the module only within these limits.", "restrict("]
+        lines = ["# A verdict on this text covers the module only within these limits.", "restrict("]
         lines += [f"    {p.name}," for p in (*self.others, self.protocol)]
         lines += laid_out(f"sizes={json.dumps(sizes)},", "    ") if sizes else []
         if conditions:

@@ -109,6 +109,8 @@ def test_a_formula_that_is_too_slow_for_the_evaluator_is_named(tmp_path):
     path = put(tmp_path, GRID.replace("40", "9") + slow, STEPS + "INVARIANT Slow")
     found = run("check", str(path), "--engine", "native")
     assert "cross-checked against the evaluator, which is too slow for Slow" in found.output
+    found = run("check", str(path), "--engine", "native", "--json")
+    assert json.loads(found.stdout)["models"][0]["not_cross_checked"] == ["Slow"]
 
 
 def test_the_verdict_says_how_many_states_were_cross_checked(tmp_path):

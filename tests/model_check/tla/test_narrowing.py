@@ -63,3 +63,23 @@ def test_a_constant_that_stays_general_is_no_restriction(tmp_path):
     text = imported(tmp_path, r"Other > 0 /\ " + IDLE, NODES + "Other = 1")
     assert "Other = Const[int]()" in text
     assert "restrict" not in text
+
+
+@pytest.mark.parametrize(("more", "said"), [
+    ("PROPERTY Moves", "Moves is left out"),
+    ("POSTCONDITION Never", "Never is left out"),
+    ("ACTION_CONSTRAINT Low", "every step satisfies Low and deadlock is left out"),
+])  # fmt: skip
+def test_the_headline_of_a_check(more, said, tmp_path):
+    text = """EXTENDS Naturals
+VARIABLE n
+Init == n = 0
+Next == n' = (n + 1) % 4
+Small == n < 4
+Moves == []<><<Next>>_n
+Never == FALSE
+Low == n' < 3"""
+    module = put(tmp_path, text, f"INIT Init NEXT Next INVARIANT Small {more}")
+    path = tmp_path / f"counter_{more.split()[1]}.py"
+    path.write_text(deeply(lambda: write(load(module))), encoding="utf-8")
+    assert f"holds for the one instance there is, where {said}\n" in run("check", str(path)).output

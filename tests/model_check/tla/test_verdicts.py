@@ -70,3 +70,25 @@ def test_a_replacement_is_refused_where_tlc_may_use_either_constant(tmp_path):
     case = Case("refused", text, INV + "CONSTANT K = 7 Limit <- More", others=others)
     with pytest.raises(TlaError, match="substitutes something else for K"):
         code(written(case, tmp_path))
+
+
+@pytest.mark.parametrize("declared", ["CONSTANT K", "K == 5"])
+def test_const_overrides_a_replacement(declared, tmp_path):
+    case = Case("holds", declared + "\nNine == 9\nInv == n < K", INV + "CONSTANT K <- Nine")
+    path = str(written(case, tmp_path))
+    assert run("check", path).exit_code == 0
+    assert run("check", path, "--const", "K=2").exit_code == 12
+
+
+def test_a_file_with_another_name_than_its_module_is_a_warning(tmp_path):
+    path = written(Case("holds", ""), tmp_path)
+    assert "warning" not in run("check", str(path)).output
+    path.write_text(path.read_text().replace("MODULE It", "MODULE Other"))
+    found = run("check", str(path))
+    assert found.exit_code == 0
+    assert "warning: It.tla contains the module Other" in found.output
+
+
+def test_the_headline_names_an_action_constraint(tmp_path):
+    case = Case("holds", "Inv == n < 3\nLow == n' < 2", INV + "ACTION_CONSTRAINT Low")
+    assert "holds for within Low" in run("check", str(written(case, tmp_path))).output

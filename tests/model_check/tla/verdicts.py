@@ -222,4 +222,38 @@ EVALUATION = [
     Case("refused", "P == n >= 0", SPEC + "POSTCONDITION P", "uses a variable"),
 ]
 
-CASES = [*NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
+TWO = """EXTENDS Naturals
+VARIABLES u, v
+Apart == u' = u /\\ v' = v + 1
+Can(action) == ENABLED action
+Direct == ENABLED Apart
+Passed == Can(Apart)
+Named == LET step == Apart IN ENABLED step
+Seven == ENABLED (u' = 7)
+Fair == WF_u(u' = 7)"""
+ALIASED = "I == INSTANCE Two WITH u <- n, v <- n\n"
+FIXED = "I == INSTANCE Two WITH u <- 0, v <- n\n"
+PROPERTY = SPEC + "PROPERTY P"
+EVALUATION += [
+    broken(FIXED + "Inv == ~I!Seven", INV, Two=TWO),
+    broken(FIXED + "P == I!Fair", PROPERTY, Two=TWO),
+    broken("I == INSTANCE More WITH u <- 0, v <- n\nInv == ~I!Also", INV, Two=TWO,
+           More="EXTENDS Two\nAlso == ENABLED (u' = 7)"),
+    broken("I(k) == INSTANCE Two WITH u <- k, v <- n\nInv == \\A k \\in {0} : ~I(k)!Seven", INV,
+           Two=TWO),
+    accepted(ALIASED + "Inv == I!Direct /\\ I!Can(Next) /\\ ~I!Can(I!Apart)", INV, Two=TWO),
+    Case("refused", ALIASED + "Inv == I!Passed", INV, "the same variable", {"Two": TWO}),
+    Case("refused", ALIASED + "Inv == I!Named", INV, "the same variable", {"Two": TWO}),
+    Case("refused", "P == ~<>(n + 1)", PROPERTY, "1"),
+    Case("refused", "P == (n + 1) ~> FALSE", PROPERTY, "1"),
+]  # fmt: skip
+
+CONFIGURATIONS = [
+    broken("Inv == n < 3", SPEC + "(* a (* b *) \\* *) INVARIANT Inv"),
+    accepted("Inv == n < 3", SPEC + "(* INVARIANT (* b *) Inv *)"),
+    rejected("Inv == n < 3", "not closed", SPEC + "(* (* *) INVARIANT Inv"),
+    rejected("Inv == n < 3", "write INVARIANT", SPEC + "TYPE Inv"),
+    rejected("", "given twice", SPEC + "CHECK_DEADLOCK TRUE CHECK_DEADLOCK FALSE"),
+]
+
+CASES = [*CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
