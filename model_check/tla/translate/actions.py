@@ -141,6 +141,8 @@ class Methods:
             case s.If(test, then, orelse):
                 return self.branched(test, then, orelse, scope, m)
             case s.Case(arms, other):
+                if other is None:
+                    t.narrowing.partial.add("CASE")
                 found, rest = list[Method](), [renamed(m)]
                 for test, then in arms:
                     found += self.each([test, then], scope, rest)

@@ -39,6 +39,8 @@ class Translator(Texts):
             case s.If(test, then, orelse):
                 return self.cases([(test, then)], orelse, scope)
             case s.Case(arms, other):
+                if other is None:
+                    self.narrowing.partial.add("CASE")
                 return self.cases(arms if other else arms[:-1], other or arms[-1][1], scope)
             case s.SetLiteral(items):
                 return self.set_of([self.of(x, scope) for x in items])
@@ -105,6 +107,7 @@ class Translator(Texts):
                     if names[1:]
                     else (key,)
                 )
+            self.narrowing.partial.add(made.name)  # its domain is not checked
             operator = self.operators.setdefault(f, Defined(made, f.scope))
             given = {f"{i}": Substituted(a, scope) for i, a in enumerate(args)}
             call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)

@@ -357,7 +357,10 @@ class _Writer:
             conditions.append("deadlock is left out")
         if not sizes and not conditions:
             return []
-        lines = ["# A verdict on this text covers the module only within these limits.", "restrict("]
+        lines = [
+            "# A verdict on this text covers the module only within these limits.",
+            "restrict(",
+        ]
         lines += [f"    {p.name}," for p in (*self.others, self.protocol)]
         lines += laid_out(f"sizes={json.dumps(sizes)},", "    ") if sizes else []
         if conditions:

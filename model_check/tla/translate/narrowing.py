@@ -36,6 +36,7 @@ class Narrowing:
         self.machine, self.root, self.levels = machine, machine.model.root, machine.x.levels
         self.fixed: set[str] = set()
         self.conditions: dict[str, None] = {}
+        self.partial: set[str] = set()  # operators that are given a value where TLC stops
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
         self.sources: dict[str, list[Formula]] = {}  # of the texts of constant expressions
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
@@ -111,6 +112,8 @@ class Narrowing:
             verb = "differ" if distinct[1:] else "differs"
             conditions.append(f"{', '.join(distinct)} {verb} from all other values")
         conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
+        if self.partial:
+            conditions.append(f"each use of {', '.join(sorted(self.partial))} has a value")
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
 
     def is_placeholder(self, name: str) -> bool:

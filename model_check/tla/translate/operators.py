@@ -32,7 +32,16 @@ from .types import BOOL, EMPTY, INT, Form, Never, beyond, only, typed
 __all__ = ["applied", "unchanged"]
 
 
+def is_partial(e: s.Apply) -> bool:
+    """Whether the translation may have a value where TLC stops with an error."""
+    if e.name in ("%", "^"):
+        return not isinstance(e.args[1], s.Number)
+    return e.name in ("Tail", "SubSeq")
+
+
 def applied(t: Texts, e: s.Apply, scope: Scope) -> Thing:
+    if is_partial(e):
+        t.narrowing.partial.add(e.name)
     match e.name, e.args:
         case "/\\" | "\\/", parts:
             return t.junction(

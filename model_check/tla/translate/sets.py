@@ -231,20 +231,9 @@ def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
             ]
             return t.junction("and", tests)
         case s.Apply("Seq", (of,)) if isinstance(t.levels.find(inner, around)[0], Native):
-            return if_present(t, x, "seq", lambda y: within(t, t.sequence(y), of, around))
+            return if_present(t, x, "seq", partial(is_sequence, t, of, around))
         case s.Apply("\\X", parts):
-            return if_present(
-                t,
-                x,
-                "seq",
-                lambda y: joined(
-                    "and",
-                    (
-                        belongs(t, p, around, z)
-                        for p, z in zip(parts, t.parts(y, len(parts)), strict=True)
-                    ),
-                ),
-            )
+            return if_present(t, x, "seq", partial(is_tuple, t, parts, around))
         case s.FunctionSet():
             test = partial(is_function, t, inner, around)
             return (
@@ -328,6 +317,38 @@ def within(t: Texts, items: Code, e: s.Expr, scope: Scope) -> Code:
     return t.every([items], partial(belongs, t, e, scope))
 
 
+def is_sequence(t: Texts, of: s.Expr, scope: Scope, f: Code) -> Code:
+    """Whether a function has the domain ``1..n``, and its values in a set."""
+    form = only(f.type)
+    if form.low != 1 or (form.kind == "fun" and t.types.join(form.of[0]) != INT):
+        return compared(length(f), "==", number(0))
+    if form.kind != "fun":
+        return within(t, t.sequence(f), of, scope)
+    domain = t.equal(t.domain(f), t.range(number(1), length(f)))
+    return joined("and", [domain, within(t, t.sequence(f), of, scope)])
+
+
+def length(f: Code) -> Code:
+    return Code(f"len({f.text})", INT)
+
+
+def is_tuple(t: Texts, factors: Sequence[s.Expr], scope: Scope, f: Code) -> Code:
+    form, count = only(f.type), len(factors)
+
+    def has_domain() -> Code:
+        if form.kind == "tuple":
+            return TRUE if len(form.of) == count else FALSE
+        if form.kind == "seq":
+            return compared(length(f), "==", number(count)) if form.of and form.low == 1 else FALSE
+        return t.equal(t.domain(f), t.range(number(1), number(count)))
+
+    def has_entries() -> Code:
+        pairs = zip(factors, t.parts(f, count), strict=True)
+        return joined("and", (belongs(t, factor, scope, x) for factor, x in pairs))
+
+    return t.junction("and", [has_domain, has_entries])
+
+
 def is_function(t: Texts, e: s.FunctionSet, scope: Scope, f: Thing) -> Code:
     if isinstance(f, Table):
         overs = t.domains(e.domain, scope)
@@ -356,5 +377,13 @@ def is_record(t: Texts, fields: dict[str, s.Expr], scope: Scope, x: Code) -> Cod
         tests = [partial(fits, form, name) for name in fields]
         return t.junction("and", [lambda: t.is_of(t.plain(x), [form]), *tests])
 
+    def of_pairs(f: Code) -> Code:
+        domain = t.equal(t.domain(f), t.literal(frozenset(fields)))
+        entries = (belongs(t, of, scope, t.field(f, name)) for name, of in fields.items())
+        return joined("and", [domain, *entries])
+
     records = [r for r in t.classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
-    return t.junction("or", [partial(of_class, Form("record", r)) for r in records])
+    ways: list[Callable[[], Code]] = [partial(of_class, Form("record", r)) for r in records]
+    if any(f.kind == "fun" and only(f.of[0]).kind == "label" for f in x.type):
+        ways.append(partial(if_present, t, x, "seq", of_pairs))  # a function of strings
+    return t.junction("or", ways)

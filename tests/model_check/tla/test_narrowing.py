@@ -83,3 +83,39 @@ Low == n' < 3"""
     path = tmp_path / f"counter_{more.split()[1]}.py"
     path.write_text(deeply(lambda: write(load(module))), encoding="utf-8")
     assert f"holds for the one instance there is, where {said}\n" in run("check", str(path)).output
+
+
+def with_larger_constant(folder, name, step, invariant):
+    """The output of ``check`` for a module imported with N = 2, after N is changed to 3."""
+    text = f"""EXTENDS Integers, Sequences
+CONSTANT N
+VARIABLE x
+Init == x = {{}}
+Next == x' = {{{step}}}
+Inv == {invariant}"""
+    module = put(folder, text, "INIT Init NEXT Next INVARIANT Inv CONSTANT N = 2")
+    path = folder / f"larger_{name}.py"
+    made = deeply(lambda: write(load(module)))
+    path.write_text(made.replace('"N": 2', '"N": 3'), encoding="utf-8")
+    return run("check", str(path)).output
+
+
+@pytest.mark.parametrize(("name", "step", "invariant"), [
+    ("product", r"[i \in 1..N |-> 0]", r"x \subseteq Nat \X Nat"),
+    ("from_zero", r"[i \in 0..(N - 3) |-> 0]", r"x \subseteq Seq(Nat)"),
+    ("with_gaps", r"[i \in {2 * k - 1 : k \in 2..N} \ {3} |-> 0]", r"x \subseteq Seq(Nat)"),
+    ("of_strings", r'[k \in {j \in {"a"} : N > 2} |-> 0]', r"x \subseteq Seq(Nat)"),
+    ("record", r'[k \in {j \in {"a"} : N > 2} |-> 0]', r"x \cap [a : Nat] = {}"),
+])  # fmt: skip
+def test_membership_checks_the_domain(name, step, invariant, tmp_path):
+    assert "Inv violated in 1 step" in with_larger_constant(tmp_path, name, step, invariant)
+
+
+@pytest.mark.parametrize(("name", "step", "operator"), [
+    ("slice", "Len(SubSeq(<<1, 2>>, 1, N))", "SubSeq"),
+    ("case", "CASE N = 1 -> 1 [] N = 2 -> 2", "CASE"),
+    ("modulus", "7 % (5 - 2 * N)", "%"),
+])  # fmt: skip
+def test_an_operator_that_gains_a_value_is_named(name, step, operator, tmp_path):
+    output = with_larger_constant(tmp_path, name, step, r"\A i \in x : i < 9")
+    assert f"holds for N=3, where each use of {operator} has a value" in output

@@ -350,11 +350,12 @@ def test_enabled_speaks_of_the_variables_of_its_own_module(tmp_path):
 VARIABLES u, v
 Can(A) == ENABLED A
 Apart == LET Both == u' = 0 /\\ v' = 1 IN Can(Both)
+Direct == ENABLED (u' = 0 /\\ v' = 1)
 ====
-I == INSTANCE Two WITH u <- x, v <- x"""
-    assert (
-        len(checked(counter(tmp_path, r"I!Apart /\ x' = 1", inner), "native")[1].found.states) == 2
-    )
+I == INSTANCE Two WITH u <- x, v <- x
+J == INSTANCE Two WITH u <- x, v <- x + 1"""
+    path = counter(tmp_path, r"I!Direct /\ J!Apart /\ x' = 1", inner)
+    assert len(checked(path, "native")[1].found.states) == 2
 
 
 def test_a_random_constant_is_drawn_once(tmp_path):
