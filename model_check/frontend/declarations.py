@@ -5,12 +5,13 @@ from __future__ import annotations
 import ast
 import inspect
 import sys
+from collections.abc import Iterator
 from types import ModuleType
 from typing import Any, get_origin
 
 from ...spec.lang import property as claims
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.model import constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork
 from ...spec.lang.network import Network as NetworkField
@@ -18,6 +19,7 @@ from ...spec.lang.protocol import Protocol, action, field_names, persistence
 from ...spec.lang.recursion import recursive
 from ...spec.lang.source import (
     class_ast,
+    class_span,
     member_span,
     name_span,
     sound_hints,
@@ -127,6 +129,53 @@ def check_methods(d: Declared) -> None:
                     d.mistakes.add(error)
                     d.refused[vars(cls)[node.name]] = error
                     d.unclear.add(node.name)
+        for node in _in_blocks(tree):
+            with d.mistakes.noted():
+                if any(_is_ours(x, sys.modules[cls.__module__]) for x in node.decorator_list):
+                    _check_decorators(file, node, sys.modules[cls.__module__])
+    if not d.mistakes:
+        _check_members(d)
+
+
+def _in_blocks(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
+    """The methods that a class defines under an ``if`` or another compound statement."""
+    waiting: list[ast.AST] = [x for x in tree.body if not isinstance(x, ast.FunctionDef)]
+    for node in waiting:  # grows while it is read
+        if isinstance(node, ast.FunctionDef):
+            yield node
+        elif not isinstance(node, ast.ClassDef | ast.AsyncFunctionDef | ast.expr):
+            waiting += ast.iter_child_nodes(node)
+
+
+def _check_members(d: Declared) -> None:
+    """No action or property is lost because it is not a plain function, or because something
+    else has its name. ``name = None`` is the way to remove one in a variant."""
+    members: dict[str, list[tuple[type[Any], Any]]] = {}
+    for cls in d.protocol.__mro__:
+        for name, value in vars(cls).items():
+            members.setdefault(name, []).append((cls, value))
+    for name, ((cls, value), *hidden) in members.items():
+        inner = getattr(value, "fget", None) or getattr(value, "__func__", value)
+        if _role(value) or _role(inner):
+            if not inspect.isfunction(value):
+                error = Diagnostic.DECORATOR.error(_place(cls, name), name=name)
+                d.mistakes.add(error.advised(f"define {name}() with a plain `def` under its mark"))
+        elif value is not None and name != "init":
+            for base, old in [x for x in hidden if _role(x[1])][:1]:
+                error = Diagnostic.OVERRIDE_NOT_MARKED.error(
+                    _place(cls, name), name=name, kind=_role(old), base=base.__name__
+                )
+                advice = f"mark it, rename it, or write `{name} = None` to remove that method"
+                d.mistakes.add(error.advised(advice))
+
+
+def _role(member: object) -> str | None:
+    kind = inspect.getattr_static(member, "__kind__", None)
+    return kind if isinstance(kind, str) else None
+
+
+def _place(cls: type[Any], name: str) -> Span | None:
+    return member_span(cls, name) or class_span(cls)
 
 
 def _check_method(
@@ -157,18 +206,21 @@ def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> N
     """At most one, and one of ours; `@override` besides, which only type checkers read."""
     others = [x for x in node.decorator_list if ast.unparse(x).split(".")[-1] != "override"]
     for i, decorator in enumerate(others):
-        named = decorator.func if isinstance(decorator, ast.Call) else decorator
-        match named:
-            case ast.Name(id=name):
-                found = getattr(module, name, None)
-            case ast.Attribute(value=ast.Name(id=name), attr=attr):
-                found = getattr(getattr(module, name, None), attr, None)
-            case _:
-                found = None
-        called = found is claims.refines or (
-            found is recursive and ast.unparse(named).split(".")[-1] == "recursive"
-        )
-        ours = called if named is not decorator else found in DECORATORS
-        if i > 0 or not ours:
+        if i > 0 or not _is_ours(decorator, module):
             error = Diagnostic.DECORATOR.error(span_in(file, decorator), name=node.name)
             raise error.advised(for_decorator(decorator, node.name))
+
+
+def _is_ours(decorator: ast.expr, module: ModuleType) -> bool:
+    named = decorator.func if isinstance(decorator, ast.Call) else decorator
+    match named:
+        case ast.Name(id=name):
+            found = getattr(module, name, None)
+        case ast.Attribute(value=ast.Name(id=name), attr=attr):
+            found = getattr(getattr(module, name, None), attr, None)
+        case _:
+            found = None
+    called = found is claims.refines or (
+        found is recursive and ast.unparse(named).split(".")[-1] == "recursive"
+    )
+    return called if named is not decorator else found in DECORATORS

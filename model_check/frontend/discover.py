@@ -369,7 +369,8 @@ def _find_in_module(place: str, name: str | None) -> list[Found]:
     if name is not None:
         return models_for(_class_in(module, name, place), shown, models)
     protocols = _protocols_in(module)
-    models = [f for f in models if f.model.protocol in protocols or not _is_imported(module)]
+    if _is_imported(module):
+        models = [f for f in models if f.model.protocol in protocols or _is_written_in(module, f)]
     if not protocols and not models:
         error = Diagnostic.NOT_A_PROTOCOL.error(_file_span(module), name=place)
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
@@ -395,6 +396,14 @@ def _is_imported(module: ModuleType) -> bool:
     models = vars(module).get("MODELS", ())
     homes = {sys.modules.get(m.protocol.__module__) for m in models}
     return any(home not in (None, module) and vars(home).get("MODELS") is models for home in homes)
+
+
+def _is_written_in(module: ModuleType, found: Found) -> bool:
+    """Whether a module has itself added a model to the list that it has imported."""
+    span, file = found.model.span, getattr(module, "__file__", None)
+    return (
+        span is not None and file is not None and Path(span.file).resolve() == Path(file).resolve()
+    )
 
 
 def models_for(protocol: type[Protocol], shown: str, own: Sequence[Found] = ()) -> list[Found]:

@@ -18,8 +18,9 @@ from ..ir.sorts import subsort
 from ..ir.wellformed import always_returns
 from .coercion import some
 from .method import Declared, Method, getattr_static
-from .reading import block, describe, expr, head
+from .reading import block, describe, expr, head, operand
 from .scope import Local, Names, Scope
+from .truth_uses import is_only_tested
 
 __all__ = [
     "action", "call", "check_function", "is_natural", "overridden", "parameters", "perform",
@@ -37,7 +38,8 @@ def call(m: Method, target: Function, node: ast.Call, scope: Scope, after: bool)
         raise m.fail(Diagnostic.NO_VALUE, node, name=target.__name__)
     m.reads.update(dict.fromkeys(function.reads))
     args = _arguments(m, target, function, node, scope)
-    return n.Call(function.name, args, function.result, span=m.span(node))
+    made = n.Call(function.name, args, function.result, span=m.span(node))
+    return m.as_truth(made, filter(m.is_truth_only, args)) if made.sort == ir.BOOL else made
 
 
 def perform(m: Method, target: Function, node: ast.Call, scope: Scope) -> list[n.Stmt]:
@@ -78,7 +80,13 @@ def _arguments(
         given[keyword.arg] = keyword.value
     if len(given) != len(names) or len(node.args) > len(names):
         raise m.wrong_count(node, name, len(names))
-    return tuple(expr(m, given[p], scope, s) for p, s in function.parameters)
+    made = []
+    for p, sort in function.parameters:
+        tested = sort == ir.BOOL and is_only_tested(
+            target, p, returns_bool=function.result == ir.BOOL
+        )
+        made.append((operand if tested else expr)(m, given[p], scope, sort))
+    return tuple(made)
 
 
 def overridden(m: Method, name: str, at: Span) -> Function:

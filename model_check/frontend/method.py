@@ -96,6 +96,7 @@ class Method:
         self.own_names = local_names(self.node)
         self.aliases: dict[str, str] = {}  # IR locals that are a field which changes in place
         self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
+        self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
         self.used_as_value: set[str] = set()  # IR locals of which more than the truth is used
         self.returns_truth_only = False
         self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` may stand
@@ -334,8 +335,8 @@ class Method:
     def is_truth_only(self, e: n.Expr) -> bool:
         """Whether ``e`` is a bool in the IR and may be a collection in Python, as ``xs or ys`` is.
         Only a condition can use such an expression."""
-        if isinstance(e, n.Call):
-            return e.function in self.declared.truth_only
+        if isinstance(e, n.Call) and e.function in self.declared.truth_only:
+            return True
         return (e.name if isinstance(e, n.Var) else id(e)) in self.truth_only
 
     def as_truth(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:

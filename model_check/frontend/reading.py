@@ -27,6 +27,7 @@ from .coercion import COLLECTIONS, narrow, not_empty
 from .method import Method
 from .recovery import blocks_in, follows, head_of, leave_open, stand_in
 from .scope import Scope, path_of
+from .truth_uses import result_variables
 
 __all__ = [
     "BUILTINS", "EXPRESSIONS", "STATEMENTS", "block", "boolean", "builtin", "builtin_name",
@@ -80,8 +81,7 @@ def expr(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None)
     e = operand(m, node, scope, expect)
     if m.is_truth_only(e):
         raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, node)
-    if isinstance(e, n.Var):
-        m.used_as_value.add(e.name)
+    m.used_as_value.update(result_variables(e))
     return e
 
 

@@ -30,10 +30,27 @@ HARMLESS = frozenset({
 })  # fmt: skip
 """Special names that only describe or print a class, or whose effect is inspected elsewhere."""
 
-ON_ENUMS = frozenset({"__init__", "__new__", "__new_member__", "__reduce_ex__"})
+_ARITHMETIC = (
+    "add", "and", "divmod", "floordiv", "lshift", "matmul", "mod", "mul", "or", "pow", "rshift",
+    "sub", "truediv", "xor",
+)  # fmt: skip
+NEVER_APPLIED = frozenset({
+    "__abs__", "__bool__", "__bytes__", "__call__", "__contains__", "__delitem__", "__dir__",
+    "__enter__", "__exit__", "__float__", "__ge__", "__getitem__", "__gt__", "__index__", "__int__",
+    "__invert__", "__iter__", "__le__", "__len__", "__lt__", "__neg__", "__next__", "__pos__",
+    "__reversed__", "__rich__", "__rich_repr__", "__setitem__", "__sizeof__",
+    *(f"__{side}{name}__" for name in _ARITHMETIC for side in ("", "r", "i")),
+})  # fmt: skip
+"""Operations that the front end refuses on records, members, elements and whole states. The
+exceptions are those that the language itself defines, such as ``<`` of a ``TotalOrder``."""
+
+ON_ENUMS = frozenset({"__getnewargs__", "__init__", "__new__", "__new_member__", "__reduce_ex__"})
 """These have run when the members exist."""
-ON_PROTOCOLS = frozenset({"__bool__", "__eq__", "__hash__", "__init__", "__len__", "__ne__"})
-"""A whole state is never an operand, and the engines do not call ``__init__``."""
+ON_PROTOCOLS = NEVER_APPLIED | {
+    "__copy__", "__deepcopy__", "__eq__", "__getstate__", "__hash__", "__init__", "__ne__",
+    "__post_init__", "__reduce__", "__reduce_ex__", "__setstate__",
+}  # fmt: skip
+"""A whole state is never an operand, and the engines neither copy it nor call ``__init__``."""
 ON_METACLASSES = frozenset({"__init__", "__new__", "__prepare__"})
 SORT_OPTIONS = frozenset({"_pool", "origin", "prefix"})
 
@@ -85,7 +102,7 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
         return
     attributes = _attributes(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
-    yield from _special(cls, intact | {"__generated__", "__record__"})
+    yield from _special(cls, NEVER_APPLIED | intact | {"__generated__", "__record__"})
     for name in sorted(generated.keys() - vars(cls).keys()):
         yield f"lost its {name}"
     for base in cls.__mro__[1:-1]:
@@ -108,8 +125,9 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
 
 
 def _of_sort(cls: type[Sort]) -> Iterator[str]:
-    yield from _special(cls, ())
-    ours = {name for base in cls.__mro__ if _is_trusted(base) for name in vars(base)}
+    defined = {name for base in cls.__mro__[:-1] if _is_trusted(base) for name in vars(base)}
+    yield from _special(cls, NEVER_APPLIED - defined)
+    ours = defined | (vars(object).keys() - NEVER_APPLIED)
     ours = (ours | {"index", "members"}) - SORT_OPTIONS - HARMLESS
     for name, (owner, _) in _attributes(cls).items():
         if name in ours and not _is_trusted(owner):
@@ -117,13 +135,20 @@ def _of_sort(cls: type[Sort]) -> Iterator[str]:
 
 
 def _of_enum(cls: type[Enum]) -> Iterator[str]:
-    yield from _special(cls, ON_ENUMS)
+    generated = {name for name, found in _attributes(cls).items() if _is_generated(*found)}
+    yield from _special(cls, NEVER_APPLIED | ON_ENUMS | generated)
     members = list(cls)
     for name, member in cls.__members__.items():
         if not any(member is x for x in members):
-            yield f"the member {name}, a combination of flags"
-        elif member.name != name or [x for x in members if x == member] != [member]:
+            continue  # no flag or several: it is refused where it is used
+        if member.name != name or [x for x in members if x == member] != [member]:
             yield f"a member {name} that is not distinct from the others"
+
+
+def _is_generated(owner: type[Any], value: object) -> bool:
+    """Whether ``@dataclass`` has written this method of a mixin."""
+    written = inspect.isfunction(value) and value.__code__.co_filename == "<string>"
+    return written and "__dataclass_fields__" in vars(owner)
 
 
 def _of_metaclass(cls: type[Any]) -> Iterator[str]:
@@ -137,9 +162,19 @@ def _special(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
     trusted = [base for base in cls.__mro__ if _is_trusted(base)]
     for name, (owner, value) in _attributes(cls).items():
         if name[:2] == name[-2:] == "__" and name not in accepted and owner not in trusted:
+            if _is_inert(name, value, trusted):
+                continue
             # `enum` copies some methods of the base classes into each enumeration.
             if not any(name in vars(base) and vars(base)[name] is value for base in trusted[:-1]):
                 yield _described(cls, owner, name)
+
+
+def _is_inert(name: str, value: object, trusted: list[type[Any]]) -> bool:
+    """Whether this is plain data such as ``__author__``, or the hook of a ``typing.Protocol``."""
+    if name == "__subclasshook__":
+        return getattr(value, "__module__", None) == "typing"
+    data = type(value) in (bool, int, str, tuple, list, set, frozenset)
+    return data and not any(name in vars(base) for base in trusted)
 
 
 def _attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable
+from dataclasses import field
 from enum import Enum
 from typing import Any
 
@@ -47,9 +48,13 @@ class Fairness:
     strength: Strength
     actions: tuple[str, ...]
     each: tuple[str, ...] = ()
+    functions: tuple[object, ...] = field(default=(), compare=False, repr=False)  # as given
 
     def __str__(self) -> str:
         return f"{self.strength.value} fairness of {self.subject}"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Fairness, (self.strength, self.actions, self.each)  # a closure cannot be pickled
 
     @property
     def subject(self) -> str:
@@ -67,6 +72,7 @@ class Fairness:
         known = methods_of(protocol, "action")
         sorts: dict[str, Any] = {}
         found: dict[str, tuple[int, ...]] = {}
+        self._check_functions(protocol, at)
         for name in self.actions or ("",):
             if name not in known:
                 raise Diagnostic.FAIR_ACTION.error(
@@ -86,6 +92,20 @@ class Fairness:
                     )
             found[name] = tuple(parameters.index(each) for each in self.each)
         return found
+
+    def _check_functions(self, protocol: type[Protocol], at: Span | None) -> None:
+        """An action that a function has made may have the ``__name__`` of another action."""
+        members = [member for cls in protocol.__mro__ for member in vars(cls).items()]
+        for name, function in zip(self.actions, self.functions, strict=False):
+            names = [x for x, member in members if member is function]
+            if names and name not in names:
+                error = Diagnostic.FAIR_ACTION.error(
+                    at, name=name, protocol=protocol.__name__, example=names[0]
+                )
+                raise error.advised(
+                    f"the function of {names[0]} is called {name}; "
+                    f"write `def {names[0]}(...)` in the class, or set its `__name__`"
+                )
 
 
 def weakly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) -> Fairness:
@@ -109,4 +129,4 @@ def _fair(
     strength: Strength, actions: tuple[Callable[..., Any], ...], each: str | Iterable[str]
 ) -> Fairness:
     names = tuple(getattr(a, "__name__", str(a)) for a in actions)
-    return Fairness(strength, names, (each,) if isinstance(each, str) else tuple(each))
+    return Fairness(strength, names, (each,) if isinstance(each, str) else tuple(each), actions)

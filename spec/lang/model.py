@@ -410,7 +410,7 @@ def _of_type(
             raise wrong()
         return value
     if isinstance(annotation, type) and issubclass(annotation, Enum):
-        if not isinstance(value, annotation):
+        if not any(value is member for member in annotation):  # nor is a combination of flags
             raise wrong()
         return value
     if isinstance(annotation, type) and issubclass(annotation, Sort):

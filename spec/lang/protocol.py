@@ -20,6 +20,7 @@ from typing import (
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
+from .marks import marked
 from .source import annotated_names, called_from, class_span, hints_of
 
 __all__ = ["Disabled", "Durable", "Protocol", "Volatile", "action", "implies", "require"]
@@ -55,8 +56,7 @@ def action(f: F) -> F:
     A parameter ranges over the elements of its sort, its enumeration, or bool. A parameter that is
     a record, an int or another value needs a ``require(m in ...)`` that says where it comes from.
     """
-    f.__kind__ = "action"  # type: ignore[attr-defined]  # read by the front end and by execute
-    return f
+    return marked("action", f)
 
 
 @dataclass_transform(kw_only_default=True)

@@ -102,6 +102,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("shared_set", (assignments, "live_alias", _giving(None))),
         _mutant("made_helpers", (helpers, "_key", _key_by_name)),
         _mutant("or_of_sets", (method.Method, "is_truth_only", _giving(False))),
+        _mutant("truth_in_loop", (reading, "result_variables", _giving(()))),
         _mutant("named_field", (assignments, "_note_identity", _giving(None))),
         _mutant("inherited_hook", _ANY_CLASS),
         _mutant("own_range", (displays, "_is_range", _range_by_spelling)),

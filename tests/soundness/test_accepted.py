@@ -17,7 +17,7 @@ from ..agree.two_engines import compare, loaded
 
 TEXT = """
 from __future__ import annotations
-import enum
+import dataclasses, enum, typing
 from ballotproof.spec import lang
 from ballotproof.spec.lang import *
 @record
@@ -41,6 +41,8 @@ MODELS = [Model(name="row", protocol=Spec)]
 STEP = "@action\ndef step(self) -> None:\n "
 DRAW = "@action\ndef step(self, i: int) -> None:\n "
 SAFE = STEP + "self.n = 1\n@invariant\ndef safe(self) -> bool:\n "
+FLAGS = "class Mode(enum.Flag):\n NONE = 0\n R = 1\n W = 2\n BOTH = 3"
+PICK = "@action\ndef step(self, m: Mode) -> None:\n self.n = 1 if m == Mode.W else 0"
 CLOSED = """
 def make(given):
     def safe(self) -> bool:
@@ -75,6 +77,46 @@ ACCEPTED = {
         "def ok(self) -> bool:\n return self.log or self.n < 2",
         3,
     ),
+    "truth as an argument": (
+        "",
+        STEP + "require(self.no(self.log or self.n > 1))\n self.n += 1\n"
+        "def no(self, b: bool) -> bool:\n return not b",
+        3,
+    ),
+    "collection that cannot be the result": (
+        "",
+        SAFE + "return ((self.log and self.n > 5) or self.n < 2) == True",
+        2,
+    ),
+    "unused combinations of flags": (FLAGS, PICK, 2),
+    "enumeration with an order": (
+        "class Ranked(enum.Enum):\n def __lt__(self, other): return True\n"
+        "class Mode(Ranked):\n R = 1\n W = 2",
+        PICK,
+        2,
+    ),
+    "enumeration of a dataclass": (
+        "@dataclasses.dataclass(frozen=True)\nclass Cost:\n n: int\n"
+        "class Mode(Cost, enum.Enum):\n R = 1\n W = 2",
+        PICK,
+        2,
+    ),
+    "record with unused operators": (
+        "class Sized:\n def __len__(self): return 0\n def __lt__(self, other): return True\n"
+        "@record\nclass Box(Sized):\n k: int",
+        SAFE + "return Box(self.n) != Box(2)",
+        2,
+    ),
+    "record with a structural type": (
+        "class HasK(typing.Protocol):\n k: int\n@record\nclass Box(HasK):\n k: int",
+        SAFE + "return Box(self.n) != Box(2)",
+        2,
+    ),
+    "protocol with unused special names": (
+        "",
+        STEP + "self.n = 1\n__test__ = False\ndef __getitem__(self, k): return 0",
+        2,
+    ),
     "set with one name": ("", STEP + "x = {1}\n x |= {2}\n self.n = len(x)", 2),
     "alias that is not read": ("", STEP + "x = {1}\n y = x\n y |= {2}\n self.n = len(y)", 2),
     "name for a field": ("", SAFE + "up = self.up\n return up == self.up and 1 not in up", 2),
@@ -88,6 +130,24 @@ REFUSED = {
         SAFE + "return self.ok() == False\ndef ok(self) -> bool:\n return self.log and True",
         "BP338",
     ),
+    "argument compared": (
+        "",
+        SAFE + "return self.no(self.log and True)\n"
+        "def no(self, b: bool) -> bool:\n return (b or b) == False",
+        "BP338",
+    ),
+    "argument returned and compared": (
+        "",
+        SAFE + "return self.same(self.log and True) == False\n"
+        "def same(self, b: bool) -> bool:\n return b",
+        "BP338",
+    ),
+    "collection that can be the result": (
+        "",
+        SAFE + "return ((self.n > 0 and self.log) or self.n < 2) == True",
+        "BP338",
+    ),
+    "combination of flags": (FLAGS, SAFE + "return Mode.R != Mode.BOTH", "BP301"),
     "alias from an earlier round": (
         "",
         STEP + "x = frozenset({1})\n for i in range(2):\n  y = x\n  y |= {2}\n"

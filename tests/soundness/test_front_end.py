@@ -53,6 +53,7 @@ EXPECTED = {
     "shared_set": "BP226",
     "single_key": "BP406",
     "super_in_generator": "BP221",
+    "truth_in_loop": "BP338",
     "unbound_in_comprehension": "BP218",
     "unhashable_element": "BP336",
 }

@@ -16,6 +16,7 @@ from ..coercion import NOTHING, coerced, is_open, join, some
 from ..method import Method, getattr_static
 from ..reading import expr, is_set, operand, outcomes, statement
 from ..scope import Local, Scope
+from ..truth_uses import result_variables
 from . import networks
 from .displays import key_of
 from .operators import SIGNS
@@ -250,8 +251,7 @@ def _note_identity(m: Method, target: ast.Name, var: n.Var, e: n.Expr, *, first:
         raise m.retyped(target, target.id, m.shown(var), m.shown(e))
     if m.changing(e) is not None and var.sort != e.sort:
         m.value(e, target)
-    if isinstance(e, n.Var):
-        m.used_as_value.add(e.name)
+    m.used_as_value.update(x for x in result_variables(e) if x != var.name)
     if m.is_truth_only(e):
         if var.sort != ir.BOOL or (var.name in m.used_as_value and not m.is_truth_only(var)):
             raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, target)

@@ -120,6 +120,9 @@ def attribute(m: Method, node: ast.Attribute, scope: Scope, expect: ir.Sort | No
     cls = m.class_of(node.value, scope)
     if cls is not None and issubclass(cls, Enum):
         if node.attr in cls.__members__:
+            if not _is_literal(cls[node.attr]):
+                what = f"`{ast.unparse(node)}`, which is not a single flag,"
+                raise m.outside(node, what, f"use a `frozenset[{cls.__name__}]` of single flags")
             return literal(m, cls[node.attr], m.span(node))
         members = ", ".join(m.declared.annotations.enum(cls).members)
         raise m.fail(

@@ -69,7 +69,14 @@ def boolop(m: Method, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None) ->
         if facts is None:
             break  # what comes after it is never evaluated, and mypy looks at it no more
         scope = scope.with_narrowed(facts)
-    return m.as_truth((n.And if conjunction else n.Or)(tuple(parts), span=m.span(node)), operands)
+    made = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
+    *first, last = operands
+    if last.sort == ir.BOOL and not m.is_truth_only(last):
+        m.ends_in_bool[id(made)] = made
+    # `(xs and b) or c` gives its first operand only if that is true, and then it is the bool `b`.
+    dual = n.Or if conjunction else n.And
+    first = [x for x in first if not (isinstance(x, dual) and id(x) in m.ends_in_bool)]
+    return m.as_truth(made, [*first, last])
 
 
 @expression(ast.UnaryOp)

@@ -1,0 +1,60 @@
+"""Where only the truth of a value is used, so that ``xs or ys`` will do for a bool."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from ...spec.lang.protocol import implies, require
+from ...spec.lang.resolution import denoted
+from ...spec.lang.source import method_ast
+from ..ir import nodes as n
+from ..ir.walk import children
+
+__all__ = ["is_only_tested", "result_variables"]
+
+
+def result_variables(e: n.Expr) -> Iterator[str]:
+    """The variables whose value Python may give as that of an expression. In a loop, a later
+    statement can make one of them a collection."""
+    if isinstance(e, n.Var):
+        yield e.name
+    elif isinstance(e, n.And | n.Or | n.Implies | n.Call):
+        for part in children(e):
+            yield from result_variables(part)
+    elif isinstance(e, n.If):
+        yield from result_variables(e.then)
+        yield from result_variables(e.orelse)
+
+
+def is_only_tested(method: Callable[..., Any], parameter: str, *, returns_bool: bool) -> bool:
+    """Whether each use of a parameter is a condition. If the method ``returns_bool``, its result
+    counts as one: the caller must then use only the truth of that result."""
+    nodes = [x for statement in method_ast(method).body for x in ast.walk(statement)]
+    tested = {y for x in nodes for c in _conditions(method, x, returns_bool) for y in _results(c)}
+    return all(x in tested for x in nodes if isinstance(x, ast.Name) and x.id == parameter)
+
+
+def _conditions(method: Callable[..., Any], node: ast.AST, returns_bool: bool) -> list[ast.expr]:
+    """The direct parts of a node of which only the truth counts."""
+    match node:
+        case ast.If(test=test) | ast.IfExp(test=test) | ast.UnaryOp(op=ast.Not(), operand=test):
+            return [test]
+        case ast.comprehension(ifs=tests):
+            return tests
+        case ast.Return(value=ast.expr() as value) if returns_bool:
+            return [value]
+        case ast.Call(func=func, args=args) if denoted(method, func) in (require, implies):
+            return args[:1]
+        case _:
+            return []
+
+
+def _results(node: ast.expr) -> Iterator[ast.expr]:
+    """The expressions of which Python gives one as the value of this one."""
+    if isinstance(node, ast.BoolOp | ast.IfExp):
+        for part in node.values if isinstance(node, ast.BoolOp) else (node.body, node.orelse):
+            yield from _results(part)
+    else:
+        yield node

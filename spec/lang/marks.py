@@ -1,0 +1,45 @@
+"""How a decorator records the role of a method, without changing the role that it has elsewhere."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from functools import update_wrapper
+from types import FunctionType
+from typing import Any, TypeVar, cast
+
+__all__ = ["marked"]
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def marked(kind: str, f: F) -> F:
+    """``f`` in the role ``kind``. A function that has a role already, or that a class takes from
+    elsewhere, is copied: ``bounded = constraint(Base.small)`` must not constrain ``Base``."""
+    made: Any = f
+    if isinstance(made, FunctionType) and (hasattr(made, "__kind__") or _is_borrowed(made)):
+        made = _copy(made)
+    setattr(made, "__kind__", kind)  # noqa: B010  # read by the front end and by execute
+    return cast("F", made)
+
+
+def _is_borrowed(f: FunctionType) -> bool:
+    """Whether the decorator is applied in the body of a class that does not have ``f`` yet."""
+    frame = inspect.currentframe()
+    while frame is not None and frame.f_globals.get("__package__") == __package__:
+        frame = frame.f_back
+    if frame is None or frame.f_code.co_flags & inspect.CO_OPTIMIZED:  # in a function
+        return False
+    names = frame.f_locals
+    if names is frame.f_globals or any(f is member for member in names.values()):
+        return False
+    return "__qualname__" in names and f.__qualname__.rpartition(".")[0] != names["__qualname__"]
+
+
+def _copy(f: FunctionType) -> FunctionType:
+    made = FunctionType(f.__code__, f.__globals__, f.__name__, f.__defaults__, f.__closure__)
+    made.__kwdefaults__ = f.__kwdefaults__
+    update_wrapper(made, f)
+    del vars(made)["__wrapped__"]
+    vars(made).update(vars(f))
+    return made
