@@ -247,7 +247,7 @@ class Interpreter:
         return not self._constraints or not self._false_in(state, self._constraints)
 
     def is_terminal(self, state: State) -> bool:
-        return len(self._false_in(state, self._terminals)) < len(self._terminals)
+        return any(not self._false_in(state, (name,)) for name in self._terminals)
 
     def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
         self._of_states.count += 1

@@ -15,7 +15,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
 from ..answers.paint import paint_for
-from ..answers.verdict import ExitCode, worst
+from ..answers.verdict import ExitCode, Violated, worst
 from ..backends.z3.solver import Name, version
 from ..check import Mistake, check, versions
 from ..engine import Engine
@@ -29,9 +29,10 @@ from ..induction.answer import (
     failed,
     instance,
 )
-from ..induction.bounded import Effort, Outcome, bounded_proof
+from ..induction.bounded import BoundedProof, Effort, Outcome, bounded_proof
 from ..induction.conditions import Conditions, conditions_of
 from ..induction.processes import side_by_side
+from ..induction.reach import Seen
 from .attempts import named_proofs
 from .common import complain, describe, say_json
 from .options import Options
@@ -132,7 +133,7 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
             effort=_effort(options),
         )
         if made.outcome is Outcome.INDUCTIVE:
-            made.cross_checked = _cross_checked(conditions, made.model)
+            _cross_check(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = describe(error)
         return _Looked(found.identity, code, said, failed(found, error, code, model))
@@ -146,17 +147,24 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
     return _Looked(found.identity, code, text, instance(found, made, code, seconds))
 
 
-def _cross_checked(conditions: Conditions, model: Model) -> int:
-    """Validate the translation on the first states of an instance; return how many were compared.
-    **Errors** InternalError when it disagrees with plain Python."""
+def _cross_check(conditions: Conditions, made: BoundedProof) -> None:
+    """Validate the translation on the first reachable states of an instance. Induction starts from
+    states within the limits on sequences, ints and bags; this search goes beyond them, and a
+    violation or an error that it finds is the verdict.
+
+    **Errors** InternalError when the translation disagrees with plain Python.
+    """
     names = [p.name for p in (*conditions.invariants, *conditions.steps)]
-    unbounded = replace(model, properties=names, lengths=None, integers=None, fairness=())
-    limits = Limits(states=CROSS_CHECKED)
+    unbounded = replace(made.model, properties=names, lengths=None, integers=None, fairness=())
     try:
-        verdict = check(unbounded, engine=Engine.INTERPRET, limits=limits, keep_going=True)
-    except Mistake:  # beyond the limits that the induction was asked about
-        return 0
-    return verdict.evidence.cross_checked
+        verdict = check(unbounded, engine=Engine.INTERPRET, limits=Limits(states=CROSS_CHECKED))
+    except Mistake as mistake:
+        made.seen = Seen(0, 0, False, None, {}, mistake)
+        return
+    made.cross_checked = verdict.evidence.cross_checked
+    if isinstance(verdict, Violated):
+        found = verdict.violations[0].counterexample
+        made.seen = Seen(verdict.evidence.states, max(found.steps - 1, 0), False, found, {})
 
 
 def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) -> BoundedProofAnswer:

@@ -130,6 +130,20 @@ class Claims:
                 broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
         return broken
 
+    def evaluate_around(self, state: State) -> None:
+        """Evaluate all that a search does in a state within the constraint and on its steps, for
+        the errors alone. ``all`` and ``any`` stop at the first element that decides them, so one
+        state of an orbit can raise an error that another does not. **Errors** SpecError."""
+        system = self._system
+        steps = system.successors(state)
+        self.stuck(state, len(steps))
+        targets = dict.fromkeys(step.target for step in steps)
+        for target in targets:
+            self.step(state, target)
+        for each in (state, *targets):
+            system.within(each)
+            self.state(each)
+
     def stuck(self, state: State, steps: int) -> list[Broken]:
         """Whether a state with so many steps out of it is a deadlock."""
         if self.deadlock and not steps and not self._system.is_terminal(state):

@@ -123,6 +123,9 @@ class BoundedProof:
             lines += [f"  {len(more)} more {fail}: {some}", ""]
         if self.seen is not None:
             lines += [*self._in_general(self.seen, paint), ""]
+            if not self.matrix.of(Standing.FAILS):
+                within = " and ".join(self.limits) or "the model's `lengths` and `integers`"
+                lines.append(f"  The cells hold only from states within the limits: {within}.")
         if self.vacuity is not None:
             lines += [f"  {line}" for line in self.vacuity.text()]
         if self.cross_checked:

@@ -39,13 +39,22 @@ class InterpreterValidator:
 
     ``holding`` names the properties that the run reports as holding on all states and steps:
     agreeing on them is not enough, they must be true. ``states`` are those compared so far, and
-    ``actions_taken`` the actions of which a step was compared.
+    ``actions_taken`` the actions of which a step was compared. A ``symmetric`` search does not
+    evaluate every state of an orbit, so an error that it has missed is the specification's.
 
-    **Errors** every method raises Disagreement.
+    **Errors** every method raises Disagreement, or SpecError for an error of the specification.
     """
 
-    def __init__(self, system: Interpreter, claims: Claims, holding: Collection[str] = ()) -> None:
+    def __init__(
+        self,
+        system: Interpreter,
+        claims: Claims,
+        holding: Collection[str] = (),
+        *,
+        symmetric: bool = False,
+    ) -> None:
         self.system, self.claims, self.holding = system, claims, holding
+        self.symmetric = symmetric
         self.reference = Reference(system.model, system.codec)
         self.states: dict[State, None] = {}
         self.actions_taken: set[str] = set()
@@ -115,6 +124,8 @@ class InterpreterValidator:
         except SpecError as error:  # plain Python has explained it, so both agree
             if not self.holding:
                 return
+            if self.symmetric:
+                raise
             raise self.reference.raised(error, "the search", self.fields(state)) from None
         steps: defaultdict[str, dict[Arguments, State]] = defaultdict(dict)
         for name, arguments, target in triples:
@@ -171,8 +182,8 @@ class InterpreterValidator:
         return bool(self.system.reached(state, (name,)))
 
     def _compare_terminal(self, state: State) -> None:
-        values = [self.reference.holds(name, self.fields(state)) for name in self._terminals]
-        expected = next((x for x in values if isinstance(x, SpecError)), True in values)
+        values = (self.reference.holds(name, self.fields(state)) for name in self._terminals)
+        expected = next((x for x in values if x is not False), False)
         found = outcome(partial(self.system.is_terminal, state))
         self._require("deadlock", expected, found, state, " freedom")
 
@@ -194,8 +205,10 @@ class InterpreterValidator:
                 found = system.broken_initial_refinements(state)
             else:
                 found = system.broken_refinements(state, target)
-        except SpecError:
-            return  # plain Python has explained it; the refinement may not be selected
+        except SpecError:  # plain Python has explained it, so both agree
+            if all(name in self.holding for name in system.refinements):
+                raise  # native code stops at the first abstract step that fits
+            return  # the refinement may not be selected
         try:
             after = None if target is None else self.fields(target)
             expected = self.reference.broken_refinements(fields, after)
@@ -219,6 +232,8 @@ class InterpreterValidator:
         agree = isinstance(found, SpecError) if failed else expected == found
         if agree and (expected is True or name not in self.holding):
             return
+        if agree and self.symmetric and isinstance(found, SpecError):
+            raise found
         engine, fields = "the search" if agree else ENGINE, self.fields(state)
         if isinstance(expected, SpecError):
             raise self.reference.raised(expected, engine, fields)

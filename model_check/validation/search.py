@@ -42,9 +42,10 @@ def validate_search(
     satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
     which some actions first reach a branch. Random states follow while the budget lasts.
 
-    **Errors** Disagreement.
+    **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
     """
-    validator = InterpreterValidator(system, claims, _holding(claims, found))
+    holding = _holding(claims, found)
+    validator = InterpreterValidator(system, claims, holding, symmetric=symmetry is not None)
     reference, probed = validator.reference, dict[State, None]()
     checked = {*claims.invariants} - {finding.name for finding in found.findings}
     every_step = found.transitions <= SMALL_STEPS

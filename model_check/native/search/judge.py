@@ -166,6 +166,14 @@ class Judge:
             for step in {t.target: t for t in reversed(like)}.values():
                 self.here = partial(self._path_then, before, step)
                 self._judge(before, step)
+        # With symmetry, native code ran on permuted states, to which that path does not lead.
+        self.here = lambda: None
+        words = self.stored.representative(self.source.layout.pack(self.stored.whole(source)))
+        self.claims.evaluate_around(self.stored.unpacked(words))
+        if meta[Meta.TARGET]:
+            target = self.stored.unpacked(shard.saved())
+            self.system.within(target)
+            self.claims.state(target)
         raise InternalError(
             f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
             f"after {len(before) - 1} steps, and the interpreter finds no fault"

@@ -1,0 +1,147 @@
+"""A violation or an error that validation comes across is reported as the specification's."""
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.check import check
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.engine import Engine
+from ballotproof.spec.lang import (
+    Map,
+    Model,
+    Protocol,
+    Sort,
+    action,
+    fill,
+    invariant,
+    refines,
+    require,
+    terminal,
+)
+from ballotproof.spec.lang.errors import SpecError
+
+COUNTER = """
+from ballotproof.spec.lang import *
+
+class Counter(Protocol):
+    x: int
+
+    def init(self) -> None:
+        self.x = 0
+
+    @action
+    def increment(self) -> None:
+        require(self.x < 6)
+        self.x += 1
+
+    @invariant
+    def small(self) -> bool:
+        return {claim}
+
+INSTANCE = Model(name="m", protocol=Counter, {limits})
+PROOFS = [Proof(name="p", protocol=Counter, of=Counter, instances=[INSTANCE])]
+"""
+
+
+@pytest.mark.parametrize("limits", ["lengths=2", "integers=(0, 3)"])
+@pytest.mark.parametrize(
+    ("claim", "code", "said"),
+    [
+        ("self.x < 5", 12, "small is false after 5 steps"),
+        ("1 // (5 - self.x) >= 0", 65, "BP515"),
+        ("self.x < 7", 0, "inductive on this instance"),
+    ],
+)
+def test_bounded_induction_reports_what_lies_beyond_its_limits(tmp_path, limits, claim, code, said):
+    file = tmp_path / "counter.py"
+    file.write_text(COUNTER.format(claim=claim, limits=limits))
+    result = CliRunner().invoke(main, ["prove", "--bounded", "-j", "1", str(file)])
+    assert (result.exit_code, said in result.output) == (code, True), result.output
+
+
+class Node(Sort): ...
+
+
+class OneLog(Protocol):
+    log: Map[Node, tuple[bool, ...]]
+
+    def init(self) -> None:
+        self.log = fill(Node, ())
+
+    @action
+    def append(self, n: Node) -> None:
+        require(not any(self.log[m] for m in Node))
+        self.log[n] = (True,)
+
+
+class InInvariant(OneLog):
+    @invariant
+    def begun(self) -> bool:
+        return not any(self.log[n] for n in Node) or any(self.log[n][0] for n in Node)
+
+
+class InGuard(OneLog):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        require(any(self.log[n][0] for n in Node))
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("protocol", [InInvariant, InGuard])
+def test_an_error_in_some_states_of_an_orbit_is_no_internal_error(protocol, engine):
+    with pytest.raises(SpecError, match="BP504"):
+        check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=True), engine=engine)
+
+
+class Abstract(Protocol):
+    x: int
+
+    def init(self) -> None:
+        self.x = 0
+
+    @action
+    def increment(self) -> None:
+        self.x += 1
+
+    @action
+    def look_up(self) -> None:
+        require(self.x == 2)
+        self.x = (1,)[self.x]
+
+
+class Concrete(Protocol):
+    x: int
+
+    def init(self) -> None:
+        self.x = 0
+
+    @action
+    def increment(self) -> None:
+        require(self.x < 3)
+        self.x += 1
+
+    @refines(Abstract)
+    def counts(self) -> Abstract:
+        return Abstract(x=self.x)
+
+
+@pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
+def test_an_error_in_an_abstract_action_that_does_not_fit_the_step(engine):
+    with pytest.raises(SpecError, match="BP504"):
+        check(Model(name="m", protocol=Concrete), engine=engine)
+
+
+class TwoEnds(Concrete):
+    @terminal
+    def counted(self) -> bool:
+        return self.x == 3
+
+    @terminal
+    def undefined(self) -> bool:
+        return (True,)[self.x]
+
+
+@pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
+def test_terminal_conditions_are_evaluated_until_one_is_true(engine):
+    assert check(Model(name="m", protocol=TwoEnds, properties=[], deadlock=True), engine=engine)
