@@ -133,9 +133,8 @@ class _Examination:
             return Answer(AssumptionFalse(self.evidence(), *false), {})
         if self.model.next is None:
             model = self.model
-            unconfigured = model.root.variables and not model.configured
             checks = model.invariants or model.properties or model.postcondition
-            if unconfigured or model.initial or checks:
+            if model.root.variables or model.initial or checks:
                 raise TlaError(
                     f"nothing says which behaviours of {model.root.module.name} to check",
                     "write `SPECIFICATION Spec`, or INIT and NEXT, in a .cfg of the same name, "

@@ -15,7 +15,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from .errors import TlaError
 
-__all__ = ["Configuration", "Given", "read_configuration"]
+__all__ = ["Configuration", "Given", "read_configuration", "without_escapes"]
 
 LISTS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants",
@@ -26,10 +26,11 @@ LISTS = {
 }  # fmt: skip
 SINGLE = {
     "INIT": "init", "NEXT": "next", "SPECIFICATION": "specification", "VIEW": "view",
-    "ALIAS": "alias", "POSTCONDITION": "postcondition",
+    "ALIAS": "alias", "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition",
 }  # fmt: skip
 CONSTANTS = ("CONSTANT", "CONSTANTS")
-KEYWORDS = {*LISTS, *SINGLE, *CONSTANTS, "CHECK_DEADLOCK", "TYPE", "TYPE_CONSTRAINT"}
+UNSUPPORTED = ("_POSSIBLE", "_PERIODIC", "_RL_REWARD")
+KEYWORDS = {*LISTS, *SINGLE, *CONSTANTS, *UNSUPPORTED, "CHECK_DEADLOCK", "TYPE", "TYPE_CONSTRAINT"}
 
 TOKEN = re.compile(
     r"""(?P<skip>\s+|\\\*[^\n]*)|(?P<comment>\(\*)|(?P<string>"(?:\\.|[^"\\\n])*")"""
@@ -82,6 +83,17 @@ def read_configuration(text: str, file: str) -> Configuration:
     """The text of a .cfg file. **Errors** TlaError with its line."""
     text = text.removeprefix("\ufeff").replace("\r\n", "\n")
     return _Reader(text, file).read()
+
+
+def without_escapes(text: str) -> str:
+    """A value as TLA+ text, if backslashes in its strings are ordinary characters, as for TLC."""
+
+    def quoted(token: re.Match[str]) -> str:
+        if token.lastgroup != "string":
+            return token.group()
+        return '"' + re.sub(r'["\\]', r"\\\g<0>", token.group()[1:-1]) + '"'
+
+    return TOKEN.sub(quoted, text)
 
 
 class _Reader:
@@ -142,6 +154,9 @@ class _Reader:
                     raise TlaError(f"{name} is given twice", "keep one", self.at(keyword), "TLA110")
                 self.deadlock = rest[0].text
                 self.found.deadlock = self.deadlock == "TRUE"
+            elif name in UNSUPPORTED:
+                what = f"{name} is an experimental keyword of TLC, and is not supported"
+                raise TlaError(what, "remove this section", self.at(keyword), "TLA110")
             else:
                 what = f"{name} is no longer a keyword of TLC, and would not be checked"
                 advice = "write INVARIANT or CONSTRAINT in its place"

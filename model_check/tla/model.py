@@ -13,19 +13,20 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
-from .config import Configuration, Given, read_configuration
+from .config import Configuration, Given, read_configuration, without_escapes
 from .errors import TlaError, out_of_reach
 from .evaluate.expressions import Expressions
 from .evaluate.levels import NEXT, NOW, TEMPORAL, Levels, children
 from .evaluate.strict import set_of
 from .evaluate.values import ModelValue, Value
 from .modules import Root, read_file
-from .names import Constant, Defined, Meaning, Native, Scope, Substituted, Variable
+from .names import Constant, Defined, Local, Meaning, Native, Scope, Substituted, Variable
 from .parse import parse_expression
 
 __all__ = ["Claim", "Fairness", "Model", "bare_action", "claim_of", "load", "of_behaviours"]
 
 Formula = tuple[s.Expr, Scope]
+STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,14 +121,17 @@ class Binder:
         for given in constants:
             if given.replaces:
                 continue
+            e = self.parsed(given)  # even if it is unused: a misspelt keyword may follow the value
             if whole and not (
                 given.module or given.at is s.NOWHERE or self.root.scope.find(given.name)
             ):
                 if given.text != given.name:
                     unused.append(given.name)
                     continue
-            e = self.parsed(given)
-            if literal(e):
+            if given.at is not s.NOWHERE and is_tlc_value(e):
+                self.refuse_standard_set(given)
+                self.give(given, value_of(parse_expression(without_escapes(given.text))))
+            elif literal(e):
                 self.give(given, value_of(e))
             else:
                 waiting.append((given, e))
@@ -138,6 +142,18 @@ class Binder:
         for given in replacing:
             self.check_level(given)
         return tuple(unused)
+
+    def refuse_standard_set(self, given: Given) -> None:
+        """TLC reads ``K = Nat`` as a model value, which is rarely what was meant."""
+        name, text = given.name, given.text
+        defined = text in ("BOOLEAN", "STRING") or self.root.scope.find(text)
+        if text in STANDARD_SETS and text != name and defined:
+            raise TlaError(
+                f"TLC reads `{name} = {text}` as a model value named {text}, and not as the set",
+                f"define `Values == {text}` in the module, and write `{name} <- Values`",
+                given.at,
+                "TLA111",
+            )
 
     def parsed(self, given: Given) -> s.Expr:
         try:
@@ -267,6 +283,15 @@ def arity(meaning: Meaning) -> int:
     return meaning.arity if isinstance(meaning, Constant | Native) else 0
 
 
+def is_tlc_value(e: s.Expr) -> bool:
+    """Whether TLC accepts this value in a .cfg, where every name is a model value."""
+    if isinstance(e, s.SetLiteral):
+        return all(map(is_tlc_value, e.items))
+    if isinstance(e, s.Apply) and e.name in STANDARD_SETS:
+        return not e.args and not e.path
+    return literal(e) and not isinstance(e, s.TupleLiteral)
+
+
 def literal(e: s.Expr) -> bool:
     """Whether a value is written out: names in it are model values then."""
     match e:
@@ -275,7 +300,7 @@ def literal(e: s.Expr) -> bool:
         case s.Apply(name, args, path):
             if name == "-.":
                 return isinstance(args[0], s.Number)
-            return not args and not path and name not in ("Nat", "Int", "Real", "STRING", "BOOLEAN")
+            return not args and not path and name not in STANDARD_SETS
         case s.SetLiteral(items) | s.TupleLiteral(items):
             return all(map(literal, items))
         case _:
@@ -436,7 +461,38 @@ class Reader:
                 return
             case _:
                 pass
+        self.refuse_safety(e, scope, set())
         model.behaviours.append((e, scope))
+
+    def refuse_safety(self, e: s.Expr, scope: Scope, seen: set[int]) -> None:
+        """The search would ignore a conjunct ``\\A i \\in S : [][A]_v`` of the specification."""
+        if not self.levels.of(e, scope) & TEMPORAL:
+            return
+        inner: list[Formula] = []
+        match e:
+            case s.Apply("[]", (s.Box(_, _, False),)):
+                raise TlaError(
+                    "a SPECIFICATION cannot restrict its steps with `[][A]_v` under a quantifier",
+                    "add `\\A i \\in S : [A]_v` to the next-state action, "
+                    "or name it as an ACTION_CONSTRAINT",
+                    e.at,
+                    "TLA108",
+                )
+            case s.Apply("/\\", args):
+                inner = [(part, scope) for part in args]
+            case s.Quantified("\\A", bounds, body):
+                names = {name: Local(name) for bound in bounds for name in bound.names}
+                inner = [(body, scope.inside(names))]
+            case s.Let(definitions, body):
+                inner = [(body, self.levels.let(definitions, scope))]
+            case s.Apply():
+                if unfolded := unfold(self.levels.find(e, scope)[0], e, scope):
+                    inner = [unfolded]
+            case _:
+                pass
+        for part, inside in inner:
+            if id(part) not in seen:  # a definition may be recursive
+                self.refuse_safety(part, inside, seen | {id(part)})
 
 
 def bare_action(keyword: str, e: s.Expr) -> TlaError:

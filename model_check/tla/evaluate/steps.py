@@ -598,7 +598,8 @@ class Steps:
         bound = e.bounds[0]
         known = None if bound.domain is None else self.x.known(bound.domain, scope)
         unmade = len(self.target(frame).codes) < len(self.variables)
-        if known is None or len(e.bounds) > 1 or len(bound.names) != 1 or not unmade:
+        single = len(e.bounds) == len(bound.names) == 1 and not bound.tuple
+        if known is None or not single or not unmade:
             return self.test(e, scope, frame, place, then)
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}

@@ -24,6 +24,7 @@ from ..evaluate.symmetry import permuter
 from ..evaluate.values import contains, same, show
 from ..model import Claim
 from ..search import NO_PARENT
+from ..symmetry import doubt
 from .probes import PackedProbe, Probe
 from .sample import choose_sample
 
@@ -210,6 +211,8 @@ class CrossCheck:
             return None
         model = self.machine.model
         if not 0 <= to < len(self.found.states):
+            if self.search.group and model.constraints and doubt(self.search):
+                return None  # the constraints may exclude the state that stands for this one
             what = f"native code has left out {self.shown(target)}"
             claims = (*model.action_constraints, *model.constraints)
             at = claims[0].at if claims else self.next_at if before else model.initial[0][0].at

@@ -11,6 +11,7 @@ from ..evaluate.values import ModelValue
 from ..names import Defined, Local, Native, Scope, Substituted, Variable
 from . import choice, definitions, operators, sets
 from .code import Code, Table, Thing, negated
+from .narrowing import line_of
 from .texts import Texts
 from .types import (
     BOOL,
@@ -23,6 +24,15 @@ from .types import (
 from .words import attribute
 
 __all__ = ["Translator"]
+
+
+def name_of(function: s.Expr) -> str:
+    """What the declaration calls a function whose domain is not checked."""
+    while isinstance(function, s.Index):
+        function = function.function
+    if isinstance(function, s.Apply) and function.name.isidentifier():
+        return function.name
+    return f"the function at {line_of(function.at)}"
 
 
 class Translator(Texts):
@@ -84,11 +94,9 @@ class Translator(Texts):
         if isinstance(inner, s.Choose) and self.levels.of(inner, around):
             return choice.chosen(self, inner, around, name)
         of = self.of(record, scope)
-        return (
-            of.entry(self.plain(self.literal(name)))
-            if isinstance(of, Table)
-            else self.field(of, name)
-        )
+        if isinstance(of, Table):
+            return self.application(of, self.plain(self.literal(name)), name_of(record))
+        return self.field(of, name)
 
     def indexed(self, e: s.Index, scope: Scope) -> Thing:
         """An entry of a function; one that is defined by a rule is called like an operator."""
@@ -114,9 +122,9 @@ class Translator(Texts):
             return definitions.applied(
                 self, operator, call, scope.inside({**given, made.name: operator})
             )
-        return self.entry(
-            self.of(e.function, scope), self.key([self.code(x, scope) for x in e.args])
-        )
+        function = self.of(e.function, scope)
+        argument = self.key([self.code(x, scope) for x in e.args])
+        return self.application(function, argument, name_of(e.function))
 
     def function(self, e: s.FunctionLiteral, scope: Scope) -> Table:
         first, state = e.bounds[0], self.state
@@ -129,6 +137,8 @@ class Translator(Texts):
         ]
         if overs[1:] and (first.tuple or len(overs) != len(names)):
             raise beyond("a function of several patterns")
+        if first.tuple and len(names) == 1:
+            raise beyond("a tuple pattern with one name")
 
         def entry(key: Code) -> Thing:
             with self.seen(state):

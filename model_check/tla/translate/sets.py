@@ -53,6 +53,8 @@ class Loops:
         for b in bounds:
             if b.domain is None:
                 raise beyond("a name that may be anything")
+            if b.tuple and len(b.names) == 1:
+                raise beyond("a tuple pattern with one name")
             for name in ["item"] if b.tuple else b.names:
                 last = self.each(name, b.domain, scope)
                 if b.tuple:

@@ -286,6 +286,21 @@ class Texts(Values, ABC):
 
         return Table(domains, entry, ("field", text))
 
+    def application(self, f: Thing, key: Code, name: str) -> Thing:
+        """``f[key]`` as the module writes it. Where that becomes the text of the entry, nothing
+        checks the domain, so the import declares it unless the type of the key settles it."""
+        if isinstance(f, Code):
+            unchecked = f.how[:1] == ("table",) or (
+                f.how[:1] == ("put",) and f.how[2].text == key.text
+            )
+        else:
+            over, *more = f.domains
+            covered = not more and over.how[:1] == ("all",) and key.type <= self.element(over)
+            unchecked = f.how[:1] != ("field",) and not covered
+        if unchecked:
+            self.narrowing.partial.add(name)
+        return self.entry(f, key)
+
     def keyed(self, key: Code, domains: Sequence[Code]) -> Iterator[str]:
         for part, over in zip(self.parts(key, len(domains)), domains, strict=True):
             of = self.element(over)

@@ -114,6 +114,9 @@ def test_membership_checks_the_domain(name, step, invariant, tmp_path):
 @pytest.mark.parametrize(("name", "step", "operator"), [
     ("slice", "Len(SubSeq(<<1, 2>>, 1, N))", "SubSeq"),
     ("case", "CASE N = 1 -> 1 [] N = 2 -> 2", "CASE"),
+    ("function", r"LET F == [i \in 1..(4 - N) |-> N] IN F[2]", "F"),
+    ("inline", r"[i \in 1..(4 - N) |-> N][2]", "the function at It.tla:6"),
+    ("head", r"Head([i \in 1..(3 - N) |-> N])", "Head"),
     ("modulus", "7 % (5 - 2 * N)", "%"),
 ])  # fmt: skip
 def test_an_operator_that_gains_a_value_is_named(name, step, operator, tmp_path):

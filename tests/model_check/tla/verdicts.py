@@ -236,6 +236,13 @@ FIXED = "I == INSTANCE Two WITH u <- 0, v <- n\n"
 PROPERTY = SPEC + "PROPERTY P"
 EVALUATION += [
     broken(FIXED + "Inv == ~I!Seven", INV, Two=TWO),
+    broken("VARIABLE m\nStart == Init /\\ m = 0\nInv == n # 1\n"
+           "Step == Next /\\ (\\A <<a>> \\in {<<1>>} : a \\in {n'}) /\\ m' = m", STEPS),
+    broken("EXTENDS Naturals, Sequences, TLC\nCONSTANT S, c\nVARIABLE q\nInit == q = <<>>\n"
+           "Next == \\E s \\in S : Len(q) < 3 /\\ q' = Append(q, s)\nSym == Permutations(S)\n"
+           "C == q = <<>> \\/ q[1] # c\nInv == Len(q) < 3",
+           "INIT Init NEXT Next INVARIANT Inv CONSTRAINT C SYMMETRY Sym "
+           "CONSTANT S = {a, b, d} c = a"),
     broken(FIXED + "P == I!Fair", PROPERTY, Two=TWO),
     broken("I == INSTANCE More WITH u <- 0, v <- n\nInv == ~I!Also", INV, Two=TWO,
            More="EXTENDS Two\nAlso == ENABLED (u' = 7)"),
@@ -254,6 +261,24 @@ CONFIGURATIONS = [
     rejected("Inv == n < 3", "not closed", SPEC + "(* (* *) INVARIANT Inv"),
     rejected("Inv == n < 3", "write INVARIANT", SPEC + "TYPE Inv"),
     rejected("", "given twice", SPEC + "CHECK_DEADLOCK TRUE CHECK_DEADLOCK FALSE"),
+    Case("refused", "", "CHECK_DEADLOCK FALSE", "nothing says which behaviours"),
+    Case("refused", "CONSTANT K", "CONSTANT K = 2", "nothing says which behaviours"),
+    rejected("Inv == n < 3", "no value for Z", SPEC + "CONSTANT Z = 1\nInvariant Inv"),
+    Case("refused", "P == n = 9", SPEC + "CONSTANT Z = 1\n_POSSIBLE P", "not supported"),
+    Case("refused", "CONSTANT K", SPEC + "CONSTANT K = Nat", "model value named Nat"),
+    Case("refused", "CONSTANT K", SPEC + "CONSTANT K = BOOLEAN", "model value named BOOLEAN"),
+    accepted("CONSTANT K\nInv == n \\in K", INV + "CONSTANT K <- Nat"),
+    broken("CONSTANT K\nInv == n < 3 \\/ BOOLEAN \\in K", INV + "CONSTANT K = {BOOLEAN, Int}"),
+    broken("CONSTANT K\nInv == Len(K) # n + 4", INV + r'CONSTANT K = "a\\b"'),
+    accepted(
+        "CONSTANT K\nInv == \\A k \\in K : Len(k) = 4", INV + r'CONSTANT K = {"a\"b", "a\nb"}'
+    ),
+    Case(
+        "refused",
+        "Low(i) == [][n < i]_n\nS == Spec /\\ \\A i \\in {2} : WF_n(Next) /\\ Low(i)",
+        "SPECIFICATION S",
+        "under a quantifier",
+    ),
 ]
 
 CASES = [*CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
