@@ -11,9 +11,10 @@ from collections.abc import Iterator
 from .config import Given
 from .evaluate.values import Function, ModelValue, Value, show
 from .export.layout import block, hanging
-from .model import Model
+from .model import STANDARD_SETS, Model
 from .parse import parse_expression
 from .report import Trace
+from .syntax import NOWHERE
 
 __all__ = ["replaying"]
 
@@ -58,7 +59,10 @@ def given(name: str, model: Model) -> bool:
 def constant(c: Given) -> str:
     """As it stands in the configuration."""
     module = f"[{c.module}]" if c.module else ""
-    return f"CONSTANT {c.name} {'<-' if c.replaces else '='} {module}{c.text}"
+    # After `=`, a .cfg would read these values of --const differently.
+    differs = c.text in STANDARD_SETS or (c.text.startswith('"') and "\\" in c.text)
+    replaces = c.replaces or (c.at is NOWHERE and differs)
+    return f"CONSTANT {c.name} {'<-' if replaces else '='} {module}{c.text}"
 
 
 def model_values(value: Value) -> Iterator[ModelValue]:

@@ -92,3 +92,11 @@ def test_a_file_with_another_name_than_its_module_is_a_warning(tmp_path):
 def test_the_headline_names_an_action_constraint(tmp_path):
     case = Case("holds", "Inv == n < 3\nLow == n' < 2", INV + "ACTION_CONSTRAINT Low")
     assert "holds for within Low" in run("check", str(written(case, tmp_path))).output
+
+
+@pytest.mark.parametrize(("value", "test"), [("Nat", "0 \\in K"), (r'"a\\b"', "Len(K) = 3")])
+def test_a_replay_keeps_a_value_from_the_command_line(value, test, tmp_path):
+    text = f"CONSTANT K\nASSUME {test}\nInv == n < 2"
+    path, replay = written(Case("violated", text, INV), tmp_path), tmp_path / "Again.tla"
+    found = run("check", str(path), "--const", f"K = {value}", "--replay-module", str(replay))
+    assert found.exit_code == code(replay) == 12
