@@ -30,6 +30,9 @@ COMMANDS = (
     "check raft.snapshots/in-parts-3-servers-1-term-log-1",
     "check raft.replication/2-servers-2-terms-log-1 --size Server=3 --max-states 20000000",
     "check paxos.duel/one-proposer-in-the-end",
+    "check benchmarks/peers/TwoPhase.tla",
+    "check benchmarks/peers/Paxos.tla",
+    "check benchmarks/peers/Raft.tla",
     "simulate raft.replication/2-servers-2-terms-log-1 --size Server=3 --walks 20000 --seed 1",
     "bound paxos.single_decree/3-acceptors-2-ballots --depth 8",
     "prove paxos.single_decree --no-cache --jobs 1",
@@ -47,6 +50,7 @@ TIMED = {
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "examination.Examination.coverage": -1,
     },
+    "tla": {"tla.native.validated.ValidatedSearch.conclude": 1},
     "simulate": SEARCH,
     "bound": SEARCH | {"bound.simulate_circuit": 1},
     "prove": {"prove._validated": 1},
@@ -90,7 +94,7 @@ def _run_timed(arguments: list[str]) -> None:
         return patch.object(target, name, measured)
 
     with ExitStack() as stack:
-        for path, sign in TIMED[arguments[0]].items():
+        for path, sign in TIMED["tla" if arguments[1].endswith(".tla") else arguments[0]].items():
             stack.enter_context(timed(path, sign))
         stack.callback(lambda: print(MARK, spent_s))
         main(arguments)
