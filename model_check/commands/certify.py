@@ -55,7 +55,7 @@ class Certifier:
         from ..induction.certificates.produce import produce  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
-            self.refuse(name, f"the verdict is not `proved` (exit code {int(p.code)})")
+            self.refuse(name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})")
             return
         try:
             made = produce(name, p.conditions, p.results, p.scope, settings, report)

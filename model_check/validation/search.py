@@ -17,7 +17,7 @@ from .symmetry import compare_permuted
 __all__ = ["validate_search"]
 
 BASE_CALLS = 1_500
-"""Calls of plain Python that every run may spend: some 30 ms. Small models are compared whole."""
+"""Calls of plain Python that every run may spend: some 30 ms. A tiny model is compared whole."""
 
 STEPS_PER_CALL = 200
 NATIVE_STEPS_PER_CALL = 50_000

@@ -499,7 +499,9 @@ TRUSTED = """Still trusted:
 
 
 def explained(error: Exception) -> str:
-    return str(error) if isinstance(error, Rejected) else f"damaged or missing data ({error!r})"
+    if isinstance(error, OSError):
+        return f"{error.filename} cannot be read: {error.strerror}"
+    return str(error) if isinstance(error, Rejected) else f"a file is malformed ({error!r})"
 
 
 def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
@@ -508,7 +510,7 @@ def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def load(file: Path, sha256: str) -> Any:
-    content = file.read_bytes()
+    content = file.read_bytes().replace(b"\r\n", b"\n")  # as Git on Windows may convert them
     require(hashlib.sha256(content).hexdigest() == sha256, f"{file.name} has been altered")
     return json.loads(content, object_pairs_hook=unique_keys)
 

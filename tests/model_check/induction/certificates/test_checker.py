@@ -340,3 +340,12 @@ def test_whatever_is_accepted_of_a_mutated_system_is_unsatisfiable(originals: Pa
                 assert answer == "unsat", f"seed {seed}, {obligation}"
                 outcomes["confirmed"] += 1
     assert min(outcomes["rejected"], outcomes["confirmed"]) >= 20, outcomes
+
+
+def test_converted_line_ends_are_no_damage_and_a_missing_file_is_named(mutex: Path, capsys) -> None:
+    for file in mutex.iterdir():
+        file.write_bytes(file.read_bytes().replace(b"\n", b"\r\n"))
+    assert checker.main([str(mutex)]) == 0
+    (mutex / "manifest.json").unlink()
+    assert checker.main([str(mutex)]) == 1
+    assert "manifest.json cannot be read" in capsys.readouterr().out
