@@ -90,7 +90,8 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
     """One instance: ``gained`` is a run of the variant alone, ``lost`` one of the base.
 
     ``reworded`` are claims that say something else in the variant, also by way of a helper;
-    ``narrowing`` are its new or changed constraints and assumptions.
+    ``narrowing`` are its new or changed constraints and assumptions; ``remarked`` are properties
+    of the base whose names it gives to properties of another kind.
     """
 
     name: str
@@ -100,12 +101,13 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
     lost: Difference
     reworded: tuple[str, ...] = ()
     narrowing: tuple[str, ...] = ()
+    remarked: tuple[str, ...] = ()
 
     @property
     def dropped(self) -> list[str]:
         """The properties that the base keeps and the variant does not state."""
         kept = (name for name, fate in self.base.claims.items() if not fate.broken)
-        return [name for name in kept if name not in self.mine.claims]
+        return [name for name in kept if name not in self.mine.claims or name in self.remarked]
 
     @property
     def code(self) -> ExitCode:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 import click
 
@@ -16,13 +16,21 @@ from ...spec.lang.errors import (
 )
 from ..answers.verdict import ExitCode
 from ..explore.search import Limits, Walks
+from ..explore.system import NoEffect
 from .options import Options
 
-__all__ = ["complain", "describe", "limits", "say", "say_json", "walks_of"]
+__all__ = ["complain", "describe", "limits", "say", "say_json", "walks_of", "warn"]
 
 
 def say(lines: Sequence[str] | str) -> None:
     click.echo(lines if isinstance(lines, str) else "\n".join(lines))
+
+
+def warn(warnings: Iterable[NoEffect]) -> None:
+    """Print warnings on the error stream."""
+    for warning in warnings:
+        place = "" if warning.place is None else f"{warning.place}: "
+        click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
 
 
 def say_json(answer: object) -> None:

@@ -84,7 +84,14 @@ def tried(task: Callable[[], Compared | Standing]) -> Compared | Standing | Fail
 def variant(target: str, options: Options) -> list[Found]:
     """The instances of the protocol that a target names; the first alone if options change it."""
     found = models_of(target)
-    found = [f for f in found if f.model.protocol is found[0].model.protocol]
+    mine = found[0].model.protocol
+    if others := {f.model.protocol.__name__: f for f in found if f.model.protocol is not mine}:
+        click.echo(
+            f"warning: only {mine.__name__} is compared, not {', '.join(others)}; name one, as in "
+            f"`ballotproof compare {next(iter(others.values())).source}`",
+            err=True,
+        )
+    found = [f for f in found if f.model.protocol is mine]
     found = [f for f in found if options.every_model or not f.model.slow] or found
     first = instance(found[0], options)
     return found if first.model == found[0].model else [first]
@@ -131,7 +138,13 @@ def compared(base: type[Protocol], model: Model, options: Options, paint: Paint)
         lost=difference(found.lost, ours, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
+        remarked=tuple(x for x in there.claims if kind_of(base, x) != kind_of(model.protocol, x)),
     )
+
+
+def kind_of(protocol: type[Protocol], name: str) -> str | None:
+    """How a method is marked."""
+    return getattr(getattr(protocol, name, None), "__kind__", None)
 
 
 def side(model: Model, options: Options, most: int | None = None) -> Side:

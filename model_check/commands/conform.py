@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -10,15 +10,19 @@ import click
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, laws_of
 from ...spec.lang.protocol import methods_of
+from ...spec.lang.source import span_of
 from ..answers.bounds import bounds_of
 from ..answers.verdict import ExitCode
 from ..answers.words import count
+from ..explore.system import NoEffect
 from ..frontend.discover import SPEC, find
+from ..frontend.left_out import left_out, overridden
 from ..frontend.overrides import Overrides, apply
 from ..observed.logs.explain import Unexplained, check_unseen, explain
 from ..observed.logs.read import Head, read_logs
+from .common import warn
 
 __all__ = ["model_of", "run_conform"]
 
@@ -42,6 +46,8 @@ def run_conform(
     if invariants is None:
         module = model.protocol.__module__
         invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
+    if invariants:
+        warn([*overridden(model), *left_out(model.protocol), *_false_assumptions(model)])
     found = explain(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, held against {model.protocol.__name__}")
@@ -73,7 +79,18 @@ def run_conform(
     if names := [name for kind in kinds for name in methods_of(model.protocol, kind)]:
         checked = f"kept along the way: {', '.join(names)}"
         click.echo(f"  {checked if invariants else 'invariants not checked; --invariants does it'}")
+    if invariants and (names := list(methods_of(model.protocol, "refines"))):
+        click.echo(f"  refinements not checked: {', '.join(names)}")
     return int(ExitCode.HOLDS)
+
+
+def _false_assumptions(model: Model) -> Iterator[NoEffect]:
+    declared = methods_of(model.protocol, "assumption")
+    for name, holds in laws_of(model.protocol, model.universe()).items():
+        if model.assume and not holds:
+            said = f"the assumption {name} is false in the instance of this log"
+            at = span_of(declared[name]) if name in declared else model.at("quorums")
+            yield NoEffect(said, at, "what was checked under it does not carry over to this run")
 
 
 def _said(arguments: dict[str, object]) -> str:

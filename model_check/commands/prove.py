@@ -20,6 +20,7 @@ from ..answers.words import count
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof, slug_of
+from ..frontend.left_out import left_out, replaced_list
 from ..induction.answer import FailedAnswer, failed, trace
 from ..induction.file_names import file_names
 from ..induction.minimise import Minimal
@@ -28,7 +29,7 @@ from ..induction.support import FORMS, Support, written
 from ..prove import Proved, prove
 from .attempts import Attempt, attempted, named_proofs
 from .certify import CertificateAnswer, Certifier
-from .common import say, say_json
+from .common import say, say_json, warn
 from .options import ProveOptions
 
 __all__ = ["headline", "proving", "run_prove", "told"]
@@ -109,6 +110,9 @@ def proving(
             one.proof, settings_for(settings, one, found),
             selection=options.cells, cache=options.cache, least=options.minimise, report=report,
         )  # fmt: skip
+        warn(left_out(one.proof.protocol))
+        if one.proof.span is not None:
+            warn(replaced_list(one.proof.span.file, "PROOFS"))
         if certifier is not None:
             certifier.certify(one.identity, made, settings, report)
         return made

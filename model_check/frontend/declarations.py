@@ -33,7 +33,7 @@ from .annotations import failing_in
 from .method import Declared
 from .twice import check_names
 
-__all__ = ["check_methods", "read_constants", "read_fields"]
+__all__ = ["check_methods", "is_mark", "read_constants", "read_fields"]
 
 DECORATORS = (
     action, claims.invariant, claims.step_invariant, claims.reachable, claims.eventually,
@@ -131,7 +131,7 @@ def check_methods(d: Declared) -> None:
                     d.unclear.add(node.name)
         for node in _in_blocks(tree):
             with d.mistakes.noted():
-                if any(_is_ours(x, sys.modules[cls.__module__]) for x in node.decorator_list):
+                if any(is_mark(x, sys.modules[cls.__module__]) for x in node.decorator_list):
                     _check_decorators(file, node, sys.modules[cls.__module__])
     if not d.mistakes:
         _check_members(d)
@@ -206,12 +206,13 @@ def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> N
     """At most one, and one of ours; `@override` besides, which only type checkers read."""
     others = [x for x in node.decorator_list if ast.unparse(x).split(".")[-1] != "override"]
     for i, decorator in enumerate(others):
-        if i > 0 or not _is_ours(decorator, module):
+        if i > 0 or not is_mark(decorator, module):
             error = Diagnostic.DECORATOR.error(span_in(file, decorator), name=node.name)
             raise error.advised(for_decorator(decorator, node.name))
 
 
-def _is_ours(decorator: ast.expr, module: ModuleType) -> bool:
+def is_mark(decorator: ast.expr, module: ModuleType) -> bool:
+    """Whether a decorator is one of the language."""
     named = decorator.func if isinstance(decorator, ast.Call) else decorator
     match named:
         case ast.Name(id=name):

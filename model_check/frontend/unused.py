@@ -7,10 +7,7 @@ from __future__ import annotations
 
 import ast
 import inspect
-import os
-import re
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 from difflib import SequenceMatcher
 from pathlib import Path
 from typing import Any
@@ -29,19 +26,20 @@ from ...spec.lang.source import (
     written_methods,
 )
 from ..explore.system import NoEffect
+from .left_out import idle_network, left_out, named_beside, unlisted_models
 
 __all__ = ["unused"]
 
 Function = Callable[..., Any]
 Part = tuple[str, list[ast.Attribute]]
 
-MOST_FILES = 200
-"""So many files of a folder are searched for calls, in case it is one for everything."""
-
 
 def unused(model: Model) -> Iterator[NoEffect]:
     """What the text of a protocol, and a model of it, say without any effect."""
     yield from _of_text(model.protocol)
+    yield from idle_network(model)
+    if model.span is not None:
+        yield from unlisted_models(model.span.file)
     sorts = sorts_of(model.protocol)
     for argument, given in (("sizes", model.sizes), ("quorums", model.quorums)):
         for sort in given:
@@ -63,6 +61,7 @@ def _of_text(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
             *_uncalled(protocol, parts),
             *_unread(protocol, parts),
             *_not_fields(protocol),
+            *left_out(protocol),
         )
     return _found[protocol]
 
@@ -162,16 +161,8 @@ def _unmarked(method: Function) -> str:
 
 
 def _named_beside(name: str, file: Path) -> bool:
-    """Whether another file of the folder names an attribute so: a variant may, or a test. One that
-    does not name this file means something else, as a copy does."""
-    module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
-    call = re.compile(rb"\.%s\b" % name.encode())
-    others = [other for other in file.parent.glob("*.py") if other != file]
-    for other in others[:MOST_FILES]:
-        with suppress(OSError):  # a folder, an editor's lock, somebody else's
-            if call.search(text := other.read_bytes()) and module.search(text):
-                return True
-    return False
+    """Whether another file of the folder names an attribute so."""
+    return named_beside(rf"\.{name}\b", file)
 
 
 def _parts(tree: ast.Module) -> Iterator[Part]:

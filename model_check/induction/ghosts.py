@@ -42,6 +42,9 @@ def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     old = {a.name: a for a in of.actions}
     new = {a.name: a for a in extended.actions}
     for name, action in old.items():
+        if name not in new:
+            at = proof.at("protocol")
+            raise Diagnostic.GHOST_CHANGES_ACTION.error(at, action=name, protocol=of.name)
         _same_action(action, new[name], ghosts, of)
     _same_action(of.init, extended.init, ghosts, of)
     for name, action in new.items():
@@ -73,6 +76,8 @@ def _same_claims(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     new = {p.name: p for p in extended.properties if p.kind in claims}
     old = {p.name: p for p in of.properties if p.kind in claims}
     for name, p in old.items():
+        if name not in new:
+            raise Diagnostic.PROOF_CLAIM.error(proof.at("protocol"), name=name, protocol=of.name)
         if new[name].kind is not p.kind or _canonical(new[name].body) != _canonical(p.body):
             raise Diagnostic.PROOF_CLAIM.error(new[name].span, name=name, protocol=of.name)
     for name, p in new.items():

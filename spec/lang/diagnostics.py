@@ -846,6 +846,11 @@ class Diagnostic(Enum):
         "`{argument}` of the model `{model}` names {key} twice, and the first has no effect",
         "remove one of the two",
     )
+    NOT_AN_EXPECTATION = (
+        "BP622",
+        "expect={given} is not a verdict",
+        'write `expect=Holds()` or `expect=Violated("name")`, with the parentheses',
+    )
     # ------------------------------------------------------------------------- BP7xx files
     NO_MODELS = (
         "BP701",

@@ -218,6 +218,10 @@ class Model:
                     known=", ".join(declared) or "none",
                 )
                 mistakes.add(error)
+        expect: object = self.expect
+        if not isinstance(expect, Expectation | None):
+            shown = getattr(expect, "__name__", repr(expect))
+            mistakes.add(Diagnostic.NOT_AN_EXPECTATION.error(self.at("expect"), given=shown))
         claims = [name for kind in CLAIMS for name in methods_of(protocol, kind)]
         expected = [self.expect.property] if isinstance(self.expect, Violated) else []
         for argument, names in (("properties", self.properties or ()), ("expect", expected)):

@@ -14,6 +14,7 @@ invariants costs what they cost, in each of these states.
 
 from __future__ import annotations
 
+import inspect
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
@@ -82,7 +83,7 @@ class Search:
     def __post_init__(self) -> None:
         self.execution = Follower(self.model)
         self.names = {
-            name: list(method.__annotations__)[: method.__code__.co_argcount - 1]
+            name: list(inspect.signature(method).parameters)[1:]
             for name, method in self.execution.actions.items()
         }
         self.known = frozenset((*self.execution.actions, "restart"))

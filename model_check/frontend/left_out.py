@@ -1,0 +1,239 @@
+"""Properties, actions and models that a file declares and that no check would look at."""
+
+from __future__ import annotations
+
+import ast
+import os
+import re
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from types import ModuleType
+from typing import Any, get_origin
+
+from ...spec.lang.errors import SpecError
+from ...spec.lang.model import Model, is_class
+from ...spec.lang.network import Network
+from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
+from ...spec.lang.source import class_ast, name_span, span_in, span_of, tree_of, written_methods
+from ..explore.system import NoEffect
+from .declarations import check_methods, is_mark
+from .method import Declared
+
+__all__ = [
+    "idle_network",
+    "left_out",
+    "named_beside",
+    "overridden",
+    "replaced_list",
+    "unlisted_models",
+]
+
+MOST_FILES = 200
+"""So many files of a folder are searched for uses, in case it is one for everything."""
+
+
+def left_out(protocol: type[Protocol]) -> Iterator[NoEffect]:
+    """Marked functions in the files of a protocol that are checked nowhere, or in another role."""
+    classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
+    modules = {class_ast(c)[0]: sys.modules[c.__module__] for c in classes}
+    for file, module in sorted(modules.items()):
+        yield from _stray_marks(file, module)
+    yield from _other_roles(classes)
+
+
+def overridden(model: Model) -> Iterator[NoEffect]:
+    """The errors in the methods of a protocol by which an action or property may be lost, as
+    warnings: for a command that runs any Python and does not translate it."""
+    declared = Declared(model.protocol, model)
+    try:
+        check_methods(declared)
+        declared.mistakes.report()
+    except SpecError as errors:
+        yield from (NoEffect(x.message, x.span, x.advice) for x in errors.each)
+
+
+def named_beside(pattern: str, file: Path) -> bool:
+    """Whether another file of the folder has such text: a variant may, or a test. One that does
+    not name this file means something else, as a copy does."""
+    module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
+    use = re.compile(pattern.encode())
+    others = [other for other in file.parent.glob("*.py") if other != file]
+    for other in others[:MOST_FILES]:
+        with suppress(OSError):  # a folder, an editor's lock, somebody else's
+            if use.search(text := other.read_bytes()) and module.search(text):
+                return True
+    return False
+
+
+# --------------------------------------------------------------------------------------- marks
+def _stray_marks(file: str, module: ModuleType) -> Iterator[NoEffect]:
+    tree = tree_of(file)
+    for node, scope in _functions(tree, tree):
+        marks = [x for x in node.decorator_list if is_mark(x, module)]
+        if not marks or "recursive" in ast.unparse(marks[0]):
+            continue
+        if isinstance(scope, ast.ClassDef):
+            if _may_be_part(scope, node.name, file, module):
+                continue
+            where = f"is in {scope.name}, which is neither a protocol nor a base of one"
+        elif _is_read(node.name, scope):
+            continue
+        elif isinstance(scope, ast.FunctionDef):
+            where = f"is nested in {scope.name}()"
+        elif [a.arg for a in node.args.args[:1]] == ["self"]:
+            continue  # reported as a method outside its class, marked or not
+        elif named_beside(rf"\b{node.name}\b", Path(file)):
+            continue
+        else:
+            where = "stands outside the class"
+        said = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
+        yield NoEffect(said, name_span(file, node), "make it a method of the protocol")
+
+
+def _functions(node: ast.AST, scope: ast.AST) -> Iterator[tuple[ast.FunctionDef, ast.AST]]:
+    """Each function, with the module, class or function in whose scope it is defined."""
+    for child in ast.iter_child_nodes(node):
+        if isinstance(child, ast.FunctionDef):
+            yield child, scope
+        if not isinstance(child, ast.expr):
+            opens = isinstance(child, ast.FunctionDef | ast.ClassDef)
+            yield from _functions(child, child if opens else scope)
+
+
+def _is_read(name: str, scope: ast.AST) -> bool:
+    names = (x for x in ast.walk(scope) if isinstance(x, ast.Name))
+    return any(x.id == name and isinstance(x.ctx, ast.Load) for x in names)
+
+
+def _may_be_part(node: ast.ClassDef, method: str, file: str, module: ModuleType) -> bool:
+    """Whether a class may be a protocol, be a mixin of one, or lend it this method."""
+    tree = tree_of(file)
+    if node in tree.body:
+        made = vars(module).get(node.name)
+        if isinstance(made, type) and _leads_to_protocol(made):
+            return True
+    elif node.bases:  # a local class, which may not exist yet
+        return True
+    for x in ast.walk(tree):
+        match x:
+            case ast.ClassDef(bases=bases) if any(_is_read(node.name, b) for b in bases):
+                return True
+            case ast.Return(ast.Name(name)) if name == node.name:
+                return True
+            case ast.Attribute(ast.Name(name), attr) if (name, attr) == (node.name, method):
+                return True
+            case _:
+                pass
+    return named_beside(rf"class \w+\([^)]*\b{node.name}\b|\b{node.name}\.{method}\b", Path(file))
+
+
+def _leads_to_protocol(cls: type[Any]) -> bool:
+    return is_class(cls, Protocol) or any(map(_leads_to_protocol, type.__subclasses__(cls)))
+
+
+def _other_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
+    """Overrides with another mark, which remove the action or property of the base."""
+    members: dict[str, list[tuple[type[Any], Any]]] = {}
+    for cls in classes:
+        for name, value in vars(cls).items():
+            members.setdefault(name, []).append((cls, value))
+    for name, ((cls, method), *hidden) in members.items():
+        new = getattr(written_methods(cls).get(name), "__kind__", None) if hidden else None
+        for base, value in hidden if new else ():
+            if value is None:  # removed on purpose
+                break
+            old = getattr(value, "__kind__", None)
+            if old not in (None, new, "constraint", "terminal"):
+                said = (
+                    f"{name} is marked @{new} in {cls.__name__}, "
+                    f"which removes the @{old} of that name in {base.__name__}"
+                )
+                advice = f"rename it; to remove the inherited one, write `{name} = None`"
+                yield NoEffect(said, span_of(method), advice)
+                break
+
+
+# -------------------------------------------------------------------------------------- models
+def idle_network(model: Model) -> Iterator[NoEffect]:
+    """A network that nothing in the protocol depends on."""
+    protocol, name = model.protocol, model.protocol.__name__
+    kinds = [get_origin(persistence(x)[0]) for x in fields_of(protocol).values()]
+    if model.network is not None and Network not in kinds and not methods_of(protocol, "refines"):
+        said = f"network has no effect: no field of {name} is a Network"
+        yield NoEffect(said, model.at("network"), "keep the messages in a `Network[...]`")
+
+
+def unlisted_models(file: str) -> Iterator[NoEffect]:
+    """Models that a file with MODELS makes at its top level and that do not end up in the list."""
+    tree = tree_of(file)
+    if not any(_assigns_models(x) for x in ast.walk(tree) if isinstance(x, ast.stmt)):
+        return
+    yield from replaced_list(file, "MODELS")
+    for statement in tree.body:
+        match statement:
+            case ast.Expr(value) if _makes_model(value):
+                said = "this model is not added to MODELS, so it is not checked"
+                yield NoEffect(said, span_in(file, value), "write `MODELS += [Model(...)]`")
+            case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
+                ast.Name(name), _, ast.expr() as value
+            ) if name != "MODELS" and _makes_model(value):
+                if not _is_read(name, tree) and not named_beside(rf"\b{name}\b", Path(file)):
+                    said = f"{name} is not in MODELS, so it is not checked"
+                    yield NoEffect(said, span_in(file, value), "add it to MODELS, or remove it")
+            case ast.For(body=body) if not _is_read("MODELS", statement):
+                if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
+                    for x in filter(_assigns_models, body):
+                        said = "MODELS is replaced in each iteration, so only the last is checked"
+                        yield NoEffect(said, span_in(file, x), "write `MODELS += [...]`")
+            case _:
+                pass
+
+
+def replaced_list(file: str, name: str) -> Iterator[NoEffect]:
+    """Assignments that replace the entries of MODELS or PROOFS before anything has read them."""
+    filled = 0
+    for statement in tree_of(file).body:
+        names = [x for x in ast.walk(statement) if isinstance(x, ast.Name) and x.id == name]
+        reads = sum(isinstance(x.ctx, ast.Load) for x in names)
+        match statement:
+            case ast.Assign([ast.Name(given) as target], value) | ast.AnnAssign(
+                ast.Name(given) as target, _, ast.expr() as value
+            ) if given == name:
+                if filled and not reads:
+                    said = f"{name} is replaced, so the entries of line {filled} are not checked"
+                    yield NoEffect(said, span_in(file, target), f"write `{name} += [...]`")
+                empty = isinstance(value, ast.List | ast.Tuple) and not value.elts
+                filled = 0 if empty else statement.lineno
+            case ast.AugAssign(ast.Name(given)) | ast.Expr(
+                ast.Call(ast.Attribute(ast.Name(given), "append" | "extend"))
+            ) if given == name:
+                filled = statement.lineno
+            case _ if reads:
+                filled = 0
+            case _:
+                pass
+
+
+def _assigns_models(statement: ast.stmt) -> bool:
+    match statement:
+        case ast.Assign([ast.Name("MODELS")]) | ast.AnnAssign(ast.Name("MODELS")):
+            return True
+        case _:
+            return False
+
+
+def _makes_model(value: ast.expr) -> bool:
+    """Whether an expression is a new model, or a list that has one."""
+    match value:
+        case ast.Call(ast.Name("Model") | ast.Attribute(attr="Model"), keywords=keywords):
+            return any(x.arg == "protocol" for x in keywords)
+        case ast.List(parts) | ast.Tuple(parts):
+            return any(map(_makes_model, parts))
+        case ast.ListComp(element):
+            return _makes_model(element)
+        case ast.BinOp(left, ast.Add(), right):
+            return _makes_model(left) or _makes_model(right)
+        case _:
+            return False

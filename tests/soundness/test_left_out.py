@@ -1,0 +1,160 @@
+"""What a file declares and no command would look at is reported, and shared code is not."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import count
+from pathlib import Path
+from textwrap import indent
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.commands.group import main
+
+HEAD = """
+from __future__ import annotations
+from ballotproof import Proof
+from ballotproof.spec.lang import *
+class Node(Sort):
+    pass
+class Spec(Protocol):
+    on: Set[Node]
+    def init(self) -> None:
+        self.on = Set()
+    @action
+    def go(self: Spec, n: Node) -> None:
+        self.on.add(n)
+    @invariant
+    def known(self) -> bool:
+        return all(n in Node for n in self.on)
+"""
+TRUE = "def few(self) -> bool:\n    return len(self.on) < 3\n"
+FEW = "    @invariant\n    def few(self) -> bool:\n        return len(self.on) < 2\n"
+VARIANT = "class Variant(Spec):\n"
+ACTION = "    @action\n    def few(self) -> None:\n        self.on = Set()\n"
+NUMBERS = count()
+
+Run = Callable[..., tuple[int, str]]
+
+
+def model(protocol: str = "Spec", more: str = "", nodes: object = 2) -> str:
+    return f"Model(name='of {nodes}', protocol={protocol}, sizes={{Node: {nodes}}}, {more})"
+
+
+def listed(protocol: str = "Spec", more: str = "", nodes: int = 2) -> str:
+    return f"MODELS = [{model(protocol, more, nodes)}]\n"
+
+
+def proof(protocol: str) -> str:
+    return f"[Proof(name='p', protocol={protocol}, of=Spec, instances=[{model(protocol)}])]\n"
+
+
+@pytest.fixture
+def run(tmp_path: Path) -> Run:
+    """A command on the protocol with more text, as exit code and output."""
+
+    def command(text: str, *words: str) -> tuple[int, str]:
+        file = tmp_path / f"left_out_{next(NUMBERS)}.py"
+        file.write_text(HEAD + text)
+        result = CliRunner().invoke(main, [*words, str(file)])
+        return result.exit_code, result.output
+
+    return command
+
+
+WARNED = {
+    "in a function": ("def helper():\n" + FEW + listed(), "nested in helper()"),
+    "in a plain class": ("class Safety:\n" + FEW + listed(), "in Safety, which is neither"),
+    "in an inner class": (indent("class Safety:\n" + FEW, "    ") + listed(), "in Safety"),
+    "in a record": ("@record\nclass Vote:\n    n: Node\n" + FEW + listed(), "in Vote"),
+    "at the top level": ("@invariant\ndef few(s): return False\n" + listed(), "outside the class"),
+    "as an action": (FEW + VARIANT + ACTION + listed("Variant"), "removes the @invariant"),
+    "as a constraint": (
+        FEW + VARIANT + FEW.replace("invariant", "constraint") + listed("Variant"),
+        "removes the @invariant",
+    ),
+    "bare model": (listed() + model(nodes=3), "not added to MODELS"),
+    "sum without effect": (listed() + f"MODELS + [{model(nodes=3)}]", "not added to MODELS"),
+    "named model": (listed() + f"large = {model(nodes=3)}", "large is not in MODELS"),
+    "list in a loop": (f"for k in (3, 2):\n    MODELS = [{model(nodes='k')}]", "each iteration"),
+    "replaced list": (f"MODELS: list = [{model(nodes=3)}]\n" + listed(), "MODELS is replaced"),
+    "network": (listed(more="network=BagNetwork(loses=True)"), "network has no effect"),
+}
+
+
+@pytest.mark.parametrize("name", WARNED)
+def test_strict_fails_on_what_is_left_out(name: str, run: Run) -> None:
+    text, warning = WARNED[name]
+    code, output = run(text, "check", "--strict")
+    assert (code, warning in output) == (15, True), output
+
+
+MARKED = indent("@invariant\n" + TRUE, "    ")
+QUIET = {
+    "mixin": "class Safety:\n" + MARKED + "class Variant(Spec, Safety): pass\n" + listed("Variant"),
+    "factory": "def made():\n" + MARKED + "    return few\n" + listed(),
+    "class factory": "def made(base):\n" + indent("class C(base):\n" + MARKED, "    ") + listed(),
+    "same mark": FEW + VARIANT + MARKED + listed("Variant"),
+    "named model": f"small = {model()}\nMODELS = [small]",
+    "list that is kept": f"MODELS: list = [{model()}]\nMODELS = [*MODELS, {model(nodes=1)}]",
+    "fairness, as import writes it": listed(more="fairness=[weakly_fair(Spec.go)]"),
+    "empty list": "MODELS: list = []\n" + listed(),
+}
+
+
+@pytest.mark.parametrize("name", QUIET)
+def test_what_is_used_gets_no_warning(name: str, run: Run) -> None:
+    code, output = run(QUIET[name], "check", "--strict")
+    assert code == 0, output
+
+
+def test_prove_warns_of_a_list_that_is_replaced(run: Run) -> None:
+    _, output = run(f"PROOFS: list = {proof('Spec')}PROOFS = {proof('Spec')}", "prove")
+    assert "PROOFS is replaced" in output
+
+
+@pytest.mark.parametrize(("name", "error"), [("known", "BP807"), ("go", "BP805")])
+def test_a_proof_cannot_remove_a_method(name: str, error: str, run: Run) -> None:
+    text = f"{ACTION}{VARIANT}    {name} = None\nPROOFS = {proof('Variant')}"
+    code, output = run(text, "prove")
+    assert (code, error in output) == (65, True), output
+
+
+def test_prove_warns_of_a_mark_outside_the_protocol(run: Run) -> None:
+    _, output = run(f"class Safety:\n{FEW}PROOFS = {proof('Spec')}", "prove")
+    assert "few() is in Safety" in output
+
+
+def test_compare_takes_another_mark_for_a_dropped_property(run: Run) -> None:
+    text = MARKED + VARIANT + FEW.replace("invariant", "reachable") + listed("Variant")
+    code, output = run(text, "compare")
+    assert (code, "Variant drops few" in output) == (14, True), output
+
+
+def test_compare_names_the_variants_that_it_leaves_out(run: Run) -> None:
+    classes = VARIANT + "    pass\nclass Other(Spec):\n" + FEW
+    _, output = run(classes + f"MODELS = [{model('Variant')}, {model('Other')}]", "compare")
+    assert "only Variant is compared, not Other" in output
+
+
+CONFORM = {
+    "unmarked override": (FEW + VARIANT + indent(TRUE, "    ") + listed("Variant"), "few"),
+    "two marks": ("    @reachable\n" + FEW + listed(), "decorator on few()"),
+    "defined twice": (FEW + MARKED + listed(), "few is defined twice"),
+    "assumption": (
+        "    @assumption\n    def large(self) -> bool:\n        return len(Node) > 2\n" + listed(),
+        "the assumption large is false",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CONFORM)
+def test_conform_warns_of_what_it_does_not_check(name: str, run: Run, tmp_path: Path) -> None:
+    text, warning = CONFORM[name]
+    log = tmp_path / "run.jsonl"
+    steps = "".join(f'{{"step": "go", "with": {{"n": "{n}"}}}}\n' for n in ("n1", "n2"))
+    log.write_text('{"sizes": {"Node": 2}}\n' + steps)
+    code, output = run(text, "conform", str(log), "--spec")
+    assert code == 0, output
+    assert any(line.startswith("warning") and warning in line for line in output.splitlines())
