@@ -32,6 +32,13 @@ from .arguments import (
 from .options import Options
 from .shell import EXIT_CODES, main
 
+CONFIG = click.option(
+    "--config",
+    type=click.Path(dir_okay=False),
+    metavar="FILE",
+    help="Of a TLA+ module: its configuration. [default: the .cfg of the same name]",
+)
+
 
 @main.command(
     epilog=EXIT_CODES, short_help="Explore every state; the verdict, or a counterexample."
@@ -108,12 +115,7 @@ from .shell import EXIT_CODES, main
 @click.option(
     "--coverage", is_flag=True, help="Show how often each line of the protocol was reached."
 )
-@click.option(
-    "--config",
-    type=click.Path(dir_okay=False),
-    metavar="FILE",
-    help="Of a TLA+ module: its configuration. [default: the .cfg of the same name]",
-)
+@CONFIG
 @file_to_write(
     "--replay-module",
     "Of a TLA+ module: write the counterexample as one that TLC replays, with its .cfg.",
@@ -289,6 +291,7 @@ def survey(**given: Any) -> int:
 @INSTANCE
 @CLAIMS
 @LIMITS
+@CONFIG
 @file_to_write("--itf", "Write the counterexample, or the sample, as an ITF trace (of one model).")
 @OUTPUT
 @DEBUG
@@ -311,6 +314,8 @@ def simulate(**given: Any) -> int:
         from .tla import run_tla  # noqa: PLC0415  # brings the parser
 
         return run_tla(Options(**given), typed(), "simulate")
+    if given["config"] is not None:
+        raise click.UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     from .run import run_simulate  # noqa: PLC0415  # keeps --help quick
 
     return run_simulate(Options(**given))

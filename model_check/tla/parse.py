@@ -114,10 +114,16 @@ def plain(text: str) -> str:
     """The text without what editors add: a byte-order mark, carriage returns, tabs.
 
     A tab stands for the blanks up to the next multiple of eight, as SANY has it: junction lists are
-    read by their columns.
+    read by their columns. In a string it stays a tab.
     """
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
-    return text.expandtabs(8) if "\t" in text else text
+    if "\t" not in text:
+        return text
+    escaped = COMMENT_OR_STRING.sub(lambda m: m[1] or m[0].replace("\t", "\\t"), text)
+    return escaped.expandtabs(8)
+
+
+COMMENT_OR_STRING = re.compile(r'(\\\*.*|\(\*(?s:.*?)\*\))|"(?:[^"\\\n]|\\.)*"')
 
 
 UNIT = re.compile(

@@ -27,6 +27,10 @@ class Wandering(Search):
     def depth(self) -> int:
         return self.length
 
+    def seen(self, state: Any) -> object:
+        """A walk ignores the VIEW, as in TLC: every state on it is checked."""
+        return state
+
     def expand(self) -> None:
         found, walks = self.found, self.walks
         initial = found.states[: found.initial]

@@ -17,8 +17,8 @@ from typing import Any
 
 from ..errors import EvaluationError
 from .registers import get_register, set_register
-from .sets import BOOLEAN, Described, Integers, LazySet, Sequences, Strings, Subsets
-from .strict import a_set, cup, each, equal, truth
+from .sets import BOOLEAN, Described, Integers, LazySet, Sequences, Strings, Subsets, is_finite
+from .strict import a_set, cup, each, equal, number, truth
 from .values import (
     Function,
     LazyFunction,
@@ -57,9 +57,9 @@ def items(q: Value) -> Any:
 
 
 def head(q: Value) -> Value:
-    if not items(q):
+    if not a_sequence(q):
         raise fail("Head of the empty sequence")
-    return items(q)[0]
+    return a_sequence(q)[0]
 
 
 def tail(q: Value) -> Value:
@@ -73,7 +73,7 @@ def length(q: Value) -> int:
 
 
 def sub_seq(q: Value, low: int, high: int) -> Value:
-    if low > high:
+    if number(low) > number(high):
         return items(q)[:0]
     if low < 1 or high > len(items(q)):
         raise fail(f"SubSeq({show(q)}, {low}, {high}) reaches beyond the sequence")
@@ -103,7 +103,7 @@ def cardinality(s: Any) -> int:
 
 FINITE_SETS: dict[str, Operator] = {
     "Cardinality": cardinality,
-    "IsFiniteSet": lambda s: not isinstance(a_set(s), LazySet) or s.finite,
+    "IsFiniteSet": lambda s: is_finite(a_set(s)),
 }
 
 
@@ -134,16 +134,19 @@ def asserted(test: bool, message: Value) -> bool:
 
 
 def permutations(s: Any) -> frozenset[Value]:
-    items = in_order(s)
+    items = in_order(a_set(s))
     return frozenset(
         function(dict(zip(items, image, strict=True))) for image in itertools.permutations(items)
     )
 
 
 def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
+    """Insertion from the right, as in TLC: the direction matters if the order is not total."""
     found: list[Value] = []
     for x in a_sequence(q):
-        place = next((i for i, y in enumerate(found) if truth(less(x, y))), len(found))
+        place = len(found)
+        while place and truth(less(x, found[place - 1])):
+            place -= 1
         found.insert(place, x)
     return tuple(found)
 
@@ -178,7 +181,7 @@ TLC: dict[str, Operator] = {
     "@@": merge,
     "Permutations": permutations,
     "SortSeq": sort_seq,
-    "RandomElement": lambda s: random.choice(in_order(s)),
+    "RandomElement": lambda s: random.choice(in_order(a_set(s))),
     "ToString": lambda value: show(canonical(value)),
     "TLCEval": lambda x: x,
     "Any": Anything,
@@ -214,7 +217,7 @@ def sub_bags(b: Value) -> Any:
 
 
 def bag_union(s: Any) -> Value:
-    return reduce(bag_sum, s, ())
+    return reduce(bag_sum, a_set(s), ())
 
 
 def bag_map(op: Operator, b: Value) -> Value:
@@ -227,8 +230,8 @@ def bag_map(op: Operator, b: Value) -> Value:
 BAGS: dict[str, Operator] = {
     "IsABag": lambda b: all(n.__class__ is int and n > 0 for _, n in items_of(b)),
     "BagToSet": domain,
-    "SetToBag": lambda s: function(dict.fromkeys(s, 1)),
-    "BagIn": lambda x, b: contains(domain(b), x),
+    "SetToBag": lambda s: function(dict.fromkeys(a_set(s), 1)),
+    "BagIn": lambda x, b: number(bag_of(b, x)) > 0,
     "EmptyBag": lambda: (),
     "CopiesIn": lambda x, b: bag_of(b, x),
     "\\oplus": bag_sum,

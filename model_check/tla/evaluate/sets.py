@@ -17,7 +17,7 @@ from .values import Function, LazyFunction, Value, contains, domain, function, i
 
 __all__ = [
     "BOOLEAN", "Described", "Filtered", "Functions", "Integers", "LazySet", "MANY", "Products",
-    "Records", "Sequences", "Strings", "Subsets", "Union", "interval",
+    "Records", "Sequences", "Strings", "Subsets", "Union", "interval", "is_finite",
 ]  # fmt: skip
 
 
@@ -70,18 +70,18 @@ class LazySet:
     def __eq__(self, other: object) -> bool:
         if self is other:
             return True
-        if isinstance(other, LazySet):
-            if not (self.finite and other.finite):
-                return self._same(other)
-            return self.force() == other.force()
-        return (
-            self.finite and self.force() == other
-            if isinstance(other, frozenset)
-            else NotImplemented
-        )
-
-    def _same(self, other: LazySet) -> bool:
-        return type(self) is type(other) and repr(self) == repr(other)
+        if not isinstance(other, frozenset | LazySet):
+            return NotImplemented
+        if self.finite and _listable(other):
+            return self.force() == listed(other)
+        if self.finite or _listable(other):
+            return is_finite(other if self.finite else self)
+        if _alike(self, other):
+            return True
+        mine, theirs = _form(self), _form(other)
+        if mine is None or theirs is None:
+            raise _undecided(f"{self!r} = {other!r}")
+        return mine == theirs
 
     def __hash__(self) -> int:
         return hash(self.force()) if self.finite else hash(repr(self))
@@ -98,23 +98,107 @@ class LazySet:
 
     def __sub__(self, other: Any) -> Any:
         if not self.finite:
-            return Filtered(self, lambda x: not contains(other, x))
+            removed = other if _listable(other) else None
+            return Filtered(self, lambda x: not contains(other, x), removed)
         return frozenset(x for x in self if not contains(other, x))
 
     def __rsub__(self, other: Any) -> Any:
         return frozenset(x for x in other if x not in self)
 
     def __le__(self, other: Any) -> bool:
-        if not self.finite:
-            return isinstance(other, LazySet) and (self == other or _wider(other, self))
-        return all(contains(other, x) for x in self)
+        if self.finite:
+            return all(contains(other, x) for x in self)
+        if _listable(other):
+            return is_finite(self)
+        if isinstance(self, Integers) and isinstance(other, Integers):
+            return other.low <= self.low
+        if _within(self, other):
+            return True
+        raise _undecided(f"{self!r} \\subseteq {other!r}")
 
     def __ge__(self, other: Any) -> bool:
         return all(x in self for x in other)
 
 
-def _wider(a: LazySet, b: LazySet) -> bool:
-    return isinstance(a, Integers) and isinstance(b, Integers) and a.low <= b.low
+def _listable(s: Any) -> bool:
+    return not isinstance(s, LazySet) or s.finite
+
+
+def _undecided(question: str) -> EvaluationError:
+    return EvaluationError(
+        f"{question} cannot be decided, since the elements cannot be listed",
+        "use a finite set, or replace the set in the configuration, as in `Nat <- 0..3`",
+    )
+
+
+def is_finite(s: Any) -> bool:
+    """A set that cannot be listed may still be finite. **Errors** EvaluationError if in doubt."""
+    if not _listable(s) and not _infinite(s):
+        raise _undecided(f"IsFiniteSet({s!r})")
+    return _listable(s)
+
+
+def _components(s: LazySet) -> dict[object, Any]:
+    match s:
+        case Subsets() | Sequences():
+            return {"of": s.of}
+        case Functions():
+            return {"domain": s.domain, "range": s.range}
+        case Records():
+            return {name: of for name, of in s.fields.items()}  # noqa: C416  # widens the key type
+        case Products():
+            return dict(enumerate(s.parts))
+        case _:
+            return {}
+
+
+def _infinite(s: Any) -> bool:
+    """Whether a set is certainly infinite."""
+    if _listable(s):
+        return False
+    if isinstance(s, Filtered):
+        return s.removed is not None and _infinite(s.of)
+    if isinstance(s, Union):
+        return _infinite(s.left) or _infinite(s.right)
+    if isinstance(s, Functions) and _listable(s.range) and len(s.range) < 2:
+        return False
+    return all(bool(x) if _listable(x) else _infinite(x) for x in _components(s).values())
+
+
+def _form(s: Any) -> object:
+    """A value that is equal exactly for equal sets; None if the set has no such form."""
+    if _listable(s):
+        return listed(s)
+    if isinstance(s, Filtered | Union) or not _infinite(s):
+        return None
+    forms = {name: _form(x) for name, x in _components(s).items()}
+    if any(form is None for form in forms.values()):
+        return None
+    return (type(s), forms) if forms else repr(s)
+
+
+def _alike(a: Any, b: Any) -> bool:
+    """Whether two sets are certainly equal, as they are built in the same way."""
+    if a is b or (_listable(a) and _listable(b)):
+        return bool(a == b)
+    if type(a) is not type(b):
+        return False
+    if isinstance(a, Filtered):
+        known = a.removed is not None and b.removed is not None
+        return known and _alike(a.of, b.of) and _alike(a.removed, b.removed)
+    if isinstance(a, Union):
+        return _alike(a.left, b.left) and _alike(a.right, b.right)
+    mine, theirs = _components(a), _components(b)
+    if not mine:
+        return repr(a) == repr(b)
+    return mine.keys() == theirs.keys() and all(_alike(x, theirs[k]) for k, x in mine.items())
+
+
+def _within(a: LazySet, b: LazySet) -> bool:
+    """Whether ``a`` is certainly a subset of ``b``; neither can be listed."""
+    if isinstance(a, Integers) and isinstance(b, Integers):
+        return b.low <= a.low
+    return _alike(a, b) or (isinstance(a, Filtered) and _within(a.of, b))
 
 
 def listed(s: Any) -> frozenset[Value]:
@@ -252,6 +336,8 @@ class Records(Described):
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in fields.values())
 
     def __contains__(self, x: object) -> bool:
+        if isinstance(x, LazyFunction):
+            x = x.force()
         if not isinstance(x, Function) or len(x) != len(self.fields):
             return False
         return all(name in x and contains(of, x[name]) for name, of in self.fields.items())
@@ -280,6 +366,8 @@ class Products(Described):
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in parts)
 
     def __contains__(self, x: object) -> bool:
+        if isinstance(x, LazyFunction):
+            x = x.force()
         return (
             isinstance(x, tuple)
             and len(x) == len(self.parts)
@@ -306,6 +394,8 @@ class Sequences(LazySet):
         self.of = of
 
     def __contains__(self, x: object) -> bool:
+        if isinstance(x, LazyFunction):
+            x = x.force()
         return isinstance(x, tuple) and all(contains(self.of, v) for v in x)
 
     def __repr__(self) -> str:
@@ -338,13 +428,14 @@ class Union(LazySet):
 
 
 class Filtered(LazySet):
-    """The elements of a set without end for which something holds."""
+    """The elements of a set without end for which something holds. ``removed`` is given if
+    that only takes a finite set away."""
 
-    __slots__ = ("of", "where")
+    __slots__ = ("of", "removed", "where")
     finite = False
 
-    def __init__(self, of: Any, where: Callable[[Value], bool]) -> None:
-        self.of, self.where = of, where
+    def __init__(self, of: Any, where: Callable[[Value], bool], removed: Any = None) -> None:
+        self.of, self.where, self.removed = of, where, removed
 
     def __contains__(self, x: object) -> bool:
         return x in self.of and self.where(x)

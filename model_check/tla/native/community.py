@@ -86,9 +86,14 @@ def bag_of(t: Terms, over: Term, count: Operator) -> Term:
 
 def recounted(t: Terms, bag: Term, x: Term, more: int) -> Term:
     one = t("function", t("set", x), plus(t, copies(t, x, bag), more), data=(t.depth,))
-    return t.let(
-        t("merge", one, bag), lambda f: bag_of(t, t("domain", f), lambda y: t.applied(f, y))
-    )
+    return t("merge", one, bag)
+
+
+def bag_remove(t: Terms, bag: Term, x: Term) -> Term:
+    others = t("minus", t("domain", bag), t("set", x))
+    rest = t.loop("function", others, lambda y: t.applied(bag, y))
+    is_last = t("equal", t.applied(bag, x), t.constant(1))
+    return t("if", t("has", bag, x), t("if", is_last, rest, recounted(t, bag, x, -1)), bag)
 
 
 def fold_bag(t: Terms, op: Operator, base: Term, bag: Term) -> Term:
@@ -101,7 +106,7 @@ def fold_bag(t: Terms, op: Operator, base: Term, bag: Term) -> Term:
 
 BY_NAME: dict[str, dict[str, Operator]] = {
     "Bags": {
-        "BagIn": lambda t, x, bag: t("has", bag, x),
+        "BagIn": lambda t, x, bag: t("less", t.constant(0), copies(t, x, bag)),
         "CopiesIn": copies,
         "SetToBag": lambda t, s: t.loop("function", s, lambda _: t.constant(1)),
         "BagCardinality": total,
@@ -117,7 +122,7 @@ BY_NAME: dict[str, dict[str, Operator]] = {
     "BagsExt": {
         "FoldBag": fold_bag,
         "BagAdd": lambda t, bag, x: recounted(t, bag, x, 1),
-        "BagRemove": lambda t, bag, x: recounted(t, bag, x, -1),
+        "BagRemove": bag_remove,
     },
     "FiniteSetsExt": {
         "FoldSet": fold_set,

@@ -7,10 +7,10 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..natives import Operator, bag, bag_of, choose, fail, items_of
+from ..natives import Operator, bag_of, choose, fail, items_of, merge
 from ..sets import Functions, listed
-from ..strict import a_set, cap, cup, number, set_of, without
-from ..values import Value, apply, domain, function, in_order, show
+from ..strict import a_set, cap, cup, number, set_of, truth, without
+from ..values import Value, apply, contains, domain, function, in_order, show
 
 __all__ = [
     "BAGS_EXT",
@@ -70,26 +70,29 @@ def maps(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
     def fits(f: Value) -> bool:
         return (not one or is_injective(f)) and (not onto or values_of(f) == b)
 
-    return frozenset(f for f in Functions(a, b) if fits(f))
+    return frozenset(f for f in Functions(a_set(a), a_set(b)) if fits(f))
 
 
 def restrict(f: Value, s: Any) -> Value:
-    return function({x: apply(f, x) for x in s})
+    return function({x: apply(f, x) for x in a_set(s)})
 
 
 def inverse(f: Value, s: Any, t: Any) -> Value:
-    """Where nothing of ``s`` leads to a value, any element of it will do: the first."""
+    """For a value outside the range of ``f``, any element of ``s`` will do: the first."""
     from_value: dict[Value, Value] = {}
-    ordered = in_order(s)
+    ordered = in_order(a_set(s))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
+    for y in cap(values_of(f), t):
+        if y not in from_value:
+            raise fail(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
     return function({y: from_value.get(y, ordered[0]) for y in t})
 
 
 FUNCTIONS: dict[str, Operator] = {
     "Restrict": restrict,
-    "RestrictDomain": lambda f, test: function({x: y for x, y in items_of(f) if test(x)}),
-    "RestrictValues": lambda f, test: function({x: y for x, y in items_of(f) if test(y)}),
+    "RestrictDomain": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(x))}),
+    "RestrictValues": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(y))}),
     "IsRestriction": lambda a, b: all(x in domain(b) and apply(b, x) == y for x, y in items_of(a)),
     "Range": values_of,
     "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in items_of(f)}),
@@ -101,13 +104,13 @@ FUNCTIONS: dict[str, Operator] = {
     "Injection": lambda s, t: maps(s, t, one=True, onto=False),
     "Surjection": lambda s, t: maps(s, t, one=False, onto=True),
     "Bijection": lambda s, t: maps(s, t, one=True, onto=True),
-    "ExistsInjection": lambda s, t: len(s) <= len(t),
-    "ExistsSurjection": lambda s, t: len(s) >= len(t) and (bool(t) or not s),
-    "ExistsBijection": lambda s, t: len(s) == len(t),
+    "ExistsInjection": lambda s, t: len(a_set(s)) <= len(a_set(t)),
+    "ExistsSurjection": lambda s, t: len(a_set(s)) >= len(a_set(t)) and (bool(t) or not s),
+    "ExistsBijection": lambda s, t: len(a_set(s)) == len(a_set(t)),
     "FoldFunction": function_fold,
     "FoldFunctionOnSet": function_fold_on,
-    "SumFunction": lambda f: sum(v for _, v in items_of(f)),
-    "SumFunctionOnSet": lambda f, s: sum(apply(f, x) for x in s),
+    "SumFunction": lambda f: sum(number(v) for _, v in items_of(f)),
+    "SumFunctionOnSet": lambda f, s: sum(number(apply(f, x)) for x in a_set(s)),
 }
 
 
@@ -128,26 +131,26 @@ def k_subset(k: int, s: Any) -> frozenset[Value]:
 
 
 def choose_unique(s: Any, test: Callable[[Value], bool]) -> Value:
-    found = [x for x in s if test(x)]
+    found = [x for x in a_set(s) if truth(test(x))]
     return choose(frozenset(found), lambda _: len(found) == 1)
 
 
 FINITE_SETS_EXT: dict[str, Operator] = {
     "FoldSet": fold_set,
     "ReduceSet": lambda op, s, base: fold_set(op, base, s),
-    "SumSet": sum,
-    "ProductSet": math.prod,
+    "SumSet": lambda s: sum(map(number, a_set(s))),
+    "ProductSet": lambda s: math.prod(map(number, a_set(s))),
     "Sum": sum,
     "Product": math.prod,
     "Max": extreme(max),
     "Min": extreme(min),
-    "MapThenSumSet": lambda op, s: sum(op(x) for x in s),
-    "Quantify": lambda s, test: sum(test(x) is True for x in s),
+    "MapThenSumSet": lambda op, s: sum(number(op(x)) for x in a_set(s)),
+    "Quantify": lambda s, test: sum(truth(test(x)) for x in a_set(s)),
     "kSubset": k_subset,
     "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
-    "FlattenSet": lambda s: frozenset().union(*s),
+    "FlattenSet": lambda s: frozenset().union(*map(a_set, a_set(s))),
     "UnionSet": lambda s: frozenset().union(*s),
-    "Choices": lambda s: frozenset(map(frozenset, itertools.product(*s))),
+    "Choices": lambda s: frozenset(map(frozenset, itertools.product(*map(a_set, a_set(s))))),
     "ChooseUnique": choose_unique,
     "ExistsUnique": lambda s, test: sum(test(x) is True for x in s) == 1,
 }
@@ -181,10 +184,22 @@ def fold_bag(op: Operator, base: Value, b: Value) -> Value:
     return base
 
 
+def bag_remove_all(b: Value, x: Value) -> Value:
+    return function({y: n for y, n in items_of(b) if y != x})
+
+
+def bag_remove(b: Value, x: Value) -> Value:
+    """As in the definition, other elements stay, even those with a count of 0."""
+    if not contains(domain(b), x):
+        return b
+    count = number(apply(b, x))
+    return bag_remove_all(b, x) if count == 1 else merge(function({x: count - 1}), b)
+
+
 BAGS_EXT: dict[str, Operator] = {
-    "BagAdd": lambda b, x: bag({**dict(items_of(b)), x: bag_of(b, x) + 1}),
-    "BagRemove": lambda b, x: bag({**dict(items_of(b)), x: bag_of(b, x) - 1}),
-    "BagRemoveAll": lambda b, x: bag({y: n for y, n in items_of(b) if y != x}),
+    "BagAdd": lambda b, x: merge(function({x: number(bag_of(b, x)) + 1}), b),
+    "BagRemove": bag_remove,
+    "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,
     "FoldBag": fold_bag,
     "SumBag": lambda b: sum(x * n for x, n in a_bag(b)),

@@ -12,7 +12,7 @@ from typing import Any
 
 from ..natives import Operator, items_of
 from ..sets import Records, Subsets
-from ..strict import cap
+from ..strict import a_set, cap, truth
 from ..values import Function, Value, apply, function
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
@@ -47,6 +47,15 @@ def ahead(graph: Value) -> Edges:
     for a, b in edges_of(graph):
         after.setdefault(a, []).append(b)
     return lambda x: after.get(x, ())
+
+
+def successors(graph: Value, n: Value) -> frozenset[Value]:
+    """Only nodes count, but ``n`` itself need not be one."""
+    return frozenset(m for m in graph["node"] if (n, m) in graph["edge"])
+
+
+def predecessors(graph: Value, n: Value) -> frozenset[Value]:
+    return frozenset(m for m in graph["node"] if (m, n) in graph["edge"])
 
 
 def connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
@@ -104,6 +113,8 @@ def has_cycle(graph: Value) -> bool:
 
 def is_tree(graph: Value, root: Value) -> bool:
     """Edges lead from a node to its parent."""
+    if not is_directed(graph) or root not in graph["node"]:
+        return False
     follow = ahead(graph)
     return all(
         not list(follow(n))
@@ -138,17 +149,17 @@ GRAPHS: dict[str, Operator] = {
     ),
     "IsBipartiteWithPartitions": bipartite,
     "HasCycle": has_cycle,
-    "IsDag": lambda g: not has_cycle(g),
-    "Successors": lambda g, n: frozenset(ahead(g)(n)),
-    "AllSuccessors": lambda g, s: frozenset(b for a, b in g["edge"] if a in s),
-    "Predecessors": lambda g, n: frozenset(ahead(transpose(g))(n)),
-    "AllPredecessors": lambda g, s: frozenset(a for a, b in g["edge"] if b in s),
+    "IsDag": lambda g: is_directed(g) and not has_cycle(g),
+    "Successors": successors,
+    "AllSuccessors": lambda g, s: frozenset(m for n in a_set(s) for m in successors(g, n)),
+    "Predecessors": predecessors,
+    "AllPredecessors": lambda g, s: frozenset(m for n in a_set(s) for m in predecessors(g, n)),
     "Ancestors": lambda g, n: reached([n], ahead(transpose(g))),
     "Descendants": lambda g, n: reached([n], ahead(g)),
-    "InDegree": lambda g, n: sum(b == n for _, b in g["edge"]),
-    "OutDegree": lambda g, n: sum(a == n for a, _ in g["edge"]),
-    "Roots": lambda g: g["node"] - frozenset(b for _, b in g["edge"]),
-    "Leaves": lambda g: g["node"] - frozenset(a for a, _ in g["edge"]),
+    "InDegree": lambda g, n: len(predecessors(g, n)),
+    "OutDegree": lambda g, n: len(successors(g, n)),
+    "Roots": lambda g: g["node"] - frozenset(b for _, b in edges_of(g)),
+    "Leaves": lambda g: g["node"] - frozenset(a for a, _ in edges_of(g)),
     "EmptyGraph": lambda: Function({"node": frozenset(), "edge": frozenset()}),
     "UndirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
@@ -161,7 +172,9 @@ GRAPHS: dict[str, Operator] = {
 
 
 def is_undirected(graph: Value, *, loops: bool = True) -> bool:
-    return all(1 + (not loops) <= len(e) <= 2 and e <= graph["node"] for e in graph["edge"])
+    return set(graph) == {"node", "edge"} and all(
+        1 + (not loops) <= len(a_set(e)) <= 2 and e <= graph["node"] for e in graph["edge"]
+    )
 
 
 UNDIRECTED: dict[str, Operator] = {
@@ -180,16 +193,16 @@ UNDIRECTED: dict[str, Operator] = {
 # --------------------------------------------------------------------------------- relations
 def relation(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """A property of a function of two arguments that gives a boolean."""
-    return lambda r, s: test(lambda x, y: apply(r, (x, y)), s)
+    return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), a_set(s))
 
 
 def under(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    return test
+    return lambda op, s: test(lambda x, y: truth(op(x, y)), a_set(s))
 
 
 def closure(r: Value, s: Any, *, reflexive: bool) -> Value:
     def follow(x: Value) -> list[Value]:
-        return [y for y in s if apply(r, (x, y))]
+        return [y for y in s if truth(apply(r, (x, y)))]
 
     ahead_of = {x: reached([x], follow) | ({x} if reflexive else set()) for x in s}
     return function({(x, y): y in ahead_of[x] for x in s for y in s})

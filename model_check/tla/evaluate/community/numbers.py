@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 import random
 from collections.abc import Callable
@@ -9,16 +10,24 @@ from typing import Any
 
 from ..natives import Operator, a_sequence, fail
 from ..sets import Integers
+from ..strict import a_set, number
 from ..values import Function, LazyFunction, Value, domain, in_order
 
 __all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "VECTOR_CLOCKS"]
 
+
+def natural(n: Value) -> int:
+    if number(n) < 0:
+        raise fail(f"{n} is negative, and this operator takes natural numbers")
+    return int(n)
+
+
 BITWISE: dict[str, Operator] = {
-    "&": lambda a, b: a & b,
-    "|": lambda a, b: a | b,
-    "^^": lambda a, b: a ^ b,
-    "Not": lambda a: a ^ ((1 << a.bit_length()) - 1),
-    "shiftR": lambda a, n: a >> n,
+    "&": lambda a, b: number(a) & number(b),
+    "|": lambda a, b: number(a) | number(b),
+    "^^": lambda a, b: number(a) ^ number(b),
+    "Not": lambda a: natural(a) ^ ((1 << a.bit_length()) - 1),
+    "shiftR": lambda a, n: natural(a) >> natural(n),
 }
 
 COMBINATORICS: dict[str, Operator] = {
@@ -52,14 +61,23 @@ DYADIC: dict[str, Operator] = {
 
 
 def random_subset(size: int, s: Any) -> Value:
-    return frozenset(random.sample(in_order(s), size))
+    return frozenset(random.sample(in_order(a_set(s)), min(natural(size), len(s))))
+
+
+def random_subsets(picks: int, size: int, s: Any) -> Value:
+    """``size`` is the average: each element is drawn by itself, so any subset may come up."""
+    elements = in_order(a_set(s))
+    if natural(size) > len(elements) or natural(picks) > 2 ** len(elements):
+        raise fail(f"RandomSetOfSubsets({picks}, {size}, ...) of a set of {len(elements)} elements")
+    return frozenset(
+        frozenset(x for x in elements if random.randrange(len(elements)) < size)
+        for _ in range(picks)
+    )
 
 
 RANDOMIZATION: dict[str, Operator] = {
     "RandomSubset": random_subset,
-    "RandomSetOfSubsets": lambda n, k, s: frozenset(
-        random_subset(min(k, len(s)), s) for _ in range(n)
-    ),
+    "RandomSetOfSubsets": random_subsets,
 }
 
 
@@ -77,7 +95,10 @@ def entries(clock: Value) -> Value:
 
 def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
     clocks = [entries(clock(x)) for x in a_sequence(log)]
-    return not any(before(late, early) for i, late in enumerate(clocks) for early in clocks[:i])
+    return all(  # equal clocks are neither ordered nor concurrent
+        any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
+        for early, late in itertools.combinations(clocks, 2)
+    )
 
 
 def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator) -> Value:

@@ -10,6 +10,7 @@ import inspect
 import json
 import math
 import os
+import re
 from pathlib import Path
 from typing import Any
 
@@ -38,7 +39,7 @@ def refused(name: str, takes: int) -> Operator:
 def text(value: Value) -> str:
     """As a string of JSON; what is none becomes one."""
     shown = value if isinstance(value, str) else show(value)
-    return '"' + shown.replace("\\", "\\\\").replace('"', '\\"') + '"'
+    return json.dumps(shown, ensure_ascii=False)
 
 
 def to_json(value: Value) -> str:
@@ -126,10 +127,9 @@ CSV: dict[str, Operator] = {
 
 # ------------------------------------------------------------------------------ files, commands
 def number(digits: str) -> int:
-    try:
-        return int(digits)
-    except ValueError:
-        raise EvaluationError(f"{show(digits)} is no number", "give atoi digits") from None
+    if not re.fullmatch(r"[+-]?[0-9]+", digits):
+        raise EvaluationError(f"{show(digits)} is no number", "give atoi digits")
+    return int(digits)
 
 
 DONE = {"exitValue": 0, "stdout": "", "stderr": ""}
@@ -137,7 +137,7 @@ DONE = {"exitValue": 0, "stdout": "", "stderr": ""}
 IO_UTILS: dict[str, Operator] = {
     "IOEnv": lambda: Function(os.environ),
     "atoi": number,
-    "zeroPadN": lambda n, width: str(n).zfill(width),
+    "zeroPadN": lambda n, width: str(n).rjust(width, "0"),
     "Serialize": lambda _, __, ___: Function(DONE),
     "IOSerialize": lambda _, __, ___: True,
     "Deserialize": refused("Deserialize", 2),

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
-from ..natives import Operator, a_sequence, bag, concat, fail, sort_seq, sub_seq
+from ..natives import Operator, a_sequence, bag, concat, fail, merge, sort_seq, sub_seq
 from ..sets import Functions
-from ..strict import cup
-from ..values import Value, apply, domain, in_order, same
+from ..strict import a_set, cup, number, truth
+from ..values import Value, apply, contains, domain, function, in_order, same
 from .folds import fold, function_fold, values_of
 
 __all__ = ["SEQUENCES_EXT"]
@@ -38,11 +38,11 @@ def common_prefix(s: Any) -> Value:
 
 
 def select_in(q: Value, test: Operator) -> int:
-    return next((i for i, x in enumerate(parts(q), 1) if test(x)), 0)
+    return next((i for i, x in enumerate(parts(q), 1) if truth(test(x))), 0)
 
 
 def select_last(q: Value, test: Operator) -> int:
-    return next((i for i in range(len(parts(q)), 0, -1) if test(q[i - 1])), 0)
+    return next((i for i in range(len(parts(q)), 0, -1) if truth(test(q[i - 1]))), 0)
 
 
 def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
@@ -51,8 +51,20 @@ def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> 
     return found + low - 1 if found else 0
 
 
+def splice(q: Value, i: int, removed: int, inserted: Value) -> Value:
+    """Replace ``removed`` elements from position ``i`` on. Positions are checked as by SubSeq."""
+    front, back = sub_seq(q, 1, number(i) - 1), sub_seq(q, i + removed, len(parts(q)))
+    return concat(concat(front, inserted), back)
+
+
 def remove_at(q: Value, i: int) -> Value:
-    return parts(q)[: i - 1] + q[i:]
+    return splice(q, i, 1, parts(q)[:0])
+
+
+def seq_mod(a: int, b: int) -> int:
+    if number(b) <= 0:
+        raise fail(f"the second argument of SeqMod must be positive, and is {b}")
+    return int(number(a) % b or b)
 
 
 def remove_match(q: Value, test: Operator) -> Value:
@@ -61,7 +73,8 @@ def remove_match(q: Value, test: Operator) -> Value:
 
 
 def replace_at(q: Value, i: int, x: Value) -> Value:
-    return (*q[: i - 1], x, *q[i:]) if 0 < i <= len(a_sequence(q)) else q
+    """``[q EXCEPT ![i] = x]``, so ``q`` may be any function."""
+    return merge(function({i: x}), q) if contains(domain(q), i) else q
 
 
 def interleave(a: Value, b: Value) -> Value:
@@ -71,7 +84,7 @@ def interleave(a: Value, b: Value) -> Value:
 
 
 def flatten(q: Value) -> Value:
-    return reduce(concat, a_sequence(q)) if q else q
+    return reduce(concat, a_sequence(q)) if parts(q) else q
 
 
 def sub_seqs(q: Value) -> frozenset[Value]:
@@ -111,17 +124,19 @@ def bounded(s: Any, n: int) -> Any:
 SEQUENCES_EXT: dict[str, Operator] = {
     "ToSet": values_of,
     "ToBag": lambda q: bag({x: q.count(x) for x in a_sequence(q)}),
-    "SetToSeq": lambda s: tuple(in_order(s)),
-    "SetToSeqs": lambda s: frozenset(itertools.permutations(s)),
-    "SetToSortSeq": lambda s, less: sort_seq(tuple(in_order(s)), less),
+    "SetToSeq": lambda s: tuple(in_order(a_set(s))),
+    "SetToSeqs": lambda s: frozenset(itertools.permutations(a_set(s))),
+    "SetToSortSeq": lambda s, less: sort_seq(tuple(in_order(a_set(s))), less),
     "SetToAllKPermutations": lambda s: frozenset(
-        p for k in range(len(s) + 1) for p in itertools.permutations(s, k)
+        p for k in range(len(a_set(s)) + 1) for p in itertools.permutations(s, k)
     ),
     "TupleOf": tuples,
     "SeqOf": bounded,
     "BoundedSeq": bounded,
     "Contains": lambda q, x: any(same(x, y) for y in a_sequence(q)),
-    "IsSorted": lambda q, op: all(op(a, b) for a, b in itertools.combinations(a_sequence(q), 2)),
+    "IsSorted": lambda q, op: all(
+        truth(op(a, b)) for a, b in itertools.combinations(a_sequence(q), 2)
+    ),
     "Reverse": lambda q: parts(q)[::-1],
     "Remove": lambda q, x: tuple(y for y in a_sequence(q) if not same(x, y)),
     "ReplaceAll": lambda q, old, new: tuple(new if same(x, old) else x for x in a_sequence(q)),
@@ -129,7 +144,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "SelectLastInSeq": select_last,
     "SelectInSubSeq": lambda q, low, high, test: between(q, low, high, select_in, test),
     "SelectLastInSubSeq": lambda q, low, high, test: between(q, low, high, select_last, test),
-    "InsertAt": lambda q, i, x: (*a_sequence(q)[: i - 1], x, *q[i - 1 :]),
+    "InsertAt": lambda q, i, x: splice(q, i, 0, (x,)),
     "ReplaceAt": replace_at,
     "RemoveAt": remove_at,
     "RemoveFirst": lambda q, x: remove_match(q, lambda y: same(x, y)),
@@ -146,7 +161,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "Suffixes": lambda q: frozenset(q[i:] for i in range(len(parts(q)) + 1)),
     "CommonPrefixes": lambda s: prefixes(common_prefix(s)) if s else frozenset(),
     "LongestCommonPrefix": common_prefix,
-    "SeqMod": lambda a, b: a % b or b,
+    "SeqMod": seq_mod,
     "FoldSeq": function_fold,
     "FoldLeft": lambda op, base, q: reduce(op, a_sequence(q), base),
     "FoldRight": lambda op, q, base: fold(op, base, reversed(a_sequence(q))),
@@ -161,7 +176,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(a_sequence(q), k)
     ),
     "IndexFirstSubSeq": lambda s, t: next(places(s, parts(t))) + 1,
-    "ReplaceSubSeqAt": lambda i, r, s, t: concat(concat(t[: i - 1], r), t[i - 1 + len(s) :]),
+    "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(parts(s)), r),
     "ReplaceFirstSubSeq": replace_first,
     "ReplaceAllSubSeqs": replace_every,
 }

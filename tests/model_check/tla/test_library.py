@@ -1,0 +1,87 @@
+"""Built-in operators on edge values, against TLC of April 2026 and the community modules."""
+
+import pytest
+
+from .test_command import run
+from .test_verdicts import written
+from .verdicts import COUNTER, INV, Case
+
+HEAD = COUNTER.replace(
+    "TLC", "TLC, Bags, SequencesExt, BagsExt, Graphs, VectorClocks, Randomization, Json, IOUtils"
+)
+HEAD += """Out == [node |-> {n}, edge |-> {<<n, 9>>}]
+In == [node |-> {n}, edge |-> {<<9, n>>}]
+Row[i \\in 1..2] == IF i = 1 THEN n ELSE Row[1]
+Rec[i \\in {"a", "b"}] == IF i = "a" THEN n ELSE Rec["a"]
+"""
+
+TRUE = [
+    r"RemoveAt(<<n, 2>>, 0) = <<n, 2>>",
+    r"ReplaceAt(0 :> n, 0, 7) = (0 :> 7)",
+    r"ReplaceSubSeqAt(0, <<n>>, <<2>>, <<2, 3>>) = <<n, 2, 3>>",
+    r"SortSeq(<<{n, 8}, {9}, {n}>>, \subseteq) = <<{n, 8}, {9}, {n}>>",
+    r"~BagIn(1, <<0, n>>) /\ BagIn(2, <<0, n + 1>>)",
+    r"BagAdd(<<0, n>>, 2) = <<0, n + 1>>",
+    r"BagRemove(<<0, n + 2>>, 2) = <<0, n + 1>> /\ BagRemove(<<n, 1>>, 2) = <<n>>",
+    r"BagRemove(<<0, n>>, 1) = <<-1, n>> /\ BagRemove(<<n>>, 5) = <<n>>",
+    r"BagRemoveAll(<<0, n>>, 2) = <<0>>",
+    r"~IsDag(Out) /\ ~IsTreeWithRoot(Out, n) /\ ~IsTreeWithRoot(EmptyGraph, n)",
+    r"Roots(In) = {n} /\ Leaves(Out) = {n} /\ InDegree(In, n) = 0 /\ OutDegree(Out, n) = 0",
+    r"AllSuccessors(Out, {n}) = {} /\ AllPredecessors(In, {n}) = {}",
+    r"Successors(In, 9) = {n} /\ Predecessors(Out, 9) = {n}",
+    r"~IsCausalOrder(<<[a |-> n], [a |-> n]>>, LAMBDA c : c)",
+    r"IsCausalOrder(<<[a |-> n], [a |-> n + 1], [b |-> 1]>>, LAMBDA c : c)",
+    r"Row \in Seq(Nat) /\ Row \in Nat \X Nat /\ Rec \in [a : Nat, b : Nat]",
+    r"~IsFiniteSet(Nat \ {n}) /\ ~IsFiniteSet(Seq({n})) /\ Seq({n}) # Seq({9})",
+    r'ToJson("a\nb") = "\"a\\nb\"" /\ zeroPadN(-1, 3) = "0-1"',
+    '"a\tb" = "a\\tb"',
+]
+
+ERRORS = [
+    r"InsertAt(<<1, 2>>, 0, n)",
+    r"InsertAt(<<1, 2>>, 4, n)",
+    r"RemoveAt(<<n, 2>>, -1)",
+    r"ReplaceSubSeqAt(5, <<n>>, <<2>>, <<2, 3>>)",
+    r"SelectInSeq(<<n>>, LAMBDA x : x)",
+    r"Quantify({n}, LAMBDA x : x)",
+    r"SumSet(<<n, 2>>)",
+    r"SetToSeq(<<n, 2>>)",
+    r"SetToBag(<<n, 2>>)",
+    r"Inverse(<<n, 9>>, {1}, {9})",
+    r'Head("ab")',
+    r'atoi("1_0")',
+    r"IsFiniteSet({x \in Nat : x < n})",
+    r"{x \in Nat : x < n} = {}",
+    r"Nat \ {n} = Nat \ {9}",
+    r"Seq({n}) \subseteq Seq({n, 9})",
+    r"Nat \X {} = {n}",
+]
+
+
+def exit_code(text, folder, *options):
+    return run("check", str(written(Case("", HEAD + text, INV), folder)), *options).exit_code
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+def test_values(engine, tmp_path):
+    text = "Inv ==\n" + "\n".join(f"  /\\ {fact}" for fact in TRUE)
+    assert exit_code(text, tmp_path, "--engine", engine) == 0
+
+
+@pytest.mark.parametrize("expression", ERRORS)
+def test_errors(expression, tmp_path):
+    path = written(Case("", HEAD + f"Inv == Len(<<{expression}>>) = 1", INV), tmp_path)
+    found = run("check", str(path))
+    assert found.exit_code == 65
+    assert "TLA300" in found.output
+
+
+def test_random_subsets_vary_in_size(tmp_path):
+    text = r"Inv == \A s \in RandomSetOfSubsets(200, 5, 1..10) : Cardinality(s) = 5"
+    assert exit_code(text, tmp_path) == 12
+
+
+def test_a_walk_ignores_the_view_of_the_given_configuration(tmp_path):
+    path = written(Case("", "Inv == n < 3\nParity == n % 2", "SPECIFICATION Spec"), tmp_path)
+    (tmp_path / "Other.cfg").write_text(INV + "VIEW Parity")
+    assert run("simulate", str(path), "--config", str(tmp_path / "Other.cfg")).exit_code == 12
