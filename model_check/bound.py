@@ -10,7 +10,7 @@ import time
 from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
-from ..spec.lang.model import Deadlocks, Expectation, Model, Violated
+from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Violated
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
@@ -152,6 +152,7 @@ def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> 
             evidence.bounds,
             steps=max(result.steps, 0),
             fairness=(),
+            deadlock=False,
             only=None if only is None else tuple(name for name in only if name in looked_at),
         ),
         gates=result.gates,
@@ -182,6 +183,8 @@ def expected_within(expect: Expectation | None, steps: int, verdict: Verdict) ->
     checked = {p.name for p in verdict.evidence.properties}
     match expect:
         case _ if isinstance(verdict, AssumptionFalse):
+            return expect
+        case AssumptionFails():  # assumptions do not depend on the number of steps
             return expect
         case Violated(name, length, _) if (
             name in checked and length is not None and length <= steps

@@ -208,11 +208,15 @@ def _cost(grid: Grid, point: Point, done: dict[Point, int], least: int = 0) -> f
 
 
 def _no_instance(model: Model) -> str:
-    """Why the quorums, constants or assumptions of a model do not go with its sizes."""
+    """Why the quorums, constants or assumptions of a model do not go with its sizes.
+
+    **Errors** SpecError when an assumption raises an error, which does not make it false.
+    """
     try:
-        laws = laws_of(model.protocol, model.universe())
+        universe = model.universe()
     except SpecError as error:
         return error.message
+    laws = laws_of(model.protocol, universe)
     return next((f"{x} is false" for x, true in laws.items() if model.assume and not true), "")
 
 

@@ -30,7 +30,8 @@ class Bounds:
     what was assumed of behaviours in the long run; ``steps`` is the greatest number of steps that
     were looked at, if not all were; ``only`` lists the properties that were checked
     when not all of them were; ``never_restarted`` says that volatile fields were never lost;
-    ``restrictions`` are what the protocol declares with ``restrict``.
+    ``restrictions`` are what the protocol declares with ``restrict``; ``deadlock`` says that
+    deadlock was checked.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -47,6 +48,7 @@ class Bounds:
     only: tuple[str, ...] | None = None
     never_restarted: bool = False
     restrictions: tuple[str, ...] = ()
+    deadlock: bool = False
 
     def phrases(self) -> list[str]:
         """Each bound as a phrase."""
@@ -70,8 +72,10 @@ class Bounds:
         said += fairness_phrases(self.fairness)
         if self.steps is not None:
             said.append(f"at most {self.steps} step{'s' * (self.steps != 1)}")
-        if self.only is not None:
-            said.append(f"only {', '.join(self.only) or 'deadlock'}")
+        if self.only:
+            said.append(f"only {', '.join(self.only)}")
+        elif self.only is not None:
+            said.append("only deadlock" if self.deadlock else "no properties")
         return said
 
     def __str__(self) -> str:
@@ -106,6 +110,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
         never_restarted=not model.restarts
         and any(persistence(x)[1] == "volatile" for x in declared),
         restrictions=(*(f"{name} has size {size}" for name, size in fixed.items()), *conditions),
+        deadlock=model.deadlock,
     )
 
 

@@ -85,12 +85,12 @@ def _compare(
             if found is None:
                 return False, other
             counterexample = found.counterexample
+            if cycle is not None and counterexample.cycle is None:
+                return True, [f"should be: {shown_expectation(expect)}, but it has no cycle"]
             if not shortest:
                 return True, []
             differences = _figure("number of steps", steps, counterexample.steps)
-            if counterexample.cycle is not None:
-                differences += _figure("length of the cycle", cycle, counterexample.cycle)
-            return True, differences
+            return True, differences + _figure("length of the cycle", cycle, counterexample.cycle)
         case expected.Deadlocks(steps):
             if not isinstance(verdict, Deadlocked):
                 return False, other

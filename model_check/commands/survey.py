@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import sys
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
+from pathlib import Path
 
 import click
 
@@ -22,7 +23,16 @@ from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..bound import only_for_check
 from ..explore.resources import processors
-from ..frontend.discover import SPEC, Found, FoundProof, find_proofs, shipped_proofs
+from ..frontend.discover import (
+    SPEC,
+    Found,
+    FoundProof,
+    example_modules,
+    find_proofs,
+    is_shipped,
+    shipped_proofs,
+)
+from ..frontend.specifications import specifications
 from ..induction.prover import Settings
 from ..prove import Proved
 from .abreast import Judged, judged
@@ -87,16 +97,27 @@ def run_survey(options: Options) -> int:
 
 
 def proofs_about(found: Sequence[Found], options: Options) -> list[FoundProof]:
-    """The proofs of the protocols in these modules: the shipped ones, and those in a file."""
+    """The proofs of the protocols in these modules: the shipped ones, and those in files."""
     modules = {f.model.protocol.__module__ for f in found}
     chosen = [p for p in shipped_proofs() if p.proof.of.__module__ in modules]
-    for target in options.targets:
-        if target.partition("::")[0].lower().endswith(".py"):
-            try:
-                chosen += find_proofs(target)
-            except UsageError:  # a file need not have any
-                continue
-    return [p for p in chosen if options.every_model or not p.proof.slow]
+    for target in files_of(options.targets):
+        try:
+            chosen += find_proofs(target)
+        except UsageError:  # a file need not have any
+            continue
+    once = {p.identity: p for p in chosen}
+    return [p for p in once.values() if options.every_model or not p.proof.slow]
+
+
+def files_of(targets: Sequence[str]) -> Iterator[str]:
+    """The targets that name a file or an example, and the specifications in those that name a
+    folder."""
+    for target in targets:
+        place = target.partition("::")[0]
+        if place.lower().endswith(".py") or place in example_modules():
+            yield target
+        elif Path(target).is_dir() and not is_shipped(target):
+            yield from map(str, specifications([target]))
 
 
 def row_of(one: FoundProof) -> str:

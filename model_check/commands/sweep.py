@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 import sys
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal
@@ -37,7 +38,16 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     models += [f.model for f in others if f.model.protocol is first.model.protocol]
     given = [axis("size", x) for x in options.sizes] + [axis("const", x) for x in options.constants]
     given += [axis("restarts", f"restarts={restarts}")] if restarts else []
+    for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
+        if times > 1:
+            raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
     grid = grid_of(models, given, [network_text(read_network(x)) for x in networks])
+    for name in options.properties:
+        if name not in (grid.model.properties or ()):
+            raise UsageError(
+                f"sweep checks invariants and refinements, and {name} is neither; "
+                f"use `ballotproof check {shlex.quote(first.identity)} --property {name}`"
+            )
     progress = Progress(sys.stderr, quiet=options.json)
     swept = sweep(grid, seconds, lambda model: progress.phase(model.name))
     progress.clear()

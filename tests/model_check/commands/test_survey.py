@@ -169,3 +169,10 @@ def test_a_model_that_claims_only_liveness_is_explored_and_not_bounded() -> None
     result = CliRunner().invoke(main, ["survey", "detector"])
     assert result.exit_code == 0, result.output
     assert "3 models as they should be, explored, 2 of them also by Z3" in result.output
+
+
+def test_the_proofs_in_a_folder_are_proved(tmp_path: Path) -> None:
+    file = counter(tmp_path, "self.count != -1")  # true, but not inductive
+    of_folder = survey(str(tmp_path))
+    assert of_folder.exit_code == survey(file).exit_code == 14
+    assert cells(of_folder, file)[-1].endswith("!")

@@ -93,6 +93,7 @@ def test_what_is_covered_is_not_warned_of():
         ("--size Guest=2", 14, "No instance was checked"),
         ("--size Guest=3..2", 64, "2..4 for a range"),
         ("--size Gest=2", 64, "did you mean Guest?"),
+        ("--size Guest=4 --size Guest=1", 64, "given more than once"),
         ("--restarts many", 64, "--restarts many: write 2 for"),
         ("--network pigeons", 64, "is no network"),
     ],
@@ -100,3 +101,19 @@ def test_what_is_covered_is_not_warned_of():
 def test_what_is_not_green(options, code, said):
     swept = run(f"sweep seats.py {options}")
     assert (swept.exit_code, said in swept.output) == (code, True), swept.output
+
+
+def test_an_error_in_an_assumption_is_reported_and_not_skipped(tmp_path):
+    (tmp_path / "zero.py").write_text(
+        SEATS.replace("len(Guest) != 2", "6 // (len(Guest) - 2) != 0")
+    )
+    swept = run("sweep zero.py --size Guest=1..3")
+    assert (swept.exit_code, "BP515" in swept.output) == (65, True), swept.output
+
+
+@pytest.mark.parametrize("mark", ["eventually", "reachable"])
+def test_a_requested_property_that_is_not_swept_is_refused(tmp_path, mark):
+    never = f"@{mark}\n    def never(self) -> bool:\n        return False\n"
+    (tmp_path / f"{mark}.py").write_text(SEATS.replace("@action", f"{never}\n    @action"))
+    swept = run(f"sweep {mark}.py --size Guest=1 --property room --property never")
+    assert (swept.exit_code, "never is neither" in swept.output) == (64, True), swept.output
