@@ -125,7 +125,7 @@ class ModelAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """Why a verdict is unknown; which assumption is false."""
     expected: str | None = None
     as_expected: bool | None = None
-    """Null when nothing was expected, or when the verdict is unknown."""
+    """Null when nothing was expected, or when the verdict cannot tell."""
     differences: list[str] = []
     error: ErrorAnswer | None = None
     evidence: Evidence | None = None

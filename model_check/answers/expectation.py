@@ -29,7 +29,8 @@ __all__ = ["Outcome", "outcome_of", "shown_expectation"]
 class Outcome:
     """A verdict beside what was expected.
 
-    ``as_expected`` is None when nothing was expected, or when an unknown verdict cannot tell;
+    ``as_expected`` is None when nothing was expected, or when the verdict cannot tell: it is
+    unknown, or it counts states and only a number of orbits was expected;
     ``differences`` say in sentences why it is False.
     """
 
@@ -60,6 +61,8 @@ def outcome_of(
     if same and not differences:
         if code is not ExitCode.VACUOUS:
             code = ExitCode.HOLDS
+        if _lacks_orbits(verdict, expect):
+            return Outcome(verdict, expect, None, (), code)
     elif same or code in (ExitCode.HOLDS, ExitCode.VACUOUS):
         code = ExitCode.UNEXPECTED
     return Outcome(verdict, expect, same and not differences, tuple(differences), code)
@@ -103,6 +106,13 @@ def _compare(
             return same, [] if same else other
         case _:
             assert_never(expect)
+
+
+def _lacks_orbits(verdict: Verdict, expect: expected.Expectation) -> bool:
+    """Whether the only expected count is of orbits, and the search did not count them."""
+    if not isinstance(expect, expected.Holds) or verdict.evidence.permutations is not None:
+        return False
+    return expect.orbits is not None and expect.states is None
 
 
 def _states(expect: expected.Holds, evidence: Evidence) -> list[str]:

@@ -118,6 +118,10 @@ def with_value(
                 raise click.UsageError(f"{said!r} does not say of what; {wanted}")
             wanted = f"write `{option.opts[0]} {said}={value}`"
             raise click.UsageError(f"{said!r} names no value; {wanted}")
+    last = {said.partition("=")[0]: said for said in given}
+    for said in given:
+        if (other := last[said.partition("=")[0]]) != said:
+            click.echo(f"warning: {option.opts[0]} {said} is replaced by {other}", err=True)
     return given
 
 

@@ -13,7 +13,7 @@ from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
 from .common import complain
 from .targets import found_by
 
-__all__ = ["Attempt", "attempted", "named_proofs"]
+__all__ = ["Attempt", "attempted", "named_proofs", "selected_proofs"]
 
 T = TypeVar("T")
 
@@ -35,6 +35,20 @@ def named_proofs(targets: Sequence[str], *, slow: bool = False) -> list[FoundPro
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
     named = found_by(find_proofs, targets).values()
     return list({f.identity: f for some in named for f in some}.values())
+
+
+def selected_proofs(targets: Sequence[str], *, slow: bool) -> tuple[list[FoundProof], int]:
+    """The same, and how many slow ones were left out: without ``slow``, those of a target that
+    also names quick ones. **Errors** UsageError."""
+    if not targets:
+        return named_proofs(targets, slow=slow), 0
+    chosen: dict[str, FoundProof] = {}
+    named: set[str] = set()
+    for found in found_by(find_proofs, targets).values():
+        taken = [f for f in found if slow or not f.proof.slow] or found
+        chosen |= {f.identity: f for f in taken}
+        named |= {f.identity for f in found}
+    return list(chosen.values()), len(named - chosen.keys())
 
 
 def attempted(

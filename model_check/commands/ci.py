@@ -27,17 +27,12 @@ from ..explore.resources import processors
 from ..files import text_of, write_text
 from ..frontend.contents import contents, line_of
 from ..frontend.discover import Found, FoundProof
-from ..frontend.specifications import (
-    files_in,
-    has_list,
-    lacks_models,
-    neighbours,
-    specifications,
-)
+from ..frontend.specifications import files_in, specifications
 from ..frontend.unused import unused
 from ..keys import Keys, answers
 from .arguments import Duration
 from .options import Options
+from .targets import unchecked
 
 __all__ = ["run_ci"]
 
@@ -69,7 +64,10 @@ class Question:
 def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     """Check and prove all that the project names, what is new first; then write the reports."""
     options = configured(options)
-    for file in filter(None, reports.values()):
+    files = [file for file in reports.values() if file]
+    if len({Path(file).resolve() for file in files}) < len(files):
+        raise UsageError("two reports would be written to one file; give each its own")
+    for file in files:
         # No report of an earlier run outlives one that is cut off.
         write_text(Path(file), "", folders=True)
     kept = answers(enabled=options.cache)
@@ -168,17 +166,6 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
     for reason in (*unchecked(options.targets, files), *unpaired(options.targets, files)):
         click.echo(f"warning: {reason}, so it was not checked")
     return questions, mistakes
-
-
-def unchecked(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
-    """Files that look like specifications, were not taken for one, and are imported by none."""
-    others = [file for name in targets for file in files_in(name) if file not in files]
-    imported = {path for file in files for _, path in neighbours(file)} if others else set()
-    for file in others:
-        if has_list(file):
-            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
-        elif lacks_models(file) and file.resolve() not in imported:
-            yield f"{file} has a protocol and no MODELS"
 
 
 def unpaired(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:

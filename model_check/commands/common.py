@@ -15,11 +15,12 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.verdict import ExitCode
+from ..answers.words import count
 from ..explore.search import Limits, Walks
 from ..explore.system import NoEffect
 from .options import Options
 
-__all__ = ["complain", "describe", "limits", "say", "say_json", "walks_of", "warn"]
+__all__ = ["complain", "describe", "limits", "note_slow", "say", "say_json", "walks_of", "warn"]
 
 
 def say(lines: Sequence[str] | str) -> None:
@@ -31,6 +32,13 @@ def warn(warnings: Iterable[NoEffect]) -> None:
     for warning in warnings:
         place = "" if warning.place is None else f"{warning.place}: "
         click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
+
+
+def note_slow(number: int, what: str) -> None:
+    """Say on the error stream that slow models, proofs or instances were left out, if any were."""
+    if number:
+        them = "it" if number == 1 else "them"
+        click.echo(f"{count(number, f'slow {what}')} left out; --all takes {them} too", err=True)
 
 
 def say_json(answer: object) -> None:

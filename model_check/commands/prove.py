@@ -27,9 +27,9 @@ from ..induction.minimise import Minimal
 from ..induction.prover import RESOURCES, CellResult, Settings, Status
 from ..induction.support import FORMS, Support, written
 from ..prove import Proved, prove
-from .attempts import Attempt, attempted, named_proofs
+from .attempts import Attempt, attempted, selected_proofs
 from .certify import CertificateAnswer, Certifier
-from .common import say, say_json, warn
+from .common import note_slow, say, say_json, warn
 from .options import ProveOptions
 
 __all__ = ["headline", "proving", "run_prove", "told"]
@@ -40,8 +40,7 @@ SLOW = 5
 
 def run_prove(options: ProveOptions) -> int:
     """Prove all that the targets name. The exit code."""
-    named = named_proofs(options.targets, slow=options.every_model)
-    found = [f for f in named if options.every_model or not f.proof.slow] or named
+    found, slow = selected_proofs(options.targets, slow=options.every_model)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -89,6 +88,8 @@ def run_prove(options: ProveOptions) -> int:
         say_json(made)
     elif len(attempts) > 1:
         say(["", *proofs_table(attempts, paint)])
+    if not options.json:
+        note_slow(slow, "proof")
     return int(code)
 
 

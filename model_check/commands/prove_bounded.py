@@ -34,7 +34,7 @@ from ..induction.conditions import Conditions, conditions_of
 from ..induction.processes import side_by_side
 from ..induction.reach import Seen
 from .attempts import named_proofs
-from .common import complain, describe, say_json
+from .common import complain, describe, note_slow, say_json
 from .options import Options
 
 __all__ = ["run_bounded"]
@@ -90,6 +90,8 @@ def run_bounded(options: Options) -> int:
         answers = [_answer(found, conditions, looked) for found, conditions in proofs]
         tools = {**versions(), options.solver: version(Name(options.solver))}
         say_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
+    elif options.targets:
+        note_slow(sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance")
     return int(code)
 
 

@@ -7,6 +7,7 @@ import linecache
 import os
 import sys
 import time
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -30,14 +31,14 @@ from ..answers.progress import Progress
 from ..answers.space_time import Marks, space_time
 from ..answers.summary import Examined, closing, line, paragraph, results_table, told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, Verdict, worst
+from ..answers.verdict import ExitCode, Holds, Verdict, worst
 from ..answers.words import count
 from ..check import Order, Walks, by_orbits, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..frontend.discover import SPEC, Found, find, is_shipped, shipped
 from ..frontend.overrides import Overrides, apply
-from .common import describe, limits, say, walks_of
+from .common import describe, limits, note_slow, say, walks_of
 from .options import Options
 from .targets import found_by
 
@@ -77,15 +78,24 @@ def selected(options: Options) -> tuple[list[Found], int]:
         everything = shipped()
         quick = [f for f in everything if options.every_model or not f.model.slow]
         return quick, len(everything) - len(quick)
-    chosen: dict[tuple[str, str], Found] = {}
-    left_out: set[tuple[str, str]] = set()
+
+    def key(f: Found) -> tuple[str, str, type]:
+        return f.identity, f.model.name, f.model.protocol
+
+    chosen: dict[tuple[str, str, type], Found] = {}
+    left_out: set[tuple[str, str, type]] = set()
     for target, found in found_by(find, options.targets).items():
         quick = [f for f in found if not f.model.slow]
         named = [f for f in found if target.lower() in (f.model.name.lower(), f.slug, f.identity)]
         taken = found if options.every_model or named or not quick else quick
-        chosen |= {(f.identity, f.model.name): f for f in taken}
-        left_out |= {(f.identity, f.model.name) for f in found if f not in taken}
-    return list(chosen.values()), len(left_out - chosen.keys())
+        chosen |= {key(f): f for f in taken}
+        left_out |= {key(f) for f in found if f not in taken}
+    alike = Counter((identity, name) for identity, name, _ in chosen)
+    models = [
+        replace(f, module=f.source) if alike[f.identity, f.model.name] > 1 else f
+        for f in chosen.values()
+    ]
+    return models, len(left_out - chosen.keys())
 
 
 def instance(found: Found, options: Options) -> Found:
@@ -324,6 +334,8 @@ class Run:
             self.document(code)
         elif not alone:
             self.tell_all(code, left_out)
+        else:
+            note_slow(left_out, "model")
         return int(code)
 
     def examine_all(self, found: Sequence[Found], *, alone: bool = False) -> None:
@@ -362,6 +374,8 @@ class Run:
             shortest=self.shortest,
             strict=self.options.strict,
         )
+        if outcome.code is ExitCode.HOLDS and self.is_partial(verdict):
+            outcome = replace(outcome, code=ExitCode.INCONCLUSIVE)
         if self.options.json:
             from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
 
@@ -369,6 +383,11 @@ class Run:
         result = Examined(found, outcome)
         result.same_as = same_as
         return result
+
+    def is_partial(self, verdict: Verdict) -> bool:
+        """Whether nothing is violated, but a property that ``--property`` names was not checked."""
+        skipped = set(self.options.properties) & set(verdict.evidence.unjudged)
+        return isinstance(verdict, Holds) and bool(skipped)
 
     def known(self, found: Found) -> tuple[Found, Verdict] | None:
         """An earlier model that is the same instance, and its verdict as one of this model."""
@@ -442,9 +461,10 @@ def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
 def run_sample(options: Options, walks: Walks) -> int:
     """``ballotproof simulate --sample``: behaviours to look at, unchecked."""
     found, _ = selected(options)
-    if options.json and len(found) != 1:
+    if (options.json or options.itf is not None) and len(found) != 1:
+        flag = "--json" if options.json else "--itf"
         names = ", ".join(f.identity for f in found)
-        raise UsageError(f"--sample --json is for one model, and these are meant: {names}")
+        raise UsageError(f"--sample {flag} is for one model, and these are meant: {names}")
     paint = paint_for(sys.stdout)
     for one in found:
         made = instance(one, options)

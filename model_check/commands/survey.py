@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 from pathlib import Path
 
 import click
@@ -37,7 +37,7 @@ from ..induction.prover import Settings
 from ..prove import Proved
 from .abreast import Judged, judged
 from .attempts import Attempt
-from .common import say
+from .common import note_slow, say
 from .options import Options, ProveOptions
 from .prove import headline, proving, told
 from .run import bounding, searching, selected
@@ -61,7 +61,8 @@ def run_survey(options: Options) -> int:
     """``ballotproof survey``. The exit code: the worst of all."""
     paint = paint_for(sys.stdout)
     found, left_out = selected(options)
-    proofs = proofs_about(found, options)
+    about = proofs_about(found, replace(options, every_model=True))
+    proofs = [p for p in about if options.every_model or not p.proof.slow]
     table: dict[str, Row] = {f.module: Row() for f in found}
     for one in proofs:
         table.setdefault(row_of(one), Row())
@@ -93,6 +94,7 @@ def run_survey(options: Options) -> int:
     if left_out:
         them = "it" if left_out == 1 else "them"
         say(f"{count(left_out, 'slow model')} left out; --all takes {them} too")
+    note_slow(len(about) - len(proofs), "proof")
     return int(code)
 
 

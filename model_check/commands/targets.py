@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import TypeVar
 
 import click
 
 from ..frontend.discover import Found, FoundProof, find, is_shipped, module_of
-from ..frontend.specifications import files_in, has_configuration, has_models, is_ours
+from ..frontend.specifications import (
+    files_in,
+    has_configuration,
+    has_list,
+    has_models,
+    is_ours,
+    lacks_models,
+    neighbours,
+)
 
-__all__ = ["found_by", "models_of"]
+__all__ = ["found_by", "models_of", "unchecked"]
 
 T = TypeVar("T", Found, FoundProof)
 
@@ -31,12 +39,28 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif Path(target).is_dir() and any(map(has_configuration, files_in(target, ".tla"))):
             _warn(f"the TLA+ modules there are left out; `ballotproof ci {target}` checks them too")
+    folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
+    taken = [file for name in folders for file in files_in(name) if has_models(file)]
+    taken += [Path(target.partition("::")[0]) for target in targets if target not in folders]
+    for reason in unchecked(folders, taken) if look is find else ():
+        _warn(f"{reason}, so it was not checked")
     return named
 
 
 def models_of(target: str) -> list[Found]:
     """The same for the models of one target."""
     return found_by(find, [target])[target]
+
+
+def unchecked(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
+    """Files that look like specifications, were not taken for one, and are imported by none."""
+    others = [file for name in targets for file in files_in(name) if file not in files]
+    imported = {path for file in files for _, path in neighbours(file)} if others else set()
+    for file in others:
+        if has_list(file):
+            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
+        elif lacks_models(file) and file.resolve() not in imported:
+            yield f"{file} has a protocol and no MODELS"
 
 
 def _hidden_by(target: str) -> str | None:
