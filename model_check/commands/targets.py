@@ -42,7 +42,7 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
     folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
     taken = [file for name in folders for file in files_in(name) if has_models(file)]
     taken += [Path(target.partition("::")[0]) for target in targets if target not in folders]
-    for reason in unchecked(folders, taken) if look is find else ():
+    for reason in unchecked(folders, taken):
         _warn(f"{reason}, so it was not checked")
     return named
 
