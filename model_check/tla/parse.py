@@ -84,9 +84,11 @@ def parser() -> Parser:
 def parse(text: str, file: str) -> list[s.Module]:
     """The modules of a text, mostly one. **Errors** TlaError where it is no TLA+."""
     source = plain(text).encode()
-    tree = parser().parse(source)
+    # SANY gives such a character two columns. Two of two bytes each keep all offsets as they are.
+    aligned = SUPPLEMENTARY.sub("\xe9\xe9", source.decode()).encode()
+    tree = parser().parse(aligned)
     if tree.root_node.has_error:  # the grammar reserves these names, which fields may have
-        tree = parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), source))
+        tree = parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
     reader = _Reader(source, file)
     modules = [n for n in tree.root_node.children if n.type == "module"]
     if not modules and "MODULE" not in text:
@@ -120,8 +122,12 @@ def plain(text: str) -> str:
     if "\t" not in text:
         return text
     escaped = COMMENT_OR_STRING.sub(lambda m: m[1] or m[0].replace("\t", "\\t"), text)
-    return escaped.expandtabs(8)
+    widened = SUPPLEMENTARY.sub(lambda m: m[0] + "\udc00", escaped)  # a second column
+    return widened.expandtabs(8).replace("\udc00", "")
 
+
+SUPPLEMENTARY = re.compile("[\U00010000-\U0010ffff]")
+"""A character of two UTF-16 units, such as an emoji."""
 
 COMMENT_OR_STRING = re.compile(r'(\\\*.*|\(\*(?s:.*?)\*\))|"(?:[^"\\\n]|\\.)*"')
 

@@ -15,7 +15,7 @@ __all__ = ["Walks", "Wandering"]
 
 class Wandering(Search):
     """A search that only knows the walk that it is on: where that comes round, a counterexample
-    leaves the round out."""
+    leaves the round out, unless the model uses ``TLCGet("level")``."""
 
     def __init__(self, walks: Walks, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
@@ -54,6 +54,8 @@ class Wandering(Search):
         for length in range(1, self.walks.steps + 1):
             REGISTERS["level"] = self.length = length
             self.place = number, None
+            if self.machine.x.asks_level:  # a state that comes again has another level
+                self.known, self.beyond = {}, set()
             steps = successors(state)
             if not steps and self.deadlock:
                 self.stuck(number)

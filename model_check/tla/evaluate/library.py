@@ -33,7 +33,7 @@ MODULES: dict[str, dict[str, Operator]] = {
     "Relation": graphs.RELATION,
     "SVG": outside.SVG,
     "SequencesExt": sequences.SEQUENCES_EXT,
-    "Statistics": {"ChiSquare": lambda _, __, ___: True},
+    "Statistics": numbers.STATISTICS,
     "UndirectedGraphs": graphs.UNDIRECTED,
     "VectorClocks": numbers.VECTOR_CLOCKS,
     **{name: {} for name in THEOREMS},

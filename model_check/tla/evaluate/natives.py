@@ -53,7 +53,12 @@ def a_sequence(q: Value) -> tuple[Value, ...]:
 
 def items(q: Value) -> Any:
     """A sequence, or a string, which TLC takes for one of letters."""
-    return q if q.__class__ is str else a_sequence(q)
+    if q.__class__ is not str:
+        return a_sequence(q)
+    if not q.isascii() and max(q) > "\uffff":
+        raise fail(f"TLC counts the character {max(q)} of {show(q)} as two",
+                   "use characters up to U+FFFF in a string that is measured or cut")  # fmt: skip
+    return q
 
 
 def head(q: Value) -> Value:
@@ -69,7 +74,7 @@ def tail(q: Value) -> Value:
 
 
 def length(q: Value) -> int:
-    return len(q) if q.__class__ in (tuple, str) else len(a_sequence(q))
+    return len(q) if q.__class__ is tuple else len(items(q))
 
 
 def sub_seq(q: Value, low: int, high: int) -> Value:
@@ -131,6 +136,13 @@ def asserted(test: bool, message: Value) -> bool:
         raise fail(f"Assert failed: {message if isinstance(message, str) else show(message)}",
                    "the module itself demands it: look at what leads here")  # fmt: skip
     return True
+
+
+def assert_error(_: Value, x: Value) -> bool:
+    if isinstance(x, Missing):
+        raise fail("AssertError compares with the text of TLC's error message, which is not known",
+                   "check this formula with TLC, or leave it out")  # fmt: skip
+    return False
 
 
 def permutations(s: Any) -> frozenset[Value]:
@@ -271,7 +283,7 @@ MODULES: dict[str, dict[str, Operator]] = {
     "Bags": BAGS,
     "TLCExt": {
         "AssertEq": equal,
-        "AssertError": lambda _, x: isinstance(x, Missing),
+        "AssertError": assert_error,
         "TLCModelValue": ModelValue.named,
         "TLCCache": lambda x, _: x,
         "Trace": lambda: Missing(fail("Trace of TLCExt is out of reach", "leave it out")),

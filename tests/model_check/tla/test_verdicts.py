@@ -64,6 +64,34 @@ def test_a_walk_counts_its_levels(tmp_path):
     assert run("simulate", str(path), "--walks", "2", "--steps", "9").exit_code == 14
 
 
+def test_a_walk_checks_a_state_again_at_another_level(tmp_path):
+    path = written(Case("violated", LEVEL + "Inv == Level < 7", INV), tmp_path)
+    found = run("simulate", str(path), "--walks", "1", "--steps", "9")
+    assert found.exit_code == 12
+    assert "violated in 6 steps" in found.output
+
+
+@pytest.mark.parametrize(
+    ("counts", "below", "above"),
+    [("60, 40", 0.045, 0.046), ("15, 10, 5", 0.082, 0.083), ("5, 8, 9, 8, 10, 20", 0.019, 0.02)],
+)
+def test_chi_square_compares_the_p_value_with_the_level(counts, below, above, tmp_path):
+    """The statistics are 4, 5 and 13.4, with 1, 2 and 5 degrees of freedom."""
+    text = (
+        f"INSTANCE Statistics\nSeen == <<{counts}>>\n"
+        "Fits(alpha) == ChiSquare([i \\in DOMAIN Seen |-> 1], Seen, alpha)\n"
+        f'Inv == Fits("{below}") /\\ ~Fits("{above}")'
+    )
+    assert code(written(Case("holds", text, INV), tmp_path)) == 0
+
+
+def test_only_line_ends_separate_the_records_of_a_table(tmp_path):
+    table = tmp_path / "table.csv"
+    table.write_text("a\fb\r\n\nc\u2028d\n", encoding="utf-8", newline="")
+    case = Case("holds", f'INSTANCE CSV\nInv == CSVRecords("{table.as_posix()}") = 3', INV)
+    assert code(written(case, tmp_path)) == 0
+
+
 def test_a_replacement_is_refused_where_tlc_may_use_either_constant(tmp_path):
     text = "EXTENDS Base\nMore == K + 1\nB == INSTANCE Base WITH K <- 5\nInv == B!Small"
     others = {"Base": BASE["Base"] + "\nCONSTANT K"}

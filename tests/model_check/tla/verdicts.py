@@ -281,4 +281,33 @@ CONFIGURATIONS = [
     ),
 ]
 
+
+def using(module: str, verdict: str, formula: str, says: str = "") -> Case:
+    return Case(verdict, f"INSTANCE {module}\nInv == {formula}", INV, says)
+
+
+EMOJI = '"a\U0001f600"'
+LIBRARY = [
+    using("TLCExt", "refused", 'AssertError("other", Head(<<>>) = n)', "AssertError compares"),
+    using("TLCExt", "holds", '~AssertError("other", n = n)'),
+    using("Json", "refused", 'ToJsonObject(<<n>>) # "{\\"0\\":1}"', "ToJsonObject of a sequence"),
+    using("Bitwise", "refused", "shiftR(n, 32) = 0", "shiftR by 32"),
+    using("Bitwise", "holds", "shiftR(n, 31) = 0"),
+    using("UndirectedGraphs", "holds",
+          "Cardinality(UndirectedSubgraph([node |-> {n, 9}, edge |-> {{n, 9}}])) = 5"),
+    using("SVG", "violated", "PointOnLine([x |-> -1, y |-> n], [x |-> 0, y |-> 0], 2).x < 0"),
+    using("SVG", "violated", 'Circle("5%", n, 1, <<>>).attrs.cx = "5%"'),
+    using("SVG", "holds",
+          'SVGElemToString([Group(<<>>, <<>>) EXCEPT !.innerText = "<<"]) = "<g>&lt;&lt;</g>"'),
+    using("DyadicRationals", "violated", "Add(Zero, [num |-> n, den |-> 2]).den = 1 + (n % 2)"),
+    using("DyadicRationals", "violated", "Add(Half(One), [num |-> n, den |-> 3]).den # 3"),
+    Case("refused", f"Inv == Len(IF n = 3 THEN {EMOJI} ELSE \"\") < 3", INV, "as two"),
+    Case("refused", f"Inv == SubSeq({EMOJI}, 1, n % 3) # {EMOJI} => n # 2", INV, "as two"),
+    Case("refused", f"Inv == Len(Tail({EMOJI})) + n < 5", INV, "as two"),
+    accepted(f"Inv == {EMOJI} \\o ToString(n) # {EMOJI}", INV),
+    broken("Inv == (* \U0001f600 *) /\\ n < 3\n" + " " * 16 + "/\\ FALSE => TRUE", INV),
+    broken("Inv == (* \U0001f600  *)\t/\\ n < 3\n" + " " * 24 + "/\\ FALSE => TRUE", INV),
+]  # fmt: skip
+
+EVALUATION += LIBRARY
 CASES = [*CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]

@@ -180,6 +180,9 @@ def is_undirected(graph: Value, *, loops: bool = True) -> bool:
 UNDIRECTED: dict[str, Operator] = {
     "IsUndirectedGraph": is_undirected,
     "IsLoopFreeUndirectedGraph": lambda g: is_undirected(g, loops=False),
+    "UndirectedSubgraph": lambda g: frozenset(
+        h for h in Records({k: Subsets(g[k]) for k in ("node", "edge")}) if is_undirected(h)
+    ),
     "SimplePath": lambda g: simple_paths(g, beside(g)),
     "AreConnectedIn": lambda m, n, g: connected(m, n, g, beside(g)),
     "ConnectedComponents": components,

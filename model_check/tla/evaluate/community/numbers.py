@@ -1,4 +1,4 @@
-"""Numbers and clocks: Bitwise, Combinatorics, DyadicRationals, Randomization, VectorClocks."""
+"""The modules Bitwise, Combinatorics, DyadicRationals, Randomization, Statistics, VectorClocks."""
 
 from __future__ import annotations
 
@@ -11,9 +11,11 @@ from typing import Any
 from ..natives import Operator, a_sequence, fail
 from ..sets import Integers
 from ..strict import a_set, number
-from ..values import Function, LazyFunction, Value, domain, in_order
+from ..values import Function, LazyFunction, Value, apply, domain, in_order
 
-__all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "VECTOR_CLOCKS"]
+__all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "STATISTICS", "VECTOR_CLOCKS"]
+
+WORD_BITS = 32
 
 
 def natural(n: Value) -> int:
@@ -22,12 +24,19 @@ def natural(n: Value) -> int:
     return int(n)
 
 
+def shift_right(a: Value, n: Value) -> int:
+    if natural(n) >= WORD_BITS:
+        raise fail(f"shiftR by {n}: TLC departs from the definition and shifts by {n % WORD_BITS}",
+                   "shift by less than 32, or divide by a power of 2")  # fmt: skip
+    return natural(a) >> int(n)
+
+
 BITWISE: dict[str, Operator] = {
     "&": lambda a, b: number(a) & number(b),
     "|": lambda a, b: number(a) | number(b),
     "^^": lambda a, b: number(a) ^ number(b),
     "Not": lambda a: natural(a) ^ ((1 << a.bit_length()) - 1),
-    "shiftR": lambda a, n: natural(a) >> natural(n),
+    "shiftR": shift_right,
 }
 
 COMBINATORICS: dict[str, Operator] = {
@@ -42,7 +51,11 @@ def rational(above: int, below: int) -> Value:
 
 
 def add(p: Value, q: Value) -> Value:
-    return rational(p["num"] * q["den"] + q["num"] * p["den"], p["den"] * q["den"])
+    """As in the definition: exact only if one denominator divides the other."""
+    if p == rational(0, 1):
+        return q
+    common = max(p["den"], q["den"])
+    return rational(sum(r["num"] * (common // r["den"]) for r in (p, q)), common)
 
 
 def written(p: Value) -> str:
@@ -58,6 +71,29 @@ DYADIC: dict[str, Operator] = {
     "IsDyadicRational": lambda p: p["den"] > 0 and p["den"] & (p["den"] - 1) == 0,
     "PrettyPrint": written,
 }
+
+
+def chi_square(expected: Value, actual: Value, alpha: Value) -> bool:
+    """Whether Pearson's test accepts the counts; the expected ones are scaled to the same sum."""
+    wanted, seen = ([natural(apply(f, k)) for k in in_order(domain(f))] for f in (expected, actual))
+    if len(wanted) != len(seen) or len(seen) < 2 or 0 in wanted or not any(seen):
+        raise fail("ChiSquare takes two or more positive expected counts, and as many actual ones")
+    if not isinstance(alpha, str) or not 0 < float(alpha) <= 0.5:
+        raise fail('the level of ChiSquare must be a string such as "0.05", at most "0.5"')
+    scaled = [e * sum(seen) / sum(wanted) for e in wanted]
+    half = sum((o - e) ** 2 / e for o, e in zip(seen, scaled, strict=True)) / 2
+    if not half:
+        return True
+    # The upper tail is a finite sum for whole degrees of freedom.
+    terms, odd = divmod(len(seen) - 1, 2)
+    tail = odd * math.erfc(math.sqrt(half)) + sum(
+        math.exp((i + odd / 2) * math.log(half) - half - math.lgamma(i + odd / 2 + 1))
+        for i in range(terms)
+    )
+    return tail >= float(alpha)
+
+
+STATISTICS: dict[str, Operator] = {"ChiSquare": chi_square}
 
 
 def random_subset(size: int, s: Any) -> Value:

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ...errors import EvaluationError
-from ..natives import Operator, merge
+from ..natives import Operator, items_of, merge
 from ..values import Function, ModelValue, Value, in_order, show
 
 __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
@@ -60,6 +60,11 @@ def to_json(value: Value) -> str:
 
 
 def to_object(value: Value) -> str:
+    if isinstance(value, tuple):
+        raise EvaluationError(
+            "ToJsonObject of a sequence is an object or an array in TLC, by how it was written",
+            "use ToJson or ToJsonArray",
+        )
     if not isinstance(value, Function):
         return to_json(value)
     return "{" + ",".join(f"{text(k)}:{to_json(value[k])}" for k in in_order(value)) + "}"
@@ -103,8 +108,14 @@ def from_json(x: Any) -> Value:
             return x
 
 
+def lines(file: str) -> list[str]:
+    """Only line ends separate lines; ``splitlines`` would also cut at a form feed or U+2028."""
+    found = contents(file).split("\n")
+    return found if found[-1] else found[:-1]
+
+
 def lines_of(file: str) -> Value:
-    return tuple(parsed(line, file) for line in contents(file).splitlines() if line.strip())
+    return tuple(parsed(line, file) for line in lines(file) if line.strip())
 
 
 JSON: dict[str, Operator] = {
@@ -121,7 +132,7 @@ CSV: dict[str, Operator] = {
     "CSVWrite": lambda _, __, ___: True,
     "CSVWriteRecord": lambda _, __, ___, ____: True,
     "CSVRead": refused("CSVRead", 3),
-    "CSVRecords": lambda file: len(contents(file).splitlines()) if Path(file).exists() else 0,
+    "CSVRecords": lambda file: len(lines(file)) if Path(file).exists() else 0,
 }
 
 
@@ -155,7 +166,7 @@ def element(name: str, attributes: Value, children: Value, inner: Value) -> Valu
 
 
 def shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "") -> Value:
-    said = Function({k: v if isinstance(v, str) else show(v) for k, v in attributes.items()})
+    said = Function({k: v if k == "xlink:href" else show(v) for k, v in attributes.items()})
     return element(name, merge(said, more), (), inner)
 
 
@@ -163,15 +174,19 @@ def markup(e: Value) -> str:
     """An element as text."""
     given = e["attrs"] or {}
     attributes = "".join(f" {k.replace('_', '-')}='{v}'" for k, v in given.items())
-    inside = "".join(map(markup, e["children"]))
-    return f"<{e['name']}{attributes}>{e['innerText']}{inside}</{e['name']}>"
+    children = dict(items_of(e["children"]))
+    inside = "".join(markup(children[k]) for k in in_order(frozenset(children)))
+    inner = e["innerText"].replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
+    return f"<{e['name']}{attributes}>{inner}{inside}</{e['name']}>"
 
 
 def on_ring(x: int, y: int, radius: int, n: int, of: int) -> Value:
-    angle = 2 * math.pi * n / of
+    angle = 2 * math.pi / of * n
     place = x + radius * math.cos(angle), y + radius * math.sin(angle)
     return Function({"x": int(place[0]), "y": int(place[1])})
 
+
+NAMESPACES = {"xmlns": "http://www.w3.org/2000/svg", "xmlns:xlink": "http://www.w3.org/1999/xlink"}
 
 SVG: dict[str, Operator] = {
     "SVGElem": element,
@@ -185,7 +200,7 @@ SVG: dict[str, Operator] = {
     "Group": lambda children, more: element("g", more, children, ""),
     "Svg": lambda children, more: element("svg", more, children, ""),
     "SVGDoc": lambda children, x, y, w, h, more: element(
-        "svg", merge(Function({"viewBox": f"{x} {y} {w} {h}"}), more), (children,), ""
+        "svg", merge(Function({**NAMESPACES, "viewBox": f"{x} {y} {w} {h}"}), more), (children,), ""
     ),
     "SVGElemToString": markup,
     "SVGSerialize": lambda _, __, ___: Function(DONE),
@@ -194,7 +209,7 @@ SVG: dict[str, Operator] = {
         {n: Function({"x": 0, "y": 0}) for n in nodes}
     ),
     "PointOnLine": lambda a, b, n: Function(
-        {"x": a["x"] + (b["x"] - a["x"]) // n, "y": a["y"] + (b["y"] - a["y"]) // n}
+        {k: int(a[k] + (b[k] - a[k]) / n) for k in ("x", "y")}  # TLC rounds towards zero
     ),
 }
 """Where nodes of a picture stand is not computed: that takes a library which draws graphs."""

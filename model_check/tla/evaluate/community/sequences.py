@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
-from ..natives import Operator, a_sequence, bag, concat, fail, merge, sort_seq, sub_seq
+from ..natives import Operator, a_sequence, bag, concat, fail, items, merge, sort_seq, sub_seq
 from ..sets import Functions
 from ..strict import a_set, cup, number, truth
 from ..values import Value, apply, contains, domain, function, in_order, same
@@ -16,17 +16,12 @@ from .folds import fold, function_fold, values_of
 __all__ = ["SEQUENCES_EXT"]
 
 
-def parts(q: Value) -> Value:
-    """A sequence, or a string, which is one of its letters."""
-    return q if q.__class__ is str else a_sequence(q)
-
-
 def is_prefix(a: Value, b: Value) -> bool:
-    return same(parts(b)[: len(parts(a))], a)
+    return same(items(b)[: len(items(a))], a)
 
 
 def prefixes(q: Value) -> frozenset[Value]:
-    return frozenset(q[:i] for i in range(len(parts(q)) + 1))
+    return frozenset(q[:i] for i in range(len(items(q)) + 1))
 
 
 def common_prefix(s: Any) -> Value:
@@ -38,11 +33,11 @@ def common_prefix(s: Any) -> Value:
 
 
 def select_in(q: Value, test: Operator) -> int:
-    return next((i for i, x in enumerate(parts(q), 1) if truth(test(x))), 0)
+    return next((i for i, x in enumerate(items(q), 1) if truth(test(x))), 0)
 
 
 def select_last(q: Value, test: Operator) -> int:
-    return next((i for i in range(len(parts(q)), 0, -1) if truth(test(q[i - 1]))), 0)
+    return next((i for i in range(len(items(q)), 0, -1) if truth(test(q[i - 1]))), 0)
 
 
 def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
@@ -53,12 +48,12 @@ def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> 
 
 def splice(q: Value, i: int, removed: int, inserted: Value) -> Value:
     """Replace ``removed`` elements from position ``i`` on. Positions are checked as by SubSeq."""
-    front, back = sub_seq(q, 1, number(i) - 1), sub_seq(q, i + removed, len(parts(q)))
+    front, back = sub_seq(q, 1, number(i) - 1), sub_seq(q, i + removed, len(items(q)))
     return concat(concat(front, inserted), back)
 
 
 def remove_at(q: Value, i: int) -> Value:
-    return splice(q, i, 1, parts(q)[:0])
+    return splice(q, i, 1, items(q)[:0])
 
 
 def seq_mod(a: int, b: int) -> int:
@@ -84,11 +79,11 @@ def interleave(a: Value, b: Value) -> Value:
 
 
 def flatten(q: Value) -> Value:
-    return reduce(concat, a_sequence(q)) if parts(q) else q
+    return reduce(concat, a_sequence(q)) if items(q) else q
 
 
 def sub_seqs(q: Value) -> frozenset[Value]:
-    size = len(parts(q))
+    size = len(items(q))
     return frozenset(q[i:j] for i in range(size + 1) for j in range(i, size + 1))
 
 
@@ -98,7 +93,7 @@ def places(s: Value, t: Value) -> Iterator[int]:
 
 
 def replace_first(r: Value, s: Value, t: Value) -> Value:
-    found = next(places(s, parts(t)), None)
+    found = next(places(s, items(t)), None)
     return t if found is None else concat(concat(t[:found], r), t[found + len(s) :])
 
 
@@ -137,7 +132,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "IsSorted": lambda q, op: all(
         truth(op(a, b)) for a, b in itertools.combinations(a_sequence(q), 2)
     ),
-    "Reverse": lambda q: parts(q)[::-1],
+    "Reverse": lambda q: items(q)[::-1],
     "Remove": lambda q, x: tuple(y for y in a_sequence(q) if not same(x, y)),
     "ReplaceAll": lambda q, old, new: tuple(new if same(x, old) else x for x in a_sequence(q)),
     "SelectInSeq": select_in,
@@ -151,14 +146,14 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "RemoveFirstMatch": remove_match,
     "Cons": lambda x, q: (x, *a_sequence(q)),
     "Snoc": lambda x, q: (*a_sequence(q), x),
-    "Front": lambda q: parts(q)[:-1],
+    "Front": lambda q: items(q)[:-1],
     "Last": lambda q: apply(q, len(a_sequence(q))),
     "IsPrefix": is_prefix,
     "IsStrictPrefix": lambda a, b: is_prefix(a, b) and a != b,
-    "IsSuffix": lambda a, b: is_prefix(parts(a)[::-1], parts(b)[::-1]),
-    "IsStrictSuffix": lambda a, b: is_prefix(parts(a)[::-1], parts(b)[::-1]) and a != b,
+    "IsSuffix": lambda a, b: is_prefix(items(a)[::-1], items(b)[::-1]),
+    "IsStrictSuffix": lambda a, b: is_prefix(items(a)[::-1], items(b)[::-1]) and a != b,
     "Prefixes": prefixes,
-    "Suffixes": lambda q: frozenset(q[i:] for i in range(len(parts(q)) + 1)),
+    "Suffixes": lambda q: frozenset(q[i:] for i in range(len(items(q)) + 1)),
     "CommonPrefixes": lambda s: prefixes(common_prefix(s)) if s else frozenset(),
     "LongestCommonPrefix": common_prefix,
     "SeqMod": seq_mod,
@@ -175,8 +170,8 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "AllSubSeqs": lambda q: frozenset(
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(a_sequence(q), k)
     ),
-    "IndexFirstSubSeq": lambda s, t: next(places(s, parts(t))) + 1,
-    "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(parts(s)), r),
+    "IndexFirstSubSeq": lambda s, t: next(places(s, items(t))) + 1,
+    "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(items(s)), r),
     "ReplaceFirstSubSeq": replace_first,
     "ReplaceAllSubSeqs": replace_every,
 }
