@@ -68,7 +68,9 @@ class Result:
     def warn(self) -> None:
         """Raise a ``UserWarning`` if something was written and had no effect: nobody prints the
         result of a test that passes."""
-        if lines := warnings(self.verdict):
+        differences = outcome_of(self.verdict, self.model.expect).differences
+        unmet = [f"warning: the model's `expect` is not met: {line}" for line in differences]
+        if lines := [*unmet, *warnings(self.verdict)]:
             warn(
                 "\n".join([f"{self.model.protocol.__name__}: {self.headline}", *lines]),
                 stacklevel=3,

@@ -26,7 +26,7 @@ from ...spec.lang.source import (
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
 from .advice import for_type
-from .special_methods import check_value_class
+from .special_methods import RECORD_BASE_ADVICE, check_value_class
 from .twice import note_twice
 
 __all__ = [
@@ -180,7 +180,8 @@ def _plain(cls: type[Any], *, own_sorts: bool = False) -> None:
     bases = [b for b in cls.__mro__[1:] if getattr(b, "__record__", False)]
     if bases and not own_sorts:
         found = f"the base class {bases[0].__name__}"
-        raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=found)
+        error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=found)
+        raise error.advised(RECORD_BASE_ADVICE)
     if getattr(cls, "__record__", False):
         for f in fields(cls):
             if not (f.compare and f.init):

@@ -18,7 +18,7 @@ from ...spec.lang.protocol import Protocol, field_names
 from ...spec.lang.source import class_span, member_span
 from ...spec.lang.values import Const, Sort
 
-__all__ = ["check_protocol_class", "check_value_class"]
+__all__ = ["RECORD_BASE_ADVICE", "check_protocol_class", "check_value_class"]
 
 HARMLESS = frozenset({
     "__abstractmethods__", "__annotate__", "__annotate_func__", "__annotations__",
@@ -55,6 +55,10 @@ ON_METACLASSES = frozenset({"__init__", "__new__", "__prepare__"})
 SORT_OPTIONS = frozenset({"_pool", "origin", "prefix"})
 
 _TRUSTED_MODULES = frozenset({"abc", "builtins", "enum", "typing", Sort.__module__})
+_RELATED = "a subclass relation with"
+RECORD_BASE_ADVICE = (
+    "a record cannot extend a record; repeat the fields, or nest the base record as a field"
+)
 
 
 def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
@@ -65,7 +69,8 @@ def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
     else:
         problems = _of_sort(cls) if issubclass(cls, Sort) else _of_record(cls, others)
     for what in (*problems, *_of_metaclass(cls)):
-        raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=what)
+        error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=what)
+        raise error.advised(RECORD_BASE_ADVICE if what.startswith(_RELATED) else None)
 
 
 def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> None:
@@ -121,7 +126,7 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
         yield "a __match_args__ that is not a tuple of field names"
     for other in others:
         if other is not cls and (issubclass(cls, other) or issubclass(other, cls)):
-            yield f"a subclass relation with {other.__name__}"
+            yield f"{_RELATED} {other.__name__}"
 
 
 def _of_sort(cls: type[Sort]) -> Iterator[str]:

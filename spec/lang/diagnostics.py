@@ -851,6 +851,11 @@ class Diagnostic(Enum):
         "expect={given} is not a verdict",
         'write `expect=Holds()` or `expect=Violated("name")`, with the parentheses',
     )
+    MODEL_ARGUMENT = (
+        "BP623",
+        "{argument}={given} is not {wanted}",
+        "write `{example}`",
+    )
     # ------------------------------------------------------------------------- BP7xx files
     NO_MODELS = (
         "BP701",

@@ -9,6 +9,7 @@ from enum import Enum
 from types import CodeType, UnionType
 from typing import Any, TypeGuard, TypeVar, Union, get_args, get_origin
 
+from .arguments import check_arguments
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, Mistakes, Span, SpecError
@@ -127,6 +128,7 @@ class Model:
             object.__setattr__(self, "fairness", tuple(self.fairness))
         if isinstance(self.properties, Iterator):  # would be empty from the second look on
             object.__setattr__(self, "properties", tuple(self.properties))
+        check_arguments(self)
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Where an argument of the model is written, or one entry of an argument that is a dict."""

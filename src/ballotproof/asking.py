@@ -80,7 +80,7 @@ def check(
         "restarts": restarts,
         "symmetry": symmetry,
         "fairness": fairness,
-        "properties": None if properties is None else tuple(properties),
+        "properties": tuple(properties) if isinstance(properties, Iterable) else properties,
     }
     model = _model(what, {name: value for name, value in given.items() if value is not None})
     try:
@@ -177,6 +177,7 @@ def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
             "`class Lease(Protocol)` and `class Client(Sort)`"
         )
     _check_sizes(what, given.get("sizes", {}))
+    Model(name="as given", protocol=what, span=called_from(), **given)  # checks the types
     sizes = {
         sort: given.get("sizes", {}).get(sort)
         for sort in sorts_of(what)

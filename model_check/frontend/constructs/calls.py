@@ -153,6 +153,11 @@ def _method(m: Method, func: ast.Attribute, node: ast.Call, scope: Scope) -> n.E
 def _operation(m: Method, of: n.Expr, name: str, node: ast.Call, scope: Scope) -> n.Expr:
     """What a collection is asked."""
     match of.sort, name:
+        case _ if ir.records_of(of.sort):
+            raise m.no_operation(m.shown(of), name, node).advised(
+                "the methods of a record cannot be called; write a helper of the protocol, "
+                f"`def {name}(self, x: {m.shown(of)})`, and call `self.{name}(...)`"
+            )
         case ((ir.SetSort() | ir.BagSort()), "of") if m.changing(of) is not None:
             return _of_class(m, of, m.shown(of), node, scope)
         case ir.BagSort(of=element), "count":

@@ -187,4 +187,9 @@ def method_named(m: Method, name: str, node: ast.AST) -> Callable[..., Any]:
     error = m.fail(
         Diagnostic.UNKNOWN_METHOD, node, name=name, protocol=cls.__name__, methods=methods or "none"
     )
+    if name.startswith("__") and not name.endswith("__"):
+        raise error.advised(
+            "private names are outside the specification language; "
+            f"rename the method and its calls to `_{name.lstrip('_')}`"
+        )
     raise error.advised(nearest(name, dir(cls), f"write `self.{{}}(...)`, or define {name}()"))

@@ -1,0 +1,76 @@
+"""The types and ranges of the arguments of a model, which no engine checks again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from numbers import Integral
+from typing import Any, get_args
+
+from .diagnostics import Diagnostic
+from .network import BagNetwork, FifoNetwork, NetworkModel
+
+__all__ = ["check_arguments"]
+
+COUNT = "an int of 0 or more"
+
+
+def check_arguments(model: Any) -> None:
+    """**Errors** BP623 for the first argument of a model that has a wrong type or range."""
+    for argument, given, wanted, example in _wrong(model):
+        raise Diagnostic.MODEL_ARGUMENT.error(
+            model.at(argument if hasattr(model, argument) else "network"),
+            argument=argument,
+            given=getattr(given, "__name__", repr(given)),
+            wanted=wanted,
+            example=f"{argument}={example}",
+        )
+
+
+def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
+    """Each wrong argument with its value, what it should be, and an example."""
+    if not isinstance(model.name, str):
+        yield "name", model.name, "a string", '"3 servers"'
+    for argument, example in (
+        ("sizes", "{Server: 3}"),
+        ("quorums", "{Quorum: at_least(2)}"),
+        ("constants", '{"limit": 2}'),
+    ):
+        given = getattr(model, argument)
+        if not isinstance(given, Mapping) and given not in ((), []):
+            yield argument, given, "a dict", example
+    names = model.properties
+    if names and (isinstance(names, str) or not isinstance(names, Iterable)):
+        name = names if isinstance(names, str) else getattr(names, "__name__", "agreement")
+        yield "properties", names, "a list of names", f'["{name}"]'
+    if not _is_count(model.restarts) and model.restarts is not False:
+        yield "restarts", model.restarts, COUNT, "1"
+    lengths = model.lengths
+    if lengths is not None and not (isinstance(lengths, Integral) and int(lengths) >= 0):
+        yield "lengths", lengths, COUNT, "3"
+    if model.integers is not None and not _is_interval(model.integers):
+        yield "integers", model.integers, "a pair of ints, the least first", "(0, 7)"
+    yield from _of_network(model.network)
+
+
+def _of_network(network: object) -> Iterator[tuple[str, object, str, str]]:
+    if not isinstance(network, NetworkModel | None):
+        meant = next((cls for cls in get_args(NetworkModel) if cls is network), BagNetwork)
+        yield "network", network, "a network model", f"{meant.__name__}()"
+    if isinstance(network, BagNetwork | FifoNetwork):
+        if network.capacity is not None and not _is_count(network.capacity):
+            yield "capacity", network.capacity, COUNT, "2"
+        for fault in ("loses", "duplicates"):
+            if (given := getattr(network, fault, False)) not in (False, True):
+                yield fault, given, "True or False", "True"
+
+
+def _is_count(given: object) -> bool:
+    return type(given) is int and given >= 0
+
+
+def _is_interval(given: object) -> bool:
+    match given:
+        case [Integral() as least, Integral() as greatest]:
+            return int(least) <= int(greatest)
+        case _:
+            return False
