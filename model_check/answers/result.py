@@ -70,7 +70,8 @@ class Result:
         result of a test that passes."""
         differences = outcome_of(self.verdict, self.model.expect).differences
         unmet = [f"warning: the model's `expect` is not met: {line}" for line in differences]
-        if lines := [*unmet, *warnings(self.verdict)]:
+        lines = [*unmet, *warnings(self.verdict)]
+        if lines or not self.ok:  # the headline may say that nothing is claimed
             warn(
                 "\n".join([f"{self.model.protocol.__name__}: {self.headline}", *lines]),
                 stacklevel=3,

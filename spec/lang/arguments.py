@@ -54,8 +54,9 @@ def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
 
 def _of_network(network: object) -> Iterator[tuple[str, object, str, str]]:
     if not isinstance(network, NetworkModel | None):
-        meant = next((cls for cls in get_args(NetworkModel) if cls is network), BagNetwork)
-        yield "network", network, "a network model", f"{meant.__name__}()"
+        meant = str(getattr(network, "__name__", ""))
+        example = meant if network in get_args(NetworkModel) else "BagNetwork"
+        yield "network", network, "a network model", f"{example}()"
     if isinstance(network, BagNetwork | FifoNetwork):
         if network.capacity is not None and not _is_count(network.capacity):
             yield "capacity", network.capacity, COUNT, "2"

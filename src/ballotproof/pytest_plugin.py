@@ -126,12 +126,14 @@ class ModelItem(_Item):
     def runtest(self) -> None:
         from .asking import check  # noqa: PLC0415  # see above
         from .model_check.answers.expectation import outcome_of  # noqa: PLC0415  # likewise
+        from .model_check.answers.verdict import Holds  # noqa: PLC0415  # likewise
 
         result = check(self.model)
         outcome = outcome_of(result.verdict, self.model.expect)
         if outcome.code:
             raise Refuted("\n".join([result.headline, *outcome.differences, "", str(result)]))
-        if result:
+        # A model that claims nothing passes too; with `expect`, its counts are the claim.
+        if result or (isinstance(result.verdict, Holds) and self.model.expect is None):
             result.warn()
 
 

@@ -116,3 +116,13 @@ def test_nothing_is_said_of_files_that_were_not_asked_for(specs: Path) -> None:
 def test_it_can_be_switched_off(specs: Path) -> None:
     (specs / "pytest.ini").write_text("[pytest]\nballotproof = false\n", encoding="utf-8")
     assert "no tests ran" in run(specs)
+
+
+def test_a_model_that_claims_nothing_passes_with_a_warning(tmp_path: Path) -> None:
+    text = LEASE.format(guard="True").partition("MODELS = ")[0]
+    text += 'MODELS = [Model(name="two", protocol=Lock, sizes={Client: 2}, properties=[])]\n'
+    (tmp_path / "pytest.ini").write_text("[pytest]\n", encoding="utf-8")
+    (tmp_path / "lock.py").write_text(text, encoding="utf-8")
+    said = run(tmp_path)
+    assert "UserWarning: Lock: nothing is claimed" in said
+    assert "1 passed" in said
