@@ -21,7 +21,9 @@ __all__ = [
 ]
 
 OURS = re.compile(r"^\s*(?:from\s+|import\s+(?:.*,\s*)?)ballotproof\b", re.MULTILINE)
-LISTS = re.compile(r"^[ \t]*(?:MODELS|PROOFS)\s*(?::[^=\n]*)?\+?=", re.MULTILINE)
+LISTS = re.compile(
+    r"^[ \t]*(?:MODELS|PROOFS)(?:\s*(?::[^=\n]*)?\+?=|\.(?:append|extend|insert)\()", re.MULTILINE
+)
 PROTOCOL = re.compile(
     r"^class \w+\((?:\w+\.)?Protocol\):|^    @(?:\w+\.)?(?:action|invariant)$", re.MULTILINE
 )

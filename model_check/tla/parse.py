@@ -20,37 +20,12 @@ from . import syntax as s
 from .comments import above, comment_text
 from .errors import TlaError, out_of_reach
 from .precedence import binds_tighter, chains
+from .spellings import OPERATORS
 
 if TYPE_CHECKING:
     from tree_sitter import Node, Parser
 
 __all__ = ["parse", "parse_expression"]
-
-OPERATORS = {
-    "implies": "=>", "plus_arrow": "-+->", "equiv": "<=>", "iff": "<=>", "leads_to": "~>",
-    "land": "/\\", "lor": "\\/", "assign": ":=", "bnf_rule": "::=", "eq": "=", "neq": "#",
-    "lt": "<", "gt": ">", "leq": "<=", "geq": ">=", "approx": "\\approx", "rs_ttile": "|-",
-    "rd_ttile": "|=", "ls_ttile": "-|", "ld_ttile": "=|", "asymp": "\\asymp", "cong": "\\cong",
-    "doteq": "\\doteq", "gg": "\\gg", "ll": "\\ll", "in": "\\in", "notin": "\\notin",
-    "prec": "\\prec", "succ": "\\succ", "preceq": "\\preceq", "succeq": "\\succeq",
-    "propto": "\\propto", "sim": "\\sim", "simeq": "\\simeq", "sqsubset": "\\sqsubset",
-    "sqsupset": "\\sqsupset", "sqsubseteq": "\\sqsubseteq", "sqsupseteq": "\\sqsupseteq",
-    "subset": "\\subset", "supset": "\\supset", "subseteq": "\\subseteq",
-    "supseteq": "\\supseteq", "compose": "@@", "map_to": ":>", "map_from": "<:",
-    "setminus": "\\", "cap": "\\cap", "cup": "\\cup", "dots_2": "..", "dots_3": "...",
-    "plus": "+", "plusplus": "++", "oplus": "\\oplus", "ominus": "\\ominus", "mod": "%",
-    "modmod": "%%", "vert": "|", "vertvert": "||", "minus": "-", "minusminus": "--", "amp": "&",
-    "ampamp": "&&", "odot": "\\odot", "oslash": "\\oslash", "otimes": "\\otimes", "mul": "*",
-    "mulmul": "**", "slash": "/", "slashslash": "//", "bigcirc": "\\bigcirc",
-    "bullet": "\\bullet", "div": "\\div", "circ": "\\o", "star": "\\star", "excl": "!!",
-    "hashhash": "##", "dol": "$", "doldol": "$$", "qq": "??", "sqcap": "\\sqcap",
-    "sqcup": "\\sqcup", "uplus": "\\uplus", "times": "\\X", "wr": "\\wr", "cdot": "\\cdot",
-    "pow": "^", "powpow": "^^", "sup_plus": "^+", "asterisk": "^*", "sup_hash": "^#",
-    "prime": "'", "lnot": "~", "union": "UNION", "powerset": "SUBSET", "domain": "DOMAIN",
-    "negative": "-.", "enabled": "ENABLED", "unchanged": "UNCHANGED", "always": "[]",
-    "eventually": "<>",
-}  # fmt: skip
-"""The one spelling of each operator, by the type of its node."""
 
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
 OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from numbers import Integral
+from numbers import Real
 from typing import Any, get_args
 
 from .diagnostics import Diagnostic
@@ -45,7 +45,7 @@ def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
     if not _is_count(model.restarts) and model.restarts is not False:
         yield "restarts", model.restarts, COUNT, "1"
     lengths = model.lengths
-    if lengths is not None and not (isinstance(lengths, Integral) and int(lengths) >= 0):
+    if lengths is not None and not (isinstance(lengths, Real) and not lengths < 0):
         yield "lengths", lengths, COUNT, "3"
     if model.integers is not None and not _is_interval(model.integers):
         yield "integers", model.integers, "a pair of ints, the least first", "(0, 7)"
@@ -71,7 +71,7 @@ def _is_count(given: object) -> bool:
 
 def _is_interval(given: object) -> bool:
     match given:
-        case [Integral() as least, Integral() as greatest]:
-            return int(least) <= int(greatest)
+        case [Real() as least, Real() as greatest]:  # as in (0, 1e6)
+            return bool(least <= greatest)
         case _:
             return False

@@ -204,3 +204,13 @@ def test_compare_validates_a_variant_that_translates_like_its_base(tmp_path):
         code, output = run("compare", file, "--jobs", 1, "--no-proof")
     assert code == 70, output
     assert "translation validation failed" in output
+
+
+def test_ci_finds_a_file_that_only_appends_to_imported_models(tmp_path, monkeypatch):
+    lock = (CASES / "two_holders.py").read_text()
+    (tmp_path / "one_client_lock.py").write_text(lock.replace("Client: 2", "Client: 1"))
+    more = 'MODELS.append(Model(name="more", protocol=Lock, sizes={Client: 2}))'
+    (tmp_path / "more_clients.py").write_text(f"from one_client_lock import *\n{more}\n")
+    monkeypatch.chdir(tmp_path)
+    code, output = run("ci", ".", "--jobs", 1)
+    assert code == 12, output
