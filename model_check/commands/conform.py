@@ -51,7 +51,7 @@ def run_conform(
     found = explain(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, held against {model.protocol.__name__}")
-    click.echo(f"  {_instance(model, head)}")
+    click.echo(f"  {_instance(model, head)}{_properties(model, invariants)}")
     for place in logs.cut:
         click.echo(f"  {place}: the last line is cut off, and not read")
     click.echo()
@@ -75,13 +75,19 @@ def run_conform(
         click.echo(f"  {found.taken[name]:>8}  {name}")
     if found.taken["restart"]:
         click.echo(f"  {found.taken['restart']:>8}  restart")
-    kinds = ("invariant", "step_invariant")
-    if names := [name for kind in kinds for name in methods_of(model.protocol, kind)]:
-        checked = f"kept along the way: {', '.join(names)}"
-        click.echo(f"  {checked if invariants else 'invariants not checked; --invariants does it'}")
-    if invariants and (names := list(methods_of(model.protocol, "refines"))):
-        click.echo(f"  refinements not checked: {', '.join(names)}")
     return int(ExitCode.HOLDS)
+
+
+def _properties(model: Model, invariants: bool) -> str:
+    """Which of the protocol's properties are checked along the log."""
+    kinds = ("invariant", "step_invariant")
+    names = [name for kind in kinds for name in methods_of(model.protocol, kind)]
+    if not invariants:
+        return "; invariants not checked without --invariants" if names else ""
+    said = [f"; invariants checked: {', '.join(names)}"] if names else []
+    if refinements := methods_of(model.protocol, "refines"):
+        said.append(f"; refinements not checked: {', '.join(refinements)}")
+    return "".join(said)
 
 
 def _false_assumptions(model: Model) -> Iterator[NoEffect]:

@@ -31,7 +31,7 @@ from ..answers.progress import Progress
 from ..answers.space_time import Marks, space_time
 from ..answers.summary import Examined, closing, line, paragraph, results_table, told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, Holds, Verdict, worst
+from ..answers.verdict import ExitCode, Verdict, worst
 from ..answers.words import count
 from ..check import Order, Walks, by_orbits, check, sample, simulate, versions, with_options
 from ..engine import Engine
@@ -374,8 +374,6 @@ class Run:
             shortest=self.shortest,
             strict=self.options.strict,
         )
-        if outcome.code is ExitCode.HOLDS and self.is_partial(verdict):
-            outcome = replace(outcome, code=ExitCode.INCONCLUSIVE)
         if self.options.json:
             from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
 
@@ -383,11 +381,6 @@ class Run:
         result = Examined(found, outcome)
         result.same_as = same_as
         return result
-
-    def is_partial(self, verdict: Verdict) -> bool:
-        """Whether nothing is violated, but a property that ``--property`` names was not checked."""
-        skipped = set(self.options.properties) & set(verdict.evidence.unjudged)
-        return isinstance(verdict, Holds) and bool(skipped)
 
     def known(self, found: Found) -> tuple[Found, Verdict] | None:
         """An earlier model that is the same instance, and its verdict as one of this model."""

@@ -75,7 +75,7 @@ def test_the_advice_fits(statement: str, more: str, advice: str, tmp_path: Path)
         ({"lengths": "3"}, "lengths=3"),
         ({"integers": 7}, "integers=(0, 7)"),
         ({"integers": (5, 0)}, "integers=(0, 7)"),
-        ({"integers": (0, 1.5)}, "integers=(0, 7)"),
+        ({"integers": (0, "7")}, "integers=(0, 7)"),
         ({"network": FifoNetwork}, "network=FifoNetwork()"),
         ({"network": BagNetwork}, "network=BagNetwork()"),  # Python would drop every message
         ({"network": "bag"}, "network=BagNetwork()"),

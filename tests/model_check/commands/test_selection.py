@@ -70,7 +70,12 @@ ORBITS = "MODELS = [model(Bad, properties=[], symmetry=False, expect=Holds({}))]
         (SLOW_PROOF, "prove specs/a.py::Bad specs/a.py::Good", 12, "1 of 2 proofs"),
         (SLOW_PROOF, "prove --bounded specs/a.py::Good", 0, "1 slow instance left out"),
         (SLOW_PROOF, "survey specs/a.py", 0, "1 slow proof left out"),
-        (NEVER, "bound specs/a.py::Never --property low --property high", 14, "not judged: high"),
+        (
+            NEVER,
+            "bound specs/a.py::Never --property low --property high --strict",
+            15,
+            "not judged: high",
+        ),
         (NEVER, "bound specs/a.py::Never", 0, "not judged: high"),
         (ORBITS.format("orbits=77"), "check specs/a.py", 0, "cannot tell whether"),
         (ORBITS.format("orbits=77, depth=9"), "check specs/a.py", 1, "depth should be 9"),

@@ -1,6 +1,7 @@
 """What ``import`` fixes or leaves out is declared, and stands in a proof's headline."""
 
 import json
+import re
 
 import pytest
 
@@ -82,7 +83,10 @@ Low == n' < 3"""
     module = put(tmp_path, text, f"INIT Init NEXT Next INVARIANT Small {more}")
     path = tmp_path / f"counter_{more.split()[1]}.py"
     path.write_text(deeply(lambda: write(load(module))), encoding="utf-8")
-    assert f"holds for the one instance there is, where {said}\n" in run("check", str(path)).output
+    output = " ".join(run("check", str(path)).output.split())  # wrapped to the terminal's width
+    assert re.search(
+        rf"holds for the one instance there is, where {re.escape(said)} \d+ states", output
+    )
 
 
 def with_larger_constant(folder, name, step, invariant):
