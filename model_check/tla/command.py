@@ -215,7 +215,7 @@ def text_of(answer: Answer, paint: Paint = PLAIN) -> list[str]:
         lines.append(f"  in the configuration, and not in the module: {', '.join(answer.unused)}")
     lines += [f"  warning: {warning}" for warning in answer.warnings]
     if answer.slow and evidence.seconds > 1:
-        lines.append(f"  searched in Python: machine code cannot take {answer.slow}")
+        lines.append(f"  searched in Python: native code cannot take {answer.slow}")
     if evidence.seed is not None:
         lines.append(f"  {evidence.search}, {how(evidence)}")
     lines += [f"  {text}" for text in checked(evidence)]

@@ -58,7 +58,7 @@ class Engine:
             search: Search = RepeatingSearch(machine, **settings)
             if self.name == "native":
                 raise Unsupported(
-                    f"machine code cannot take {search.found.slow}; the engine interpret can"
+                    f"native code cannot take {search.found.slow}; the engine interpret can"
                 )
             return finished(search)
         if self.name != "native":
@@ -73,7 +73,7 @@ class Engine:
         except Unfit as reason:
             if self.name == "native":
                 raise Unsupported(
-                    f"machine code cannot take {reason}; the engine interpret can"
+                    f"native code cannot take {reason}; the engine interpret can"
                 ) from None
             search = Search(machine, **settings)
             search.found.slow = str(reason)

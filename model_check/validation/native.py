@@ -70,7 +70,7 @@ def _difference(
         if chosen[target] not in stored and not among(target, list(stored)):
             return action, f"a state that {action} leads to is missing in native code"
         if stored.get(chosen[target], inside[target]) != inside[target]:
-            return action, f"native code misjudges the constraint after {action}"
+            return action, f"native code evaluates the constraint wrongly after {action}"
     for target in expansion.targets.keys() - {*chosen.values(), *states}:
         if not among(target, list(inside)):
             return "", "native code has a successor that plain Python does not have"

@@ -47,7 +47,7 @@ STATES = 8
 SEARCHED = 200
 """The states expanded at each size after a proof: for nine in ten, that is all of them."""
 NATIVELY = 40
-"""One seed in so many is also searched by the program of the native engine."""
+"""The native engine also searches one seed in every ``NATIVELY``."""
 SIZES = (1, 2, 3, 4)
 LONGEST = 4_500
 """Shipped specifications with more characters of code take too long to be mutated here."""
