@@ -12,13 +12,13 @@ no run which the other lacks is a refinement, whose mapping takes the common fie
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import pairwise
 from operator import itemgetter
 from types import SimpleNamespace
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported, UsageError
@@ -29,6 +29,7 @@ from .backends.codec import all_records
 from .backends.interpret import Interpreter
 from .check import natively
 from .explore.claims import Claims
+from .explore.reachable import ReachableStates
 from .explore.resources import NO_RESOURCES
 from .explore.search import Limits, MistakeFound, Path, Why
 from .explore.system import State, Transition
@@ -136,7 +137,6 @@ class Pair:
         changed = tuple(a for a in theirs.actions if a.name not in self.shared)
         rest = replace(theirs, actions=changed, properties=(), refinements=())
         self.changed = self.beside(rest, base.protocol) if changed else None
-        self.parents: dict[_Node, _Node | None] = {}
 
     def beside(self, spec: n.Spec, protocol: type[Protocol]) -> Interpreter:
         """A system whose values mean what they mean in the second protocol."""
@@ -168,18 +168,15 @@ class Pair:
     # ------------------------------------------------------------------------------- steps
     def closed(self, seen: State, states: Iterable[State]) -> frozenset[State]:
         """With all that steps lead to which nobody sees."""
-        found = set(states)
         if self.whole:
-            return frozenset(found)
-        waiting = list(found)
-        while waiting:
-            for step in self.steps(waiting.pop()):
-                if step.target not in found and self.seen(step.target) == seen:
-                    found.add(step.target)
-                    waiting.append(step.target)
-        return frozenset(found)
+            return frozenset(states)
 
-    def steps(self, state: State) -> Iterable[Transition]:
+        def hidden_steps(state: State) -> list[Transition]:
+            return [step for step in self.steps(state) if self.seen(step.target) == seen]
+
+        return frozenset(visit.state for visit in ReachableStates(states, hidden_steps))
+
+    def steps(self, state: State) -> Sequence[Transition]:
         return self.mine.successors(state) if self.mine.within(state) else ()
 
     def differences(
@@ -189,42 +186,45 @@ class Pair:
         until_s = None if seconds is None else time.monotonic() + seconds
         gained = lost = Direction()
         identical = self.whole and self.same_claims and self.base.actions == self.mine.actions
-        self.parents = {}
-        level: list[_Node | None] = [None]  # before the initial states
-        depth = 0
-        while level and (gained.open or lost.open):
-            following: list[_Node | None] = []
-            for node in level:
-                worth -= 1
-                if worth < 0:
-                    worth = float("inf")
-                    gained, lost = self.compiled(gained, lost, until_s)
-                late = node is not None and until_s is not None and time.monotonic() > until_s
-                if late or not (gained.open or lost.open):
-                    return Differences(_within(gained, depth - 1), _within(lost, depth - 1))
-                mine, theirs, alike = self.beginning() if node is None else self.onward(node)
-                identical &= alike
-                if gained.open and (new := [s for s in mine if s not in theirs]):
-                    gained = Direction(self.as_mine([*self.way(node), new[0]]))
-                if lost.open and (gone := [s for s in theirs if s not in mine]):
-                    lost = Direction(self.as_base([*self.way(node), gone[0]]))
-                for seen, states in mine.items():
-                    if seen in theirs:
-                        after = _Node(seen, self.closed(seen, states))
-                        if after not in self.parents:
-                            self.meet(after, node)
-                            following.append(after)
-            depth += 1
-            level = following
+
+        def common_steps(state: State) -> list[Transition]:
+            """The steps that both protocols take; the first that only one takes is recorded."""
+            nonlocal gained, lost, identical
+            node = cast("_Node | None", state)
+            mine, theirs, alike = self.beginning() if node is None else self.onward(node)
+            identical &= alike
+            if gained.open and (new := [s for s in mine if s not in theirs]):
+                gained = Direction(self.as_mine([*run_to(node), new[0]]))
+            if lost.open and (gone := [s for s in theirs if s not in mine]):
+                lost = Direction(self.as_base([*run_to(node), gone[0]]))
+            return [
+                Transition("", (), _Node(seen, self.closed(seen, states)))
+                for seen, states in mine.items()
+                if seen in theirs
+            ]
+
+        def run_to(node: _Node | None) -> list[State]:
+            path = nodes.path_to(nodes.visit_of(node))
+            return [cast("_Node", step.target).seen for step in path.steps]
+
+        # The search starts from None, which stands before the initial states.
+        nodes = ReachableStates([None], common_steps, aliases=self.orbit)
+        for visit in nodes:
+            worth -= 1
+            if worth < 0:
+                worth = float("inf")
+                gained, lost = self.compiled(gained, lost, until_s)
+            late = visit.depth and until_s is not None and time.monotonic() > until_s
+            if late or not (gained.open or lost.open):
+                return Differences(_within(gained, visit.depth - 1), _within(lost, visit.depth - 1))
         none = Direction(complete=True)
         return Differences(none if gained.open else gained, none if lost.open else lost, identical)
 
-    def meet(self, node: _Node, parent: _Node | None) -> None:
-        """Remember a node, and those that look like it, which then need not be followed."""
-        self.parents[node] = parent
-        if self.symmetric:
+    def orbit(self, node: State) -> Iterator[_Node]:
+        """The nodes that are symmetric to this one, and so need not be followed."""
+        if self.symmetric and isinstance(node, _Node):
             for there in zip(*map(self.symmetry.orbit, node.there), strict=True):
-                self.parents.setdefault(_Node(self.seen(there[0]), frozenset(there)))
+                yield _Node(self.seen(there[0]), frozenset(there))
 
     def beginning(self) -> _Next:
         mine: dict[State, list[State]] = {}
@@ -304,14 +304,6 @@ class Pair:
         return Direction(None, found.complete, max(0, found.depth - 2))
 
     # ------------------------------------------------------------------------------ stories
-    def way(self, node: _Node | None) -> list[State]:
-        """All that is seen on the way to a node, in order."""
-        run = []
-        while node is not None:
-            run.append(node.seen)
-            node = self.parents[node]
-        return run[::-1]
-
     def as_base(self, run: list[State]) -> Behaviour:
         steps = [
             next(s for s in self.base.successors(here) if s.target == there)
@@ -321,20 +313,23 @@ class Pair:
 
     def as_mine(self, run: list[State]) -> Behaviour:
         """A shortest one: breadth first through what nobody sees."""
-        level = [(Path(s, ()), 0) for s in self.mine.initial() if self.seen(s) == run[0]]
-        met = {(path.last, place) for path, place in level}
-        while level:
-            following = []
-            for path, place in level:
-                if place == len(run) - 1:
-                    return behaviour_of(self.mine, path)
-                for step in self.steps(path.last):
-                    seen = self.seen(step.target)
-                    at = place + 1 if seen == run[place + 1] else place
-                    if (at > place or seen == run[place]) and (step.target, at) not in met:
-                        met.add((step.target, at))
-                        following.append((path.then(step), at))
-            level = following
+
+        def matching_steps(node: State) -> list[Transition]:
+            state, place = cast("tuple[State, int]", node)
+            return [
+                step._replace(target=(step.target, at))
+                for step in self.steps(state)
+                for at in (place, place + 1)
+                if self.seen(step.target) == run[at]
+            ]
+
+        first = [(state, 0) for state in self.mine.initial() if self.seen(state) == run[0]]
+        nodes = ReachableStates(first, matching_steps)
+        for visit in nodes:
+            path = nodes.path_to(visit) if cast("Any", visit.state)[1] == len(run) - 1 else None
+            if path is not None:
+                steps = tuple(s._replace(target=cast("Any", s.target)[0]) for s in path.steps)
+                return behaviour_of(self.mine, Path(cast("Any", path.initial)[0], steps))
         raise AssertionError("a run that was found cannot be taken again")
 
 

@@ -23,6 +23,7 @@ from ..spec.lang.values import SubsetOf
 from .backends.interpret import Interpreter
 from .backends.marked import Marked, Place
 from .engine import Engine, system_of
+from .explore.reachable import ReachableStates
 from .explore.system import NoEffect, State, System
 
 __all__ = [
@@ -120,18 +121,12 @@ def _look(
 ) -> tuple[int, bool]:
     """Go through the states until all that is ``wanted`` was reached, or through ``every`` one; how
     many they were, and whether there is nothing more to reach."""
-    states = marked.initial()
-    seen = set(states)
-    for number, state in enumerate(states, 1):  # grows while it is read
+    states = ReachableStates(marked.initial(), marked.successors, within=marked.of.within)
+    for number, _ in enumerate(states, 1):
         if not every and marked.reached(wanted):
             return number, True
         if number == most or (until_s is not None and time.monotonic() > until_s):
             return number, False
-        if marked.of.within(state):
-            for step in marked.successors(state):
-                if step.target not in seen:
-                    seen.add(step.target)
-                    states.append(step.target)
     return len(states), True
 
 

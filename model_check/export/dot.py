@@ -14,6 +14,7 @@ from ..answers.difference import differences, initial_lines
 from ..answers.rendering import render_call
 from ..engine import Engine, system_of
 from ..explore.claims import Claims
+from ..explore.reachable import ReachableStates, Visit
 from ..explore.system import State
 
 __all__ = ["MOST_STATES", "dot"]
@@ -33,41 +34,43 @@ def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> s
         '  node [shape=box, fontname="monospace", fontsize=10];',
         '  edge [fontname="monospace", fontsize=10];',
     ]
-    numbers: dict[State, int] = {}
-    waiting: list[tuple[State, int]] = []
 
-    def meet(state: State, label: list[str], depth: int) -> None:
-        if len(numbers) == most:
+    def is_expanded(state: State) -> bool:
+        return system.within(state) and states.visit_of(state).depth != steps
+
+    states: ReachableStates = ReachableStates(
+        system.initial(), system.successors, within=is_expanded
+    )
+    declared = 0
+
+    def declare(visit: Visit, label: list[str]) -> None:
+        nonlocal declared
+        if declared == most:
             raise UsageError(
                 f"{model.name} has more than {most:,} states; draw its beginning with --steps "
-                f"{max(0, depth - 1)}, take a smaller --size, or raise --max-states"
+                f"{max(0, visit.depth - 1)}, take a smaller --size, or raise --max-states"
             )
-        numbers[state] = len(numbers)
-        broken = [f"breaks {b.name}" for b in claims.state(state)]
-        followed = system.within(state) and depth != steps
-        look = ", color=red" * bool(broken) + ", peripheries=2" * (not depth)
-        look += ", style=dotted" * (not followed)
-        whole = _quoted(initial_lines(system.show(state)), r"\n")
-        lines.append(
-            f"  {numbers[state]} [label={_quoted(label + broken)}, tooltip={whole}{look}];"
-        )
-        if followed:
-            waiting.append((state, depth))
+        declared += 1
+        broken = [f"breaks {b.name}" for b in claims.state(visit.state)]
+        look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
+        look += ", style=dotted" * (not is_expanded(visit.state))
+        whole = _quoted(initial_lines(system.show(visit.state)), r"\n")
+        lines.append(f"  {visit.number} [label={_quoted(label + broken)}, tooltip={whole}{look}];")
 
-    for state in system.initial():
-        meet(state, initial_lines(system.show(state)), 0)
-    for state, depth in waiting:  # grows while it is read
-        calls: dict[State, list[str]] = {}
-        for step in system.successors(state):
+    for visit in states.visits:
+        declare(visit, initial_lines(system.show(visit.state)))
+    for source in states:
+        calls: dict[Visit, list[str]] = {}
+        for step in states.expand(source):
             call = render_call(step.action, system.show_arguments(step).values())
-            calls.setdefault(step.target, []).append(call)
+            calls.setdefault(states.visit_of(step.target), []).append(call)
         for target, label in calls.items():
-            broken = [f"breaks {b.name}" for b in claims.step(state, target)]
-            look = ", color=red" * bool(broken) + ", style=dashed" * (target in numbers)
-            if target not in numbers:
-                meet(target, differences(system.show(state), system.show(target)), depth + 1)
-            if target != state or broken:
-                edge = f"{numbers[state]} -> {numbers[target]}"
+            broken = [f"breaks {b.name}" for b in claims.step(source.state, target.state)]
+            look = ", color=red" * bool(broken) + ", style=dashed" * (target.number < declared)
+            if target.number == declared:
+                declare(target, differences(system.show(source.state), system.show(target.state)))
+            if target is not source or broken:
+                edge = f"{source.number} -> {target.number}"
                 lines.append(f"  {edge} [label={_quoted(label + broken)}{look}];")
     return "\n".join([*lines, "}", ""])
 

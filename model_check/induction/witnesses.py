@@ -10,11 +10,13 @@ from __future__ import annotations
 
 import random
 from dataclasses import field, replace
+from itertools import islice
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, laws_of
 from ..answers.counterexample import Behaviour, behaviour_of
 from ..backends.interpret import Interpreter
+from ..explore.reachable import ReachableStates
 from ..explore.search import Path
 from ..explore.system import State, Transition
 from ..frontend.read import read
@@ -130,18 +132,14 @@ class _Walker:
                 return
 
     def breadth_first(self, most: int, *, every: bool = False) -> None:
-        paths = {s: Path(s) for s in self.system.initial()}
-        states = list(paths)
-        for number, state in enumerate(states):  # grows while it is read
-            if self.done and number >= LEAST and not every:
+        states = ReachableStates(self.system.initial(), self.system.successors)
+        for visit in islice(states, max(most, len(states))):
+            if self.done and visit.number >= LEAST and not every:
                 return
-            if self.judged(paths[state]):
+            if self.judged(states.path_to(visit)):
                 return
-            for step in self.system.successors(state):
-                self.note(state, step)
-                if step.target not in paths and len(states) < most:
-                    paths[step.target] = paths[state].then(step)
-                    states.append(step.target)
+            for step in states.expand(visit):
+                self.note(visit.state, step)
 
     def random_walk(self, chance: random.Random) -> None:
         """A walk that takes what was not taken yet where it can, and else any action alike."""

@@ -11,6 +11,7 @@ from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.model import Model
 from ...backends.interpret import Interpreter
 from ...backends.run import execution_of
+from ...explore.reachable import ReachableStates
 from ...explore.system import State
 from ..conditions import Conditions
 
@@ -57,16 +58,9 @@ def states_of(conditions: Conditions, model: Model, most: int, seed: int = 0) ->
 
 
 def _breadth_first(system: Interpreter, most: int) -> tuple[dict[State, None], bool]:
-    found = dict.fromkeys(system.initial())
-    waiting = list(found)
-    for state in waiting:  # grows while it is gone through
-        if len(found) >= most:
-            return found, False
-        for step in system.successors(state):
-            if step.target not in found:
-                found[step.target] = None
-                waiting.append(step.target)
-    return found, True
+    states = ReachableStates(system.initial(), system.successors)
+    complete = all(len(states) < most for _ in states)
+    return dict.fromkeys(visit.state for visit in states.visits), complete
 
 
 def _walked(system: Interpreter, seed: int, steps: int) -> Iterator[State]:

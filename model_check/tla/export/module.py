@@ -16,6 +16,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.values import Sort as LangSort
 from ....spec.lang.values import SubsetOf, TotalOrder
 from ...backends.interpret import Interpreter
+from ...explore.reachable import ReachableStates
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import walk
@@ -249,18 +250,14 @@ class _Exporter:
     def steps(self) -> list[tuple[str, Mapping[str, Any]]]:
         """All actions with all arguments that can be taken. **Errors** Unsupported."""
         system = Interpreter(read(self.model.protocol, self.model), self.model)
-        waiting, found = list(system.initial()), {}
-        seen = set(waiting)
-        for state in filter(system.within, waiting):  # grows while it is read
-            if len(seen) > MOST_STATES:
+        states = ReachableStates(system.initial(), system.successors, within=system.within)
+        found = {}
+        for visit in states:
+            if len(states) > MOST_STATES:
                 raise Unsupported(
                     f"its messages are not listed, as it has over {MOST_STATES:,} states"
                 )
-            for step in system.successors(state):
-                found[step.action, step.arguments] = step
-                if step.target not in seen:
-                    seen.add(step.target)
-                    waiting.append(step.target)
+            found.update({(step.action, step.arguments): step for step in states.expand(visit)})
         return [(step.action, system.show_arguments(step)) for step in found.values()]
 
     # ---------------------------------------------------------------------------------- claims

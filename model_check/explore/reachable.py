@@ -1,0 +1,106 @@
+"""Iterate over the reachable states of a transition system in breadth-first order.
+
+This is the traversal for tools that want to look at states: drawings, coverage, comparison and
+sampling. It checks no property; the model checker's search is :mod:`.breadth_first`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from .search import Path
+from .system import State, Transition
+
+__all__ = ["ReachableStates", "Visit"]
+
+
+class Visit(NamedTuple):
+    """A discovered state, with the step that first led to it.
+
+    ``number`` counts states from 0 in order of discovery, and ``depth`` counts the steps from an
+    initial state. An initial state has no ``parent``; otherwise that is the source's number.
+    """
+
+    state: State
+    number: int
+    depth: int
+    parent: int | None = None
+    step: Transition | None = None
+
+
+class ReachableStates:
+    """A lazy breadth-first traversal: iterate over it to visit each reachable state once.
+
+    A state is expanded after the loop body has seen it, or earlier if the body calls
+    :meth:`expand`, so leaving the loop saves that work. ``len()`` is the number of states
+    discovered so far, visited or not.
+
+    States outside ``within`` are visited but not expanded. States with equal ``key`` count as one,
+    and so do a state and its ``aliases``, which are computed once for each new state.
+
+    >>> doubling = lambda x: [Transition("double", (), 2 * x % 7)]
+    >>> [(visit.state, visit.depth) for visit in ReachableStates([1], doubling)]
+    [(1, 0), (2, 1), (4, 2)]
+    """
+
+    def __init__(
+        self,
+        initial: Iterable[State],
+        successors: Callable[[State], Sequence[Transition]],
+        *,
+        within: Callable[[State], bool] | None = None,
+        key: Callable[[State], Hashable] | None = None,
+        aliases: Callable[[State], Iterable[State]] | None = None,
+    ) -> None:
+        self._successors = successors
+        self._within = within
+        self._key = key
+        self._aliases = aliases
+        self._numbers: dict[Hashable, int] = {}
+        self._expanded: Visit | None = None
+        self.visits: list[Visit] = []
+        for state in initial:
+            if self._key_of(state) not in self._numbers:
+                self._add(Visit(state, len(self.visits), 0))
+
+    def __len__(self) -> int:
+        return len(self.visits)
+
+    def __iter__(self) -> Iterator[Visit]:
+        for visit in self.visits:  # expansion appends to the list
+            yield visit
+            if visit is not self._expanded:
+                self.expand(visit)
+
+    def expand(self, visit: Visit) -> Sequence[Transition]:
+        """Return the steps out of the state being visited, and discover their targets."""
+        self._expanded = visit
+        if self._within is not None and not self._within(visit.state):
+            return ()
+        steps = self._successors(visit.state)
+        for step in steps:
+            if self._key_of(step.target) not in self._numbers:
+                self._add(Visit(step.target, len(self.visits), visit.depth + 1, visit.number, step))
+        return steps
+
+    def visit_of(self, state: State) -> Visit:
+        """Look up a discovered state. **Errors** KeyError for any other."""
+        return self.visits[self._numbers[self._key_of(state)]]
+
+    def path_to(self, visit: Visit) -> Path:
+        """Return a shortest path from an initial state to a discovered one."""
+        steps: list[Transition] = []
+        while visit.parent is not None and visit.step is not None:
+            steps.append(visit.step)
+            visit = self.visits[visit.parent]
+        return Path(visit.state, tuple(reversed(steps)))
+
+    def _key_of(self, state: State) -> Hashable:
+        return state if self._key is None else self._key(state)
+
+    def _add(self, visit: Visit) -> None:
+        self.visits.append(visit)
+        self._numbers[self._key_of(visit.state)] = visit.number
+        for alias in () if self._aliases is None else self._aliases(visit.state):
+            self._numbers.setdefault(self._key_of(alias), visit.number)
