@@ -22,6 +22,7 @@ import click
 PROGRAMS = {
     "ballotproof": "model_check.cli",
     "python -m ballotproof.impl.host.live": "impl.host.live.__main__",
+    "python -m ballotproof.impl.refine.cluster.soak": "impl.refine.cluster.soak",
     "python -m ballotproof.impl.refine.conform": "impl.refine.conform",
     "python -m ballotproof.impl.refine.raft.etcd": "impl.refine.raft.etcd",
     "python -m ballotproof.impl.refine.raft.etcd_rules": "impl.refine.raft.etcd_rules",

@@ -1,6 +1,6 @@
 """The fields of the JSON documents that commands write, with the types of what was in them.
 
-``python -m tests.compatibility.documents`` lists them, as `documents.txt` does::
+``python -m tests.compatibility.documents VERSION`` lists them, as `documents.txt` does::
 
     check
       models[].states: number      the field `states` of each element of the list `models`
@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import json
+import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,7 +18,7 @@ from typing import Any
 
 from .samples import copied, run
 
-COMMANDS = (
+PYTHON_COMMANDS = (
     "check lock.py/in-order lock.py/a-client-crashes lock.py/whoever-is-quick",
     "check lock.py/in-order --engine native --threads 1 --fingerprint",
     "check lock.py/in-order --size Client=0",
@@ -30,7 +31,22 @@ COMMANDS = (
     "mutate lease.py::LeaseProof --no-cache --jobs 1 --limit 2",
     "suggest lease.py::BareProof",
 )
-"""Each is called with --json, among the samples. Those that begin alike write one document."""
+
+COMMANDS = {
+    "version_1": PYTHON_COMMANDS,
+    "version_2": (
+        *PYTHON_COMMANDS,
+        "check lock.py/a-client-crashes --coverage",
+        "check lock.py/in-order --engine native --threads 1 --hash-only 64",
+        "check Tank.tla Votes.tla Idle.tla Stuck.tla Wrong.tla",
+        "check Tank.tla Votes.tla --engine native --threads 1",
+        "check Tank.tla --depth 2",
+        "simulate Votes.tla Tank.tla --seed 1 --walks 20",
+        "compare variant.py --jobs 1 --no-cache",
+        "sweep variant.py --size Client=1..2",
+    ),
+}
+"""Each is called with --json, among the samples. Those of one kind write the same document."""
 
 AS_THEY_ARE = {"constants", "fired", "lemmas", "quorums", "sizes", "tool", "trace", "versions"}
 """Objects whose keys are names, or that have a format of their own."""
@@ -41,12 +57,20 @@ Fields = dict[str, set[str]]
 """Of each field, how it is reached, and the types of what was in it."""
 
 
-def documents() -> dict[str, Fields]:
+def kind_of(command: str) -> str:
+    """Name the kind of document that a command line writes."""
+    if "--bounded" in command:
+        return "prove --bounded"
+    return command.split(maxsplit=1)[0] + " .tla" * (".tla" in command)
+
+
+def documents(version: str) -> dict[str, Fields]:
     """The fields of each kind of document, by the command."""
     found: dict[str, Fields] = {}
-    for command in COMMANDS:
-        kind = "prove --bounded" if "--bounded" in command else command.split()[0]
+    for command in COMMANDS[version]:
+        kind = kind_of(command)
         answer = run(f"{command} --json")
+        assert answer.stdout, f"{command}: {answer.output}"
         for path, what in fields(json.loads(answer.stdout)):
             found.setdefault(kind, {}).setdefault(path, set()).add(what)
     return found
@@ -68,13 +92,13 @@ def fields(value: Any, at: str = "") -> Iterator[tuple[str, str]]:
             yield at, TYPES[type(value)]
 
 
-def listing() -> Iterator[str]:
+def listing(version: str) -> Iterator[str]:
     """The text, line by line."""
-    with tempfile.TemporaryDirectory() as folder, copied(Path(folder)):
-        for kind, found in documents().items():
+    with tempfile.TemporaryDirectory() as folder, copied(Path(folder), version):
+        for kind, found in documents(version).items():
             yield kind
             yield from (f"  {path}: {' '.join(sorted(types))}" for path, types in found.items())
 
 
 if __name__ == "__main__":
-    print("\n".join(listing()))
+    print("\n".join(listing(sys.argv[1])))

@@ -1,7 +1,7 @@
 """The public names of modules, with the parameters of all that can be called.
 
-``python -m tests.compatibility.public_names`` lists them, as `names.txt` does. A line is a name,
-or a class and all that is defined in it::
+``python -m tests.compatibility.public_names CHECKOUT`` lists them, as `names.txt` does. A line is a
+name, or a class and all that is defined in it::
 
     ballotproof.impl.example
       TICKS                                          neither a class nor a function
@@ -14,53 +14,50 @@ from __future__ import annotations
 import importlib
 import inspect
 import pkgutil
+import re
+import sys
+from collections import defaultdict
 from collections.abc import Iterator
 from enum import EnumMeta
+from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+import ballotproof
+
 OURS = "ballotproof."
 
-PACKAGES = (
-    "spec",
-    "impl.core",
-    "impl.raft",
-    "impl.host.simulator.runs",
-    "impl.host.simulator.simulator",
-    "impl.host.storage.files",
-    "impl.host.storage.kept",
-    "impl.host.storage.store",
-    "impl.refine.raft.log",
-    "impl.refine.raft.replication",
-    "impl.refine.soak",
-    "impl.refine.stepwise",
-    "proofs.paxos.single_decree",
-    "proofs.raft.election",
-    "model_check.history",
-    "model_check.induction.cores",
-    "model_check.space_time",
-)
-"""Modules, and packages with every module in them, that the documentation tells users to import."""
+PACKAGES = ("spec", "proofs", "examples", "raft", "strategies", "impl.host.storage.owner")
+"""Modules, and packages with every module in them, whose names are all public. The modules inside
+`spec.lang` are not: users import the language from the package itself."""
 
-SINGLE = {
-    "model_check.check": "check",
-    "model_check.cli": "main",
-    "model_check.expectation": "outcome_of",
-}
-"""Modules of which it names one thing."""
+RETURNED = ("HistoryResult", "Result")
+"""Documented classes that users receive and need not import."""
+
+IMPORT = re.compile(r"^ *from (ballotproof[\w.]*) import (\([^)]*\)|[\w, ]+)", re.MULTILINE)
 
 
-def listing() -> Iterator[str]:
-    """The text, line by line."""
+def listing(checkout: Path) -> Iterator[str]:
+    """Yield the lines of the listing for the installed package and the manual in `checkout`."""
+    names = documented_imports(checkout)
+    names["ballotproof"] |= {*ballotproof.__all__, *RETURNED}
     for package in PACKAGES:
         for module in modules(importlib.import_module(OURS + package)):
-            names = public(module)
-            if names:
-                yield module.__name__
-                yield from ("  " + described(name, getattr(module, name)) for name in names)
-    for place, name in SINGLE.items():
-        yield OURS + place
-        yield "  " + described(name, getattr(importlib.import_module(OURS + place), name))
+            if not module.__name__.startswith(OURS + "spec.lang."):
+                names[module.__name__] |= set(public(module))
+    for place in sorted(filter(names.get, names)):
+        module = importlib.import_module(place)
+        yield place
+        yield from ("  " + described(name, getattr(module, name)) for name in sorted(names[place]))
+
+
+def documented_imports(checkout: Path) -> defaultdict[str, set[str]]:
+    """Find the names that the README and the manual import, by module."""
+    names: defaultdict[str, set[str]] = defaultdict(set)
+    for page in [checkout / "README.md", *(checkout / "docs").rglob("*.md")]:
+        for module, imported in IMPORT.findall(page.read_text(encoding="utf-8")):
+            names[module] |= set(re.findall(r"\w+", imported))
+    return names
 
 
 def modules(first: ModuleType) -> Iterator[ModuleType]:
@@ -171,4 +168,4 @@ def read_parameters(text: str) -> list[Parameter]:
 
 
 if __name__ == "__main__":
-    print("\n".join(listing()))
+    print("\n".join(listing(Path(sys.argv[1]))))

@@ -1,4 +1,4 @@
-"""The files that version 1 wrote, and running commands among them."""
+"""The files that earlier versions wrote, and running commands among them."""
 
 from __future__ import annotations
 
@@ -12,14 +12,15 @@ from click.testing import CliRunner, Result
 
 from ballotproof.model_check.cli import main
 
-SAMPLES = Path(__file__).resolve().parents[1] / "data" / "version_1"
+DATA = Path(__file__).resolve().parents[1] / "data"
+VERSIONS = ("version_1", "version_2")
 
 
 @contextmanager
-def copied(folder: Path) -> Iterator[None]:
-    """Be in a copy of the samples, with the specifications that they name beside them."""
-    shutil.copytree(SAMPLES, folder, dirs_exist_ok=True)
-    shutil.copytree(SAMPLES / "specifications", folder, dirs_exist_ok=True)
+def copied(folder: Path, version: str = "version_1") -> Iterator[None]:
+    """Work in a copy of one version's samples, with their specifications at the top level."""
+    shutil.copytree(DATA / version, folder, dirs_exist_ok=True)
+    shutil.copytree(DATA / version / "specifications", folder, dirs_exist_ok=True)
     before = Path.cwd()
     os.chdir(folder)
     try:
@@ -29,5 +30,5 @@ def copied(folder: Path) -> Iterator[None]:
 
 
 def run(line: str) -> Result:
-    """``ballotproof`` with these words, in this process."""
+    """Run ``ballotproof`` with these words, in this process."""
     return CliRunner(env={"COLUMNS": "100"}).invoke(main, line.split())

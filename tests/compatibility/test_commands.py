@@ -1,21 +1,21 @@
 """What users type, in shells, scripts and pipelines, still means something.
 
-Goal: no command line of version 1 is refused. Method: `commands.txt` has all commands of that
+Goal: no command line of an earlier version is refused. Method: `commands.txt` has all commands of a
 version with their arguments and options; today's may take more, but need no more.
 """
 
 from __future__ import annotations
 
 import re
+import subprocess
+import sys
 from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
 
 import click
 import pytest
 
-from .command_lines import choices, commands, has_value
-
-COMMANDS = Path(__file__).resolve().parents[1] / "data" / "version_1" / "commands.txt"
+from .command_lines import PROGRAMS, choices, commands, has_value
+from .samples import DATA, VERSIONS
 
 OPTION = re.compile(
     r"(?P<names>[^=/. ]+)(?:/(?P<contrary>[^=. ]+))?(?:(?P<value>=)(?P<choices>[^=. ]*))?"
@@ -82,8 +82,18 @@ def lost_options(before: Sequence[str], now: Sequence[click.Parameter]) -> Itera
             yield f"{name} has to be given"
 
 
-def test_every_command_and_option_is_there() -> None:
-    assert list(lost(COMMANDS.read_text(encoding="utf-8"), commands())) == []
+@pytest.mark.parametrize("version", VERSIONS)
+def test_every_command_and_option_is_there(version: str) -> None:
+    listing = (DATA / version / "commands.txt").read_text(encoding="utf-8")
+    assert list(lost(listing, commands())) == []
+
+
+@pytest.mark.parametrize("program", [p for p in PROGRAMS if p.startswith("python -m ")])
+def test_every_module_still_runs_as_a_program(program: str) -> None:
+    words = [sys.executable, *program.split()[1:], "--help"]
+    done = subprocess.run(words, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")
+    assert done.stdout.startswith(f"Usage: {program} ")
 
 
 @pytest.mark.parametrize(

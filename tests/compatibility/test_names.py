@@ -1,6 +1,6 @@
-"""What users import, from what the documentation of version 1 told them, is still there.
+"""What users import, from what the documentation of earlier versions told them, is still there.
 
-Goal: a program that worked goes on working. Method: `names.txt` has the public names of that
+Goal: a program that worked goes on working. Method: `names.txt` has the public names of each
 version and their parameters; each is looked up today, and may have gained parameters that can be
 left out, no others.
 """
@@ -11,14 +11,12 @@ import importlib
 import inspect
 import re
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from .public_names import Parameter, parameters, read_parameters, taken
-
-NAMES = Path(__file__).resolve().parents[1] / "data" / "version_1" / "names.txt"
+from .samples import DATA, VERSIONS
 
 ENTRY = re.compile(r"(?P<name>\w+)(?:\((?P<parameters>.*?)\))?(?:: (?P<members>.*))?")
 
@@ -86,8 +84,9 @@ def accepts(now: list[Parameter] | None, before: list[Parameter]) -> bool:
     return all(p[2] for name, p in by_name.items() if name not in old)
 
 
-def test_every_public_name_is_there() -> None:
-    assert list(lost(NAMES.read_text(encoding="utf-8"))) == []
+@pytest.mark.parametrize("version", VERSIONS)
+def test_every_public_name_is_there(version: str) -> None:
+    assert list(lost((DATA / version / "names.txt").read_text(encoding="utf-8"))) == []
 
 
 @pytest.mark.parametrize(
