@@ -8,6 +8,7 @@ objects and not their text, so it also sees base classes, decorators and later a
 from __future__ import annotations
 
 import dataclasses
+import dis
 import inspect
 from collections.abc import Iterable, Iterator
 from enum import Enum
@@ -16,7 +17,7 @@ from typing import Any
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.protocol import Protocol, field_names
 from ...spec.lang.source import class_span, member_span
-from ...spec.lang.values import Const, Sort
+from ...spec.lang.values import Const, Sort, SubsetOf
 
 __all__ = ["RECORD_BASE_ADVICE", "check_protocol_class", "check_value_class"]
 
@@ -55,6 +56,7 @@ ON_METACLASSES = frozenset({"__init__", "__new__", "__prepare__"})
 SORT_OPTIONS = frozenset({"_pool", "origin", "prefix"})
 
 _TRUSTED_MODULES = frozenset({"abc", "builtins", "enum", "typing", Sort.__module__})
+_NO_EFFECT = frozenset({"RESUME", "NOP", "LOAD_CONST", "RETURN_VALUE", "RETURN_CONST"})
 _RELATED = "a subclass relation with"
 RECORD_BASE_ADVICE = (
     "a record cannot extend a record; repeat the fields, or nest the base record as a field"
@@ -107,6 +109,8 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
         return
     attributes = _attributes(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
+    if _is_empty_method(attributes.get("__post_init__", (cls, None))[1]):
+        intact.add("__post_init__")
     yield from _special(cls, NEVER_APPLIED | intact | {"__generated__", "__record__"})
     for name in sorted(generated.keys() - vars(cls).keys()):
         yield f"lost its {name}"
@@ -129,13 +133,25 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
             yield f"{_RELATED} {other.__name__}"
 
 
+def _is_empty_method(value: object) -> bool:
+    """Return whether this is a plain method that takes only ``self`` and returns a constant."""
+    if not inspect.isfunction(value):
+        return False
+    code = value.__code__
+    instructions = {x.opname for x in dis.get_instructions(code)}
+    return (code.co_argcount, code.co_kwonlyargcount) == (1, 0) and instructions <= _NO_EFFECT
+
+
 def _of_sort(cls: type[Sort]) -> Iterator[str]:
     defined = {name for base in cls.__mro__[:-1] if _is_trusted(base) for name in vars(base)}
     yield from _special(cls, NEVER_APPLIED - defined)
     ours = defined | (vars(object).keys() - NEVER_APPLIED)
-    ours = (ours | {"index", "members"}) - SORT_OPTIONS - HARMLESS
-    for name, (owner, _) in _attributes(cls).items():
-        if name in ours and not _is_trusted(owner):
+    ours -= SORT_OPTIONS | HARMLESS
+    # Each element has these attributes itself, and only a data descriptor takes precedence.
+    per_element = {"index", "members"} if issubclass(cls, SubsetOf) else {"index"}
+    for name, (owner, value) in _attributes(cls).items():
+        intercepted = name in per_element and inspect.isdatadescriptor(value)
+        if (name in ours or intercepted) and not _is_trusted(owner):
             yield _described(cls, owner, name)
 
 

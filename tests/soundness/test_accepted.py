@@ -36,13 +36,17 @@ class Spec(Protocol):
         self.log = ()
         self.up = Set()
 {members}
-MODELS = [Model(name="row", protocol=Spec)]
+MODELS = [Model(name="row", protocol=Spec, sizes=globals().get("SIZES", {{}}))]
 """
 STEP = "@action\ndef step(self) -> None:\n "
 DRAW = "@action\ndef step(self, i: int) -> None:\n "
 SAFE = STEP + "self.n = 1\n@invariant\ndef safe(self) -> bool:\n "
 FLAGS = "class Mode(enum.Flag):\n NONE = 0\n R = 1\n W = 2\n BOTH = 3"
 PICK = "@action\ndef step(self, m: Mode) -> None:\n self.n = 1 if m == Mode.W else 0"
+BOX = "\n@record\nclass Box(Hook):\n k: int"
+USES_BOX = SAFE + "return Box(self.n) != Box(2)"
+SETS = "class Node(Sort):\n {}\nclass Group(QuorumOf[Node]):\n {}\nSIZES = {{Node: 3}}"
+COUNT = "@action\ndef step(self, g: Group) -> None:\n self.n = sum(1 for x in g)"
 CLOSED = """
 def make(given):
     def safe(self) -> bool:
@@ -112,6 +116,14 @@ ACCEPTED = {
         SAFE + "return Box(self.n) != Box(2)",
         2,
     ),
+    "empty __post_init__": ("class Hook:\n def __post_init__(self): pass" + BOX, USES_BOX, 2),
+    "__post_init__ with only a docstring": (
+        "class Hook:\n def __post_init__(self):\n  'A hook.'\n  ..." + BOX,
+        USES_BOX,
+        2,
+    ),
+    "sort attribute named members": (SETS.format("members = 3", "members = 3"), COUNT, 2),
+    "sort attribute named index": (SETS.format("index = 7", "index = 7"), COUNT, 2),
     "protocol with unused special names": (
         "",
         STEP + "self.n = 1\n__test__ = False\ndef __getitem__(self, k): return 0",
@@ -146,6 +158,31 @@ REFUSED = {
         "",
         SAFE + "return ((self.n > 0 and self.log) or self.n < 2) == True",
         "BP338",
+    ),
+    "collection in a bool field": (
+        "",
+        "busy: bool\n" + STEP + "self.busy = self.log or ()",
+        "BP338",
+    ),
+    "__post_init__ that can raise": (
+        "class Hook:\n def __post_init__(self): assert self.k != 1" + BOX,
+        USES_BOX,
+        "BP134",
+    ),
+    "__post_init__ that needs an argument": (
+        "class Hook:\n def __post_init__(self, k): pass" + BOX,
+        USES_BOX,
+        "BP134",
+    ),
+    "property named members": (
+        SETS.format("pass", "members = property(lambda _: frozenset(), lambda *_: None)"),
+        COUNT,
+        "BP134",
+    ),
+    "property named index": (
+        SETS.format("index = property(lambda _: 0, lambda *_: None)", "pass"),
+        COUNT,
+        "BP134",
     ),
     "combination of flags": (FLAGS, SAFE + "return Mode.R != Mode.BOTH", "BP301"),
     "alias from an earlier round": (
