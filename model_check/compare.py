@@ -1,12 +1,12 @@
-"""What one protocol does and another forbids: the shortest run that tells them apart, both ways.
+"""Compare two protocols by trace inclusion, and find a shortest distinguishing run both ways.
 
-A run is what can be seen of a behaviour: the values of the fields that both have, state by state,
-without steps that change none of them. A node of the search is a run's last state with all states
-of the second protocol that it may be in after that run, so that fields which only one of them has
+A run is the observable part of a behaviour: the values of the shared fields, state by state,
+without stuttering. The search is a subset construction. A node pairs the last observation of a run
+with all states that the second protocol may be in after it, so fields that only one protocol has
 (ghosts, new variables) never make a difference by themselves.
 
-The interpreter begins. If there is much to look at, machine code takes over: that one protocol has
-no run which the other lacks is a refinement, whose mapping takes the common fields as they are.
+The interpreter starts the search. For large models native code takes over, and checks each
+inclusion as a refinement whose mapping is the identity on the shared fields.
 """
 
 from __future__ import annotations
@@ -40,18 +40,19 @@ from .passes.inline import inline
 __all__ = ["Differences", "Direction", "Pair", "in_place_of"]
 
 WORTH_NODES = 40_000
-"""After so many nodes machine code takes over: compiling takes as long as they did."""
+"""Native code takes over after this many nodes, which take about as long as compiling."""
 
 MOST_PERMUTATIONS = 48
-"""The interpreter applies each permutation to each state; with more, symmetry costs too much."""
+"""The interpreter applies every permutation to every state, so larger groups cost too much."""
 
 ALLOWED = "allowed_by_the_other"
 
 
 @dataclass(frozen=True, slots=True)
 class Direction:
-    """What one protocol does and the other forbids: a shortest such ``run``. Without one, there is
-    none at all if ``complete``, and else none of at most ``steps`` steps."""
+    """The result of one trace-inclusion check. ``run`` is a shortest run that one protocol allows
+    and the other forbids. Without one, there is none at all if ``complete``, and otherwise none of
+    at most ``steps`` steps."""
 
     run: Behaviour | None = None
     complete: bool = False
@@ -64,26 +65,26 @@ class Direction:
 
 @dataclass(frozen=True, slots=True)
 class Differences:
-    """Both directions."""
+    """The results of the inclusion checks in both directions."""
 
     gained: Direction
     """What the second protocol does and the first forbids."""
     lost: Direction
     """What the first does and the second forbids."""
     identical: bool = False
-    """They are known to have the same states, steps and claims: one check speaks for both."""
+    """Both are known to have the same states, steps and properties, so one check covers both."""
 
 
 class _Node(NamedTuple):
-    """What can be seen after a run, and where the second protocol may be then."""
+    """The last observation of a run, and the states that the second protocol may be in."""
 
     seen: State
     there: frozenset[State]
 
 
 _Next = tuple[dict[State, list[State]], dict[State, None], bool]
-"""What may be seen next of the second protocol, with where it is then; what may be seen next of
-the first; and whether both get there by the very same steps."""
+"""The next observations of the second protocol, each with its states; those of the first; and
+whether both protocols reach them by identical steps."""
 
 
 def _within(direction: Direction, steps: int) -> Direction:
@@ -91,7 +92,7 @@ def _within(direction: Direction, steps: int) -> Direction:
 
 
 class Pair:
-    """Two protocols in the same instance, followed as far as the constraints of the second let it.
+    """Two protocols in the same instance, explored within the constraints of the second.
 
     **Errors** UsageError if the second lacks a field of the first; SpecError.
     """
@@ -139,11 +140,12 @@ class Pair:
         self.changed = self.beside(rest, base.protocol) if changed else None
 
     def beside(self, spec: n.Spec, protocol: type[Protocol]) -> Interpreter:
-        """A system whose values mean what they mean in the second protocol."""
+        """Build an interpreter that encodes values as the second protocol does."""
         return Interpreter(spec, self.mine.model, refined_by=self.mine, protocol=protocol)
 
     def read_alike(self, theirs: n.Spec, ours: n.Spec) -> None:
-        """Note what both say in the same words: such an action is run once for both."""
+        """Record the actions and properties that are identical; a shared action is run only
+        once."""
         self.shared = {a.name for a in theirs.actions if a in ours.actions}
         self.same_claims = all(
             getattr(theirs, part) == getattr(ours, part) for part in ("properties", "refinements")
@@ -159,7 +161,7 @@ class Pair:
                     self.reworded.append(p.name)
 
     def seen(self, state: State) -> State:
-        """What the first protocol would have as this state."""
+        """Project a state of the second protocol onto the fields of the first."""
         if self.whole:
             return state
         found = self.pick(state)
@@ -167,7 +169,7 @@ class Pair:
 
     # ------------------------------------------------------------------------------- steps
     def closed(self, seen: State, states: Iterable[State]) -> frozenset[State]:
-        """With all that steps lead to which nobody sees."""
+        """Add all states reachable by steps that leave the observation unchanged."""
         if self.whole:
             return frozenset(states)
 
@@ -182,7 +184,7 @@ class Pair:
     def differences(
         self, seconds: float | None = None, *, worth: float = WORTH_NODES
     ) -> Differences:
-        """Search for so long at most; by machine code once there are ``worth`` nodes."""
+        """Search for at most ``seconds``, and switch to native code after ``worth`` nodes."""
         until_s = None if seconds is None else time.monotonic() + seconds
         gained = lost = Direction()
         identical = self.whole and self.same_claims and self.base.actions == self.mine.actions
@@ -258,7 +260,8 @@ class Pair:
     def compiled(
         self, gained: Direction, lost: Direction, until_s: float | None
     ) -> tuple[Direction, Direction]:
-        """What machine code can tell. No mapping leads to a protocol with more fields."""
+        """Decide both directions in native code where possible. There is no refinement mapping to a
+        protocol that has more fields."""
         base, mine = self.models
         back = lost.open and self.whole and self.same_constraints
         if gained.open and not self.retyped:
@@ -269,7 +272,7 @@ class Pair:
         return gained, lost
 
     def beyond(self, one: Model, other: Model, until_s: float | None) -> Direction:
-        """What one protocol does and the other forbids, as a broken refinement."""
+        """Find a run that ``one`` allows and ``other`` forbids, as a refinement violation."""
         spec, abstract = read(one.protocol, one), read(other.protocol, other)
         mapping = tuple((f.name, n.Field(f.name, f.sort)) for f in abstract.fields)
         abstract = replace(abstract, properties=(), refinements=())
@@ -312,7 +315,7 @@ class Pair:
         return behaviour_of(self.base, Path(run[0], tuple(steps)))
 
     def as_mine(self, run: list[State]) -> Behaviour:
-        """A shortest one: breadth first through what nobody sees."""
+        """Find a shortest behaviour of the second protocol with these observations."""
 
         def matching_steps(node: State) -> list[Transition]:
             state, place = cast("tuple[State, int]", node)
@@ -334,7 +337,7 @@ class Pair:
 
 
 def in_place_of(model: Model, protocol: type[Protocol]) -> Model:
-    """The same instance of another protocol, with nothing expected of it."""
+    """Return the same instance for another protocol, without an expected verdict."""
     constants = {x: v for x, v in model.constants.items() if x in constants_of(protocol)}
     fair = [f for f in model.fairness if all(_has(model, protocol, a) for a in f.actions)]
     return replace(
@@ -343,5 +346,5 @@ def in_place_of(model: Model, protocol: type[Protocol]) -> Model:
 
 
 def _has(model: Model, protocol: type[Protocol], action: str) -> bool:
-    """Whether it has an action of the model's: one that is written, or that the instance adds."""
+    """Whether the protocol has an action of the model, either its own or one the instance adds."""
     return hasattr(protocol, action) or not hasattr(model.protocol, action)

@@ -1,7 +1,7 @@
-"""Which lines of a protocol are reached, and the smallest instance that reaches one of the others.
+"""Line coverage of a protocol, and the smallest instance that reaches an uncovered line.
 
-"Never" is said only when every state was looked at. Whoever checked the model, the interpreter
-looks; mostly a few states are enough to reach every line.
+A line is reported as never reached only if every state was examined. Coverage is always measured by
+the interpreter, whichever engine checked the model; a few states usually reach every line.
 """
 
 from __future__ import annotations
@@ -37,20 +37,21 @@ __all__ = [
 ]
 
 MOST_STATES = 20_000
-"""So many states are looked at, if nothing else is said."""
+"""The default number of states to examine."""
 
 STRIDE = 61
-"""States are taken so far apart, since neighbours reach the same lines."""
+"""States are sampled this far apart, because neighbouring states reach the same lines."""
 
 LONGEST_TEXT = 60
 
 
 @dataclass(frozen=True)
 class Coverage:
-    """The places in the text of a protocol, each with how often it was reached.
+    """The source locations of a protocol, each with the number of times it was reached.
 
-    ``whole`` if what was not reached never is: every state was looked at. ``witnesses`` has the
-    states from which a place was first reached, each with the actions that may have reached it.
+    ``whole`` says that every state was examined, so an unreached location is unreachable.
+    ``witnesses`` has the states from which a location was first reached, each with the actions that
+    may have reached it.
     """
 
     places: tuple[Place, ...]
@@ -60,8 +61,8 @@ class Coverage:
 
     @property
     def missed(self) -> list[Place]:
-        """Of each block whose `if` or `for` was reached, the first statement that was not; what
-        stands behind and inside of it follows. And the parts left out of what was reached."""
+        """The first unreached statement of each block whose `if` or `for` was reached, and the
+        unevaluated subexpressions of reached statements."""
         reached = {p.span for p in self.places if p.count}
         first: dict[tuple[Span, bool], Place] = {}
         for p in self.places:
@@ -82,9 +83,9 @@ def coverage_of(
     total: int | None = None,
     search: bool = True,
 ) -> Coverage:
-    """What is reached from these ``states`` of a system of the model, which has ``total``; and if
-    they are not all and leave a line out, from every state, if these are few and it may ``search``.
-    Counts tell only whether a place was reached."""
+    """Measure coverage from a sample of ``states``, out of ``total`` reachable ones. If the sample
+    leaves a line uncovered, ``search`` is set and the model is small, every state is examined. The
+    counts only tell whether a location was reached."""
     if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
         system = system_of(model, Engine.INTERPRET)
         assert isinstance(system, Interpreter)
@@ -103,7 +104,7 @@ def coverage_of(
 
 
 def whole_coverage(model: Model) -> Coverage:
-    """How often each place is reached when every step out of every state is taken once."""
+    """Count how often each location is reached when every step of every state is taken once."""
     system = system_of(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
     marked = Marked(system)
@@ -119,8 +120,8 @@ def _look(
     wanted: Iterable[Span] | None = None,
     every: bool = False,
 ) -> tuple[int, bool]:
-    """Go through the states until all that is ``wanted`` was reached, or through ``every`` one; how
-    many they were, and whether there is nothing more to reach."""
+    """Explore until all ``wanted`` locations are reached, or through ``every`` state. Return the
+    number of states examined, and whether nothing more can be reached."""
     states = ReachableStates(marked.initial(), marked.successors, within=marked.of.within)
     for number, _ in enumerate(states, 1):
         if not every and marked.reached(wanted):
@@ -131,8 +132,8 @@ def _look(
 
 
 def never_reached(model: Model, coverage: Coverage, *, seconds: float = 1.0) -> list[NoEffect]:
-    """The places of the protocol's own file that are not reached, for a variant its changes; each
-    with the smallest instance that reaches it, if that is found in the time."""
+    """Warn about unreached locations in the protocol's own file (for a variant, its changes). Each
+    warning names the smallest instance that reaches the location, if one is found in time."""
     until_s = time.monotonic() + seconds
     found = []
     for place in own_places(model, coverage):
@@ -145,13 +146,13 @@ def never_reached(model: Model, coverage: Coverage, *, seconds: float = 1.0) -> 
 
 
 def own_places(model: Model, coverage: Coverage) -> list[Place]:
-    """What is missed of the file in which the protocol stands."""
+    """The uncovered locations in the file that defines the protocol."""
     own, _ = class_ast(model.protocol)
     return [place for place in coverage.missed if place.span.file == own]
 
 
 def table(coverage: Coverage) -> list[str]:
-    """Every line of the protocol with how often it was reached."""
+    """Format every line of the protocol with the number of times it was reached."""
     said = f"times that each line was reached, from {coverage.states:,} states"
     lines = [said if coverage.whole else f"{said} and not all"]
     places = {(p.span.file, p.span.line): p for p in reversed(coverage.places) if not p.part}
@@ -170,8 +171,9 @@ def table(coverage: Coverage) -> list[str]:
 
 # --------------------------------------------------------------------------- larger instances
 def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
-    """What to add to the command line for the smallest instance that reaches a place: an element or
-    two more of a sort, a larger constant, a restart. None if none of them does in that time."""
+    """Return the options for the smallest instance that reaches a location: one or two more
+    elements of a sort, a larger constant, or a restart. None if no such instance is found in
+    time."""
     for options, larger in _larger(model):
         if time.monotonic() > until_s:
             return None
@@ -188,7 +190,7 @@ def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
 
 
 def _larger(model: Model) -> Iterator[tuple[str, Model]]:
-    """Instances with one thing more, then with two."""
+    """Yield the instances with one parameter increased, then those with two."""
     sizes = {s.__name__: s for s in model.sizes if not issubclass(s, SubsetOf)}
     constants = [
         name

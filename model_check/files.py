@@ -1,11 +1,11 @@
-"""What people's files hold, however they were written: the one place that reads text from outside.
+"""Read and write users' text files, whatever their encoding and line endings.
 
-Windows, spreadsheets and shells write the same text in other bytes. What a file marks is followed:
-a byte-order mark, or the zeros that UTF-16 and UTF-32 have between the letters of ASCII, with which
-each format here begins (RFC 4627, section 3). A code page marks nothing, and is never guessed: the
-error names the place and the way out. Lines end as on any system.
+Windows, spreadsheets and shells encode the same text differently. The encoding is detected from a
+byte-order mark, or from the zero bytes that UTF-16 and UTF-32 put between ASCII characters, with
+which every format read here begins (RFC 4627, section 3). A code page cannot be detected and is
+never guessed: the error gives the location and a command that converts the file.
 
-:func:`text_of` gives a whole text, :func:`texts_of` one line after the other.
+:func:`text_of` reads a whole file, and :func:`texts_of` reads it line by line.
 """
 
 from __future__ import annotations
@@ -41,18 +41,18 @@ ZEROS = (
     (b"0101", "utf-16-be"),
     (b"1010", "utf-16-le"),
 )
-"""Where the zeros are in the first four bytes of a text that begins with two letters of ASCII."""
+"""The positions of zero bytes in the first four bytes of a text that begins with ASCII."""
 
 PACKED = ((b"\x1f\x8b", "gzip"), (b"PK\x03\x04", "zip"), (b"BZh", "bzip2"), (b"\xfd7zXZ", "xz"))
 
 
 LARGEST_TRACE = 1 << 30
-"""Bytes of a trace, or of the logs of one run together."""
+"""The maximum size in bytes of a trace, or of all logs of one run together."""
 
 
 # -------------------------------------------------------------------------------------- limits
 def refuse_large_trace(paths: Sequence[Path]) -> None:
-    """**Errors** UsageError if the files are too large to be held in memory; none is read."""
+    """Check file sizes before reading. **Errors** UsageError if they would not fit in memory."""
     with suppress(OSError):  # whoever reads them tells
         size = sum(path.stat().st_size for path in paths)
         if size > LARGEST_TRACE:
@@ -63,8 +63,8 @@ def refuse_large_trace(paths: Sequence[Path]) -> None:
 
 
 def says_more_often(path: Path, words: Sequence[str], most: int) -> bool:
-    """Whether each of the words is in a file more than so many times. The file is not decoded, so
-    that this takes a second or two for a gigabyte. **Errors** UsageError for a packed file."""
+    """Whether each word occurs in the file more than ``most`` times. The file is not decoded, so a
+    gigabyte takes a second or two. **Errors** UsageError for a compressed file."""
     with suppress(OSError):  # whoever reads it tells
         if path.stat().st_size <= most * sum(map(len, words)):
             return False
@@ -84,9 +84,9 @@ def says_more_often(path: Path, words: Sequence[str], most: int) -> bool:
 
 # ---------------------------------------------------------------------------------------- text
 def text_of(path: Path) -> str:
-    """The text of a file, its lines ended by a newline.
+    """Read a file as text, with line endings normalised to newlines.
 
-    **Errors** UsageError, with the file, and the line where there is one.
+    **Errors** UsageError, with the file and, if known, the line.
     """
     try:
         data = path.read_bytes()
@@ -96,7 +96,7 @@ def text_of(path: Path) -> str:
 
 
 def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False) -> None:
-    """Write a file in UTF-8, after the ``folders`` that lead to it. **Errors** UsageError."""
+    """Write a file in UTF-8; with ``folders``, create its parents. **Errors** UsageError."""
     try:
         if folders:
             path.parent.mkdir(parents=True, exist_ok=True)
@@ -107,7 +107,7 @@ def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False)
 
 
 def decoded(data: bytes, path: Path) -> str:
-    """The text that these bytes of a file are. **Errors** UsageError, with file and line."""
+    """Decode the contents of a file. **Errors** UsageError, with file and line."""
     encoding = _encoding(data[:6], path)
     try:
         text = data.decode(encoding)
@@ -117,8 +117,8 @@ def decoded(data: bytes, path: Path) -> str:
 
 
 def lines_of(path: Path) -> Iterator[bytes]:
-    """The lines of a file, in UTF-8 and with what ends them, one after the other. Whether they are
-    UTF-8 is for the caller to find out, who sees what is there, by :func:`decoded`.
+    """Yield the lines of a file as UTF-8 bytes, with their line endings. The caller validates the
+    bytes, for example with :func:`decoded`.
 
     **Errors** UsageError, with the file.
     """
@@ -141,7 +141,7 @@ def lines_of(path: Path) -> Iterator[bytes]:
 
 
 def texts_of(path: Path) -> Iterator[str]:
-    """The lines of a file as texts. **Errors** UsageError, with file and line."""
+    """Yield the lines of a file as text. **Errors** UsageError, with file and line."""
     for number, line in enumerate(lines_of(path), 1):
         try:
             yield line.decode()
@@ -165,7 +165,8 @@ def _encoding(start: bytes, path: Path) -> str:
 
 
 def no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1) -> UsageError:
-    """``before`` is what precedes the byte, from line ``first`` on."""
+    """Build the error for an undecodable byte. ``before`` precedes it, starting at line
+    ``first``."""
     if not encoding.startswith("utf-8"):
         return UsageError(f"{path}: this is no text in {encoding.upper()}, as which it begins")
     line = first + before.count(b"\n")

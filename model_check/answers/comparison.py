@@ -1,4 +1,4 @@
-"""A variant beside its base, as plain data and as text."""
+"""The result of comparing a variant with its base protocol, as data and as text."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from .words import count, how_long
 __all__ = ["Compared", "Comparison", "Difference", "Side", "Standing", "side_of"]
 
 MOST_NAMED = 8
-"""So many proof conditions are named in the text."""
+"""The text names at most this many proof obligations."""
 
 
 class Fate(msgspec.Struct, frozen=True):
-    """What became of a claim in one instance."""
+    """The result of one property in one instance."""
 
     text: str
     code: ExitCode
@@ -37,8 +37,8 @@ ABSENT = Fate("-", ExitCode.HOLDS)
 
 
 class Side(msgspec.Struct, frozen=True, kw_only=True):
-    """One protocol in one instance. ``states`` are orbits if ``symmetry``; ``coverage`` counts the
-    steps of each action out of them."""
+    """The result of one protocol in one instance. ``states`` counts orbits if ``symmetry`` is set;
+    ``coverage`` counts the steps of each action."""
 
     states: int
     symmetry: bool
@@ -47,7 +47,7 @@ class Side(msgspec.Struct, frozen=True, kw_only=True):
     coverage: dict[str, int]
 
     def loses(self, other: Side) -> list[str]:
-        """The claims that are broken here, and not in the other."""
+        """The properties that are violated here and not in ``other``."""
         broken = (name for name, fate in self.claims.items() if fate.broken)
         return [name for name in broken if not other.claims.get(name, ABSENT).broken]
 
@@ -72,8 +72,8 @@ def side_of(verdict: Verdict, claimed: Iterable[str]) -> Side:
 
 
 class Difference(msgspec.Struct, frozen=True, kw_only=True):
-    """A run of ``steps`` steps that one protocol has alone, if ``found``. Else there is none at
-    all, if ``complete``, or none of so many steps."""
+    """A run of ``steps`` steps that only one protocol allows, if ``found``. Otherwise there is none
+    at all if ``complete``, or none of at most ``steps`` steps."""
 
     found: bool
     complete: bool
@@ -87,11 +87,11 @@ class Difference(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Compared(msgspec.Struct, frozen=True, kw_only=True):
-    """One instance: ``gained`` is a run of the variant alone, ``lost`` one of the base.
+    """The comparison in one instance: only the variant allows ``gained``, only the base ``lost``.
 
-    ``reworded`` are claims that say something else in the variant, also by way of a helper;
-    ``narrowing`` are its new or changed constraints and assumptions; ``remarked`` are properties
-    of the base whose names it gives to properties of another kind.
+    ``reworded`` are the properties that the variant defines differently, directly or through a
+    helper; ``narrowing`` are its new or changed constraints and assumptions; ``remarked`` are
+    properties of the base whose names the variant gives to properties of another kind.
     """
 
     name: str
@@ -105,7 +105,7 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def dropped(self) -> list[str]:
-        """The properties that the base keeps and the variant does not state."""
+        """The properties that hold in the base and that the variant does not state."""
         kept = (name for name, fate in self.base.claims.items() if not fate.broken)
         return [name for name in kept if name not in self.mine.claims or name in self.remarked]
 
@@ -121,10 +121,11 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Standing(msgspec.Struct, frozen=True, kw_only=True):
-    """The conditions of a proof, for a variant; or the ``reason`` why there are none.
+    """The status of the base's proof obligations for a variant, or the ``reason`` for no attempt.
 
-    ``untouched`` are word for word those of a shipped proof. The others are ``proved`` again,
-    ``unproved``, or ``waiting`` when the time ended. **Units** ``seconds`` is processor time.
+    ``untouched`` obligations are identical to those of a shipped proof. The others are ``proved``
+    again, ``unproved``, or still ``waiting`` when time ran out. **Units** ``seconds`` is processor
+    time.
     """
 
     name: str = ""
@@ -154,7 +155,7 @@ class Standing(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Comparison(msgspec.Struct, kw_only=True):
-    """The whole answer; ``base`` and ``mine`` are the names of the protocols."""
+    """The whole result; ``base`` and ``mine`` are the names of the protocols."""
 
     base: str
     mine: str
@@ -225,7 +226,8 @@ class Comparison(msgspec.Struct, kw_only=True):
         return f"{said}, under {self.mine}'s {' and '.join(own)}" if own else said
 
     def _claims(self, paint: Paint) -> Iterator[str]:
-        """Each claim in which they differ, with the instance in which that shows soonest."""
+        """List each property whose result differs, with the instance that shows it in fewest
+        steps."""
         rows: dict[str, tuple[int, tuple[str, ...]]] = {}
         for number, one in enumerate(self.instances, 1):
             for name in dict.fromkeys([*one.base.claims, *one.mine.claims]):

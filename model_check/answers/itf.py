@@ -1,4 +1,4 @@
-"""Behaviours as files in the Informal Trace Format (ITF), written and read.
+"""Read and write behaviours of Python models in the Informal Trace Format (ITF).
 
 **Source** Apalache ADR-015, "Informal Trace Format in JSON"; variants as Quint writes them.
 
@@ -66,7 +66,7 @@ NONE = {"tag": "None", "value": {"#tup": []}}
 
 
 class FairnessMeta(msgspec.Struct, omit_defaults=True):
-    """An assumption of fairness: ``weak`` or ``strong``, of which actions, for each of what."""
+    """A fairness assumption: ``weak`` or ``strong``, its actions, and its quantified parameters."""
 
     strength: str
     actions: list[str]
@@ -74,7 +74,7 @@ class FairnessMeta(msgspec.Struct, omit_defaults=True):
 
 
 class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
-    """What a file is a behaviour of. Files of other tools have only part of it."""
+    """The protocol and instance that a trace belongs to. Other tools write only some fields."""
 
     format: str = msgspec.field(default="")
     format_description: str = ""
@@ -92,8 +92,8 @@ class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
     fairness: list[FairnessMeta] = []
     loop_action: str = ""
     loop_arguments: dict[str, Any] = {}
-    """The step that leads from the last state back to that with the number ``loop``; none if the
-    behaviour stops there."""
+    """The step from the last state back to state number ``loop``; empty if the behaviour
+    stutters."""
     claim: str = ""
     kind: str = ""
     engine: str = ""
@@ -103,7 +103,7 @@ class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
 
 
 class Document(msgspec.Struct, kw_only=True):
-    """An ITF file as it stands, values not yet understood."""
+    """An ITF file whose values are still raw JSON."""
 
     vars: list[str]
     states: Collection[dict[str, Any]]
@@ -112,7 +112,7 @@ class Document(msgspec.Struct, kw_only=True):
     loop: int | None = None
 
     def encode(self) -> bytes:
-        """The file's content, ``#meta`` first and empty optional parts left out."""
+        """Encode the file with ``#meta`` first, omitting empty optional parts."""
         content: dict[str, Any] = {"#meta": self.meta}
         if self.params:
             content["params"] = self.params
@@ -122,20 +122,19 @@ class Document(msgspec.Struct, kw_only=True):
         return msgspec.json.encode(content)
 
     def text(self) -> str:
-        """The same, indented for people."""
+        """Encode the file with indentation."""
         return msgspec.json.format(self.encode(), indent=1).decode() + "\n"
 
 
 class _Unread(Document, kw_only=True):
-    """A file whose states are still text."""
+    """A file whose states are not parsed yet."""
 
     states: Collection[dict[str, Any]] = msgspec.field(default=(), name="#unread")
     texts: list[msgspec.Raw] = msgspec.field(name="states")
 
 
 class _States(Collection[dict[str, Any]]):
-    """States that are parsed whenever they are looked at: all at once they would take many times
-    the memory of their text."""
+    """States that are parsed on every access, because parsed they take many times the memory."""
 
     def __init__(self, texts: list[msgspec.Raw]) -> None:
         self._texts = texts
@@ -156,7 +155,7 @@ class _States(Collection[dict[str, Any]]):
 
 
 def read_document(path: Path) -> Document:
-    """The file at ``path``. **Errors** UsageError when it cannot be read or is no ITF."""
+    """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
     refuse_large_trace([path])
     try:
         found = msgspec.json.decode(text_of(path), type=_Unread)
@@ -169,15 +168,15 @@ def read_document(path: Path) -> Document:
 
 
 def write_document(document: Document, path: Path) -> None:
-    """**Errors** UsageError when the file cannot be written."""
+    """Write an ITF file. **Errors** UsageError if it cannot be written."""
     write_text(path, document.text())
 
 
 def document_of(
     model: Model, behaviour: Behaviour, source: str, claim: Claim | None = None, **said: Any
 ) -> Document:
-    """A behaviour as a file that names its instance and the claim that it breaks. ``said`` are
-    further fields of :class:`Meta`."""
+    """Encode a behaviour with its instance and the violated property. ``said`` has further fields
+    of :class:`Meta`."""
     codec = Codec(model.protocol, model.universe())
     meta = msgspec.structs.replace(codec.meta(model, source=source), **said)
     if claim is not None:
@@ -186,7 +185,7 @@ def document_of(
 
 
 class Codec:
-    """Values of one protocol and instance to ITF and back, directed by their declared types."""
+    """Type-directed conversion between ITF and the values of one protocol and instance."""
 
     def __init__(self, protocol: type[Protocol], universe: Universe) -> None:
         self.protocol = protocol
@@ -198,8 +197,7 @@ class Codec:
 
     # --------------------------------------------------------------------------- behaviours
     def meta(self, model: Model, *, source: str, engine: str = "", seed: int | None = None) -> Meta:
-        """What the file says of the protocol and the instance, from which :func:`model_of` makes
-        the model again."""
+        """Describe the protocol and instance, so that :func:`model_of` can rebuild the model."""
         quorums, constants = {}, {}
         with self.universe:
             for sort, members in self.universe.elements.items():
@@ -229,7 +227,7 @@ class Codec:
         )
 
     def document(self, behaviour: Behaviour, meta: Meta) -> Document:
-        """The behaviour as a file of its own."""
+        """Encode a behaviour as a self-contained document."""
         meta.format, meta.format_description = FORMAT, DESCRIPTION
         meta.var_types = {name: type_name(t) for name, t in self.fields.items()}
         states: list[dict[str, Any]] = []
@@ -250,7 +248,7 @@ class Codec:
         return {n: encode(v, types.get(n)) for n, v in step.arguments.items()}
 
     def behaviour(self, document: Document) -> Behaviour:
-        """The behaviour in a file. **Errors** UsageError where it does not fit the protocol."""
+        """Decode the behaviour of a file. **Errors** UsageError if it does not fit the protocol."""
         if not document.states:
             raise UsageError("the trace has no states")
         states = self.states(document.states)
@@ -276,12 +274,12 @@ class Codec:
         return Behaviour(states[0], tuple(steps), loop)
 
     def states(self, found: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
-        """The states of a file. **Errors** UsageError where one does not fit the protocol."""
+        """Decode the states of a file. **Errors** UsageError if one does not fit the protocol."""
         with self.universe:
             return [self._read_state(raw, index) for index, raw in enumerate(found)]
 
     def _step(self, action: str, raw: Any, state: dict[str, Any], place: str) -> Step:
-        """The action with its arguments as a file has them, and the state it leads to."""
+        """Decode the arguments of an action, and pair them with the state that it leads to."""
         types = self.parameter_types(action)
         if not isinstance(raw, dict):
             raise UsageError(f"{place}.arguments: expected an object")
@@ -324,8 +322,8 @@ class Codec:
 
     # ------------------------------------------------------------------------------ decoding
     def decode(self, raw: Any, t: Any, where: str) -> Any:
-        """The value of type ``t`` that is written as ``raw``. Call inside the universe.
-        Each record is made once: a message stands in many states."""
+        """Decode ``raw`` as a value of type ``t``; call it inside the universe. Records are
+        memoised, because a message occurs in many states."""
         if not (isinstance(raw, dict) and "tag" in raw):
             return self._decode(raw, t, where)
         key = t, msgspec.json.encode(raw)
@@ -423,7 +421,7 @@ class Codec:
                 raise wrong()
 
     def _decode_union(self, raw: Any, t: Any, where: str, wrong: Callable[[], UsageError]) -> Any:
-        """None, a record by its tag, or the one other type there is."""
+        """Decode None, a record by its tag, or the only other member of the union."""
         tag = raw.get("tag") if isinstance(raw, dict) else None
         others = []
         for kind in get_args(t):
@@ -474,7 +472,7 @@ class Codec:
 
 
 def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
-    """The instance that a file names, of the protocol that it names. **Errors** UsageError."""
+    """Rebuild the instance of ``protocol`` that a file describes. **Errors** UsageError."""
     sorts = {sort.__name__: sort for sort in sorts_of(protocol)}
     for name in (*meta.sizes, *meta.quorums):
         if name not in sorts:
@@ -506,7 +504,7 @@ def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
 
 
 def _fairness(said: FairnessMeta) -> Fairness:
-    """An assumption of fairness as a file has it. **Errors** UsageError."""
+    """Decode a fairness assumption. **Errors** UsageError."""
     known = {s.value: s for s in Strength}
     if said.strength not in known:
         raise UsageError(f"#meta.fairness: there is no {said.strength!r} fairness")
@@ -514,7 +512,7 @@ def _fairness(said: FairnessMeta) -> Fairness:
 
 
 def _constant(raw: Any, t: Any, name: str, model: Model) -> Any:
-    """A constant, whose elements of sorts are known before the universe is."""
+    """Decode a constant. It needs only the elements of sorts, not the finished universe."""
     sizes = {
         sort: tuple(sort.element(i) for i in range(size)) for sort, size in model.sizes.items()
     }
@@ -525,7 +523,7 @@ def _constant(raw: Any, t: Any, name: str, model: Model) -> Any:
 
 # ---------------------------------------------------------------------------------- encoding
 def encode(value: Any, t: Any) -> Any:
-    """The value as it stands in a file. ``t`` tells sequences from tuples; None leaves it open."""
+    """Encode a value as ITF. The type ``t``, if known, distinguishes sequences from tuples."""
     arguments = get_args(t)
     match value:
         case bool():
@@ -598,7 +596,7 @@ def _big(number: int) -> dict[str, str]:
 
 
 def integer(raw: Any) -> int | None:
-    """An integer, which other tools write as a plain number when it is small."""
+    """Decode an integer, which other tools write as a plain number when it is small."""
     match raw:
         case bool():
             return None
@@ -614,7 +612,7 @@ def integer(raw: Any) -> int | None:
 
 
 def type_name(t: Any) -> str:
-    """A type as it stands in the specification: ``Map[Acceptor, Ballot | None]``."""
+    """Format a type as the specification writes it: ``Map[Acceptor, Ballot | None]``."""
     arguments = get_args(t)
     if t in (None, NoneType):
         return "None"

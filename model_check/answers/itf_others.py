@@ -1,5 +1,5 @@
-"""Traces of Apalache and Quint, which know nothing of our types: their values as ours are written,
-and the actions that explain their steps.
+"""Read the ITF traces of Apalache and Quint: convert their values to our types, and infer the
+action of each step.
 
 **Source** Apalache ADR-015; ``#tup``, variants and ``mbt::`` names as Quint 0.35 writes them;
 ``r1_OF_NODE`` for an element of an uninterpreted type as Apalache does (its manual, "The Apalache
@@ -42,7 +42,7 @@ __all__ = ["behaviour_of_others", "is_of_others"]
 
 
 def is_of_others(document: Document) -> bool:
-    """Whether no step of a trace says which action it is."""
+    """Whether no step of the trace names its action."""
     if len(document.states) == 1 and "::" in document.meta.source and document.meta.model:
         return False  # one of ours that has no step
     said = (raw.get("#meta") for raw in document.states)
@@ -50,12 +50,12 @@ def is_of_others(document: Document) -> bool:
 
 
 def behaviour_of_others(document: Document, model: Model) -> tuple[Model, Behaviour]:
-    """The behaviour, of the model with as many elements of each sort as the trace has.
+    """Decode the behaviour, and resize the model to the elements that occur in the trace.
 
-    A step that no action explains has none: its name is empty. One that changes nothing, and is no
-    action, is left out, since each behaviour of TLA+ may stutter.
+    A step that no action explains gets an empty name. A stuttering step that is no action is
+    omitted, since every TLA+ behaviour may stutter.
 
-    **Errors** UsageError where a value does not fit the protocol.
+    **Errors** UsageError if a value does not fit the protocol.
     """
     values = _Values(model)
     for raw in document.states:
@@ -71,21 +71,21 @@ NOTHING = frozenset({"none", "nil", "null", "nothing"})
 
 
 def _bare(name: str) -> str:
-    """A name without what languages write otherwise: ``main::votedFor`` as ``votedfor``."""
+    """Remove qualifiers, case and punctuation: ``main::votedFor`` becomes ``votedfor``."""
     return re.sub(r"[\W_]", "", name.rpartition("::")[2]).lower()
 
 
 def _natural(name: object) -> tuple[Any, ...]:
-    """So that n2 comes before n10."""
+    """Sort n2 before n10."""
     parts = re.split(r"(\d+)", str(name))
     return tuple(int(x) if x.isdigit() else x for x in parts)
 
 
 @dataclass(slots=True)
 class _Values:
-    """Values as our files have them, told by the types of the fields. What does not fit stays as it
-    is, for :class:`Codec` to refuse. ``met`` are the names met for each sort, and ``names`` what
-    they are here, once all have been met."""
+    """Converts foreign values to our ITF encoding, directed by the field types. A value that does
+    not fit is left for :class:`Codec` to refuse. ``met`` collects the names seen for each sort, and
+    ``names`` maps them to our elements once all are known."""
 
     model: Model
     fields: dict[str, Any] = field(init=False)
@@ -106,7 +106,7 @@ class _Values:
         }
 
     def name_elements(self) -> Model:
-        """Give each name of theirs an element of ours, and the model as many as there are."""
+        """Map each foreign name to an element, and return the model with sorts of that size."""
         sizes = dict(self.model.sizes)
         for sort, met in self.met.items():
             count = len(met)
@@ -132,7 +132,7 @@ class _Values:
 
     # ---------------------------------------------------------------------- one kind of value
     def value(self, raw: Any, t: Any) -> Any:
-        """The value as it stands in a file of ours, if it is of type ``t``."""
+        """Convert a value of type ``t`` to our encoding."""
         arguments = get_args(t)
         match get_origin(t):
             case None if t in (None, NoneType):
@@ -177,7 +177,7 @@ class _Values:
         return self.names.get((sort, name), name)
 
     def one_of(self, raw: Any, kinds: Sequence[Any]) -> Any:
-        """A value that may be missing, or of one of several records."""
+        """Convert an optional value, or one of several records."""
         some = [kind for kind in kinds if kind is not NoneType]
         records = [kind for kind in some if getattr(kind, "__record__", False)]
         if len(some) < len(kinds):
@@ -192,7 +192,7 @@ class _Values:
         return self.value(raw, others[0]) if others else raw
 
     def record(self, raw: Any, kinds: Sequence[Any]) -> Any:
-        """A record of the class that a tag names, or of the one that has these fields."""
+        """Convert to the record class that the tag names, or else to the one with these fields."""
         if not isinstance(raw, dict):
             return raw
         inside = raw
@@ -223,7 +223,7 @@ class _Values:
         return {"#map": entries}
 
     def network(self, raw: Any, t: Any) -> Any:
-        """Messages: a set, a bag, or the queue of each pair of nodes."""
+        """Convert messages held as a set, as a bag, or as one queue per pair of nodes."""
         match self.model.network:
             case FifoNetwork():
                 return raw
@@ -234,7 +234,7 @@ class _Values:
 
 
 def _tag(raw: Any) -> Any:
-    """What a variant without a value is called; else the value itself."""
+    """Return the tag of a variant, and any other value unchanged."""
     return raw["tag"] if isinstance(raw, dict) and raw.keys() == {"tag", "value"} else raw
 
 
@@ -243,7 +243,7 @@ def _is_nothing(raw: Any) -> bool:
 
 
 def _items(raw: Any) -> list[Any]:
-    """The elements of a list, a tuple or a set, or of a function of 1, 2, ...; none of others."""
+    """The elements of a list, tuple, set or function on 1..n; empty for other values."""
     if isinstance(raw, dict):
         if "#map" in raw:
             return [x for _, x in sorted(_pairs(raw), key=lambda pair: integer(pair[0]) or 0)]
@@ -252,7 +252,7 @@ def _items(raw: Any) -> list[Any]:
 
 
 def _pairs(raw: Any) -> list[tuple[Any, Any]]:
-    """Of a function: a map, a record, or a list, which counts from 1."""
+    """The key-value pairs of a map, a record, or a list (indexed from 1)."""
     match raw:
         case {"#map": list(pairs)}:
             return [
@@ -265,7 +265,7 @@ def _pairs(raw: Any) -> list[tuple[Any, Any]]:
 
 
 def _entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
-    """Keys of so many parts, and what they lead to: also through a function of each part."""
+    """Yield entries whose keys have ``parts`` components, uncurrying nested functions."""
     for key, x in _pairs(raw):
         whole = _items(key)
         if parts == 1:
@@ -277,7 +277,7 @@ def _entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
 
 
 def _counts(raw: Any) -> list[tuple[Any, Any]]:
-    """The elements of a bag; of a set, each once."""
+    """The elements of a bag with their multiplicities; each element of a set counts once."""
     if isinstance(raw, dict) and "#map" in raw:
         return _pairs(raw)
     return [(x, 1) for x in _items(raw)]
@@ -285,7 +285,7 @@ def _counts(raw: Any) -> list[tuple[Any, Any]]:
 
 # -------------------------------------------------------------------------------------- steps
 def _explained(model: Model, states: Sequence[State], loop: int | None) -> Behaviour:
-    """The states, with an action between each two."""
+    """Build a behaviour from states, by finding an action for each consecutive pair."""
     execution = Execution(model)
     system = system_of(model, Engine.PYTHON)
     fields = len(execution.fields)

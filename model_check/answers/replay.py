@@ -1,7 +1,7 @@
-"""Taking a behaviour again in plain Python: is each step real, and which claims break where?
+"""Replay a behaviour in plain Python: validate each step, and report which properties fail where.
 
-Nothing that an engine said is trusted here: each state is compared with what the text of the
-specification itself makes of the state before.
+No engine is trusted here. Each state is compared with the successors that the specification's own
+code computes from the previous state.
 """
 
 from __future__ import annotations
@@ -30,16 +30,13 @@ from .rendering import render_call
 __all__ = ["Replay", "Replayed", "replay"]
 
 REMEMBERED = 1024
-"""So many of the latest states and steps are not judged again when they come once more."""
+"""The number of recent states and steps whose results are cached."""
 
 
 @dataclass(frozen=True, slots=True)
 class Replayed:
-    """One state of a behaviour: how it was reached, whether that is real, and what breaks there.
-
-    ``reasons`` say why a step is none; ``broken`` are the claims that are false of the state, or of
-    the step to it.
-    """
+    """One state of a replay: the step that led to it, whether that step is valid (``real``), the
+    ``reasons`` if it is not, and the properties that the state or step violates (``broken``)."""
 
     call: str
     real: bool
@@ -49,10 +46,10 @@ class Replayed:
 
 @dataclass(frozen=True, slots=True)
 class Replay:
-    """A behaviour taken again, state by state, the initial one first.
+    """A replayed behaviour, starting with the initial state.
 
-    Of one that goes on for ever, ``long_run`` says which claims about the long run it breaks, and
-    ``unfair`` which assumptions of fairness it does not keep; if there are any, it breaks nothing.
+    For a lasso, ``long_run`` has the liveness properties that it violates and ``unfair`` the
+    fairness assumptions that it does not satisfy. An unfair lasso violates no liveness property.
     """
 
     states: tuple[Replayed, ...]
@@ -65,11 +62,11 @@ class Replay:
 
     @property
     def broken(self) -> list[Broken]:
-        """Every claim that breaks somewhere, in order of first occurrence."""
+        """Every property that is violated somewhere, in order of first occurrence."""
         return list(dict.fromkeys([*(b for s in self.states for b in s.broken), *self.long_run]))
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """One line for each step, and below it why it is none and what it breaks."""
+        """Format one line per step, followed by why it is invalid and what it violates."""
         width = len(str(len(self.states) - 1))
         indent = " " * (width + 4)
         lines = []
@@ -88,10 +85,10 @@ class Replay:
 
 
 def replay(model: Model, behaviour: Behaviour) -> Replay:
-    """Take every step of a behaviour again. After a step that is none, the next one starts from the
-    state that the behaviour claims.
+    """Replay every step of a behaviour. After an invalid step, the replay continues from the state
+    that the behaviour records.
 
-    **Errors** SpecError when the specification makes a mistake on the way.
+    **Errors** SpecError if the specification raises an error on the way.
     """
     return _Replayer(model).replay(behaviour)
 
@@ -134,7 +131,7 @@ class _Replayer:
     def long_run(
         self, states: list[Replayed], behaviour: Behaviour, snapshots: list[Snapshot], loop: int
     ) -> Replay:
-        """What a behaviour that goes on for ever says of claims about the long run."""
+        """Check the fairness assumptions and liveness properties on a lasso."""
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
         steps = (Transition(s.action, tuple(s.arguments.values()), t) for s, t in pairs)
         path = Path(snapshots[0], tuple(steps))
@@ -192,7 +189,7 @@ class _Replayer:
         return Replayed(step.call(), real, tuple(reasons), tuple(broken))
 
     def nearest(self, steps: Sequence[execute.Step], state: State) -> tuple[str, ...]:
-        """Of the steps that there are, the one that leads nearest to a state, and what is other."""
+        """Describe the enabled step whose target is closest to a state, and how the two differ."""
         if not steps:
             return ("nothing is possible in the state before",)
         here = self.shown(state)
@@ -209,7 +206,7 @@ class _Replayer:
         return {name: state[name] for name in self.execution.fields}
 
     def guard(self, before: Snapshot, step: Step) -> list[str]:
-        """The require that does not hold, as it stands in the specification."""
+        """Quote the ``require`` that disables the step."""
         method = self.execution.actions.get(step.action)
         if method is None:
             return []

@@ -1,8 +1,8 @@
-"""What became of models and proofs, in the formats that pipelines read.
+"""Write the results of models and proofs in the report formats of CI systems.
 
-JUnit XML (as Jenkins and GitLab read it), SARIF 2.1.0 (OASIS; GitHub's code scanning takes a part
-of it), GitLab's code quality report, GitHub's workflow commands, and Markdown. One function each.
-All text is the author's, and stays text.
+The formats are JUnit XML (as Jenkins and GitLab read it), SARIF 2.1.0 (OASIS; GitHub's code
+scanning reads a subset), GitLab's code quality report, GitHub's workflow commands, and Markdown.
+Text from specifications is always escaped.
 """
 
 from __future__ import annotations
@@ -34,15 +34,15 @@ SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
 
 MOST_BYTES = 900_000
-"""Of the stories in a summary: GitHub refuses one of more than 1 MiB."""
+"""The budget for counterexamples in a summary: GitHub refuses one of more than 1 MiB."""
 
 ERRORS = (64, 65, 70)
-"""Exit codes that say that nothing could be checked."""
+"""The exit codes that mean that nothing could be checked."""
 
 
 class Place(msgspec.Struct, frozen=True):
-    """**Units** lines and columns count from 1, in characters; ``end`` is the column behind it, or
-    None for the rest of the line."""
+    """A location in a file. **Units** lines and columns count from 1, in characters; ``end`` is the
+    column after the last one, or None for the rest of the line."""
 
     file: str
     line: int = 1
@@ -51,9 +51,9 @@ class Place(msgspec.Struct, frozen=True):
 
 
 class Entry(msgspec.Struct, frozen=True, kw_only=True):
-    """One model or proof: ``code`` is its exit code, ``text`` all that there is to say.
+    """The result of one model or proof: ``code`` is its exit code and ``text`` its full report.
 
-    ``at`` says where it is written, or where the claim is that it breaks.
+    ``at`` is where it is defined, or where the violated property is.
     """
 
     name: str
@@ -62,18 +62,18 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True):
     text: str
     at: Place
     steps: tuple[tuple[str, Place], ...] = ()
-    """Of the counterexample: each call, and where its action is written."""
+    """The steps of the counterexample: each call, and where its action is defined."""
     rule: str = "model"
-    """The claim that is broken, or the code of the mistake."""
+    """The violated property, or the diagnostic code of the error."""
     seconds: float = 0.0
     known: bool = False
-    """Whether the answer was kept from before."""
+    """Whether the result came from the cache."""
     unearned: bool = False
-    """Whether nothing is broken only because nothing is claimed, or no step is allowed."""
+    """Whether it passes vacuously, because there is no property or no step is allowed."""
 
 
 def junit(entries: Sequence[Entry]) -> str:
-    """A test case for each, in a suite for each file."""
+    """Write one test case per entry, and one suite per file."""
     root = ElementTree.Element("testsuites", _counts(entries))
     for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
         own = [e for e in entries if e.name.rpartition("/")[0] == file]
@@ -102,12 +102,12 @@ def _counts(entries: Sequence[Entry]) -> dict[str, str]:
 
 
 def _xml(text: str) -> str:
-    """Without the characters that XML 1.0 forbids (section 2.2)."""
+    """Replace the characters that XML 1.0 forbids (section 2.2)."""
     return re.sub("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]", "\ufffd", text)
 
 
 def sarif(entries: Sequence[Entry]) -> str:
-    """A result for each that is not as it should be, at the claim that is broken."""
+    """Write one result per failed entry, located at the violated property."""
     wrong = [e for e in entries if e.code]
     rules = {e.rule: {"id": e.rule, "shortDescription": {"text": _rule(e)}} for e in wrong}
     driver = {"name": "ballotproof", "version": __version__, "rules": list(rules.values())}
@@ -124,7 +124,7 @@ def _rule(e: Entry) -> str:
 
 
 def _result(e: Entry) -> dict[str, object]:
-    """The counterexample is a code flow, which viewers step through."""
+    """Build one result. The counterexample is a code flow, which viewers can step through."""
     result: dict[str, object] = {
         "ruleId": e.rule,
         "level": "error",
@@ -138,7 +138,7 @@ def _result(e: Entry) -> dict[str, object]:
 
 
 def _plain(text: str) -> dict[str, str]:
-    """A message of SARIF, in which ``{0}`` would be a placeholder and ``[a](b)`` a link."""
+    """Escape a SARIF message, in which ``{0}`` would be a placeholder and ``[a](b)`` a link."""
     return {"text": re.sub("[{}]", r"\g<0>\g<0>", text).replace("](", "] (")}
 
 
@@ -149,12 +149,12 @@ def _location(at: Place) -> dict[str, object]:
 
 
 def _fingerprint(e: Entry) -> str:
-    """The same for the same finding, wherever it has moved to in the file."""
+    """Identify a finding independently of its position in the file."""
     return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
 
 
 def code_quality(entries: Sequence[Entry]) -> str:
-    """GitLab's subset of the Code Climate format: a list of findings."""
+    """Write a list of findings in GitLab's subset of the Code Climate format."""
     found = [
         {
             "description": f"{e.name}: {e.headline}",
@@ -172,9 +172,9 @@ def code_quality(entries: Sequence[Entry]) -> str:
 
 
 def github(entries: Iterable[Entry]) -> str:
-    """GitHub's workflow commands, which mark lines of a change.
+    """Write GitHub's workflow commands, which annotate the lines of a change.
 
-    In a message ``%``, CR and LF are written in percent encoding; in a property ``:`` and ``,`` too
+    In a message ``%``, CR and LF are percent-encoded; in a property ``:`` and ``,`` are too
     (actions/toolkit, ``command.ts``).
     """
     lines = []
@@ -194,7 +194,7 @@ def _property(text: str) -> str:
 
 
 def markdown(entries: Sequence[Entry]) -> str:
-    """A table, and below it the story of each that is not as it should be."""
+    """Write a table of all entries, followed by the report of each failed one."""
     wrong = [e for e in entries if e.code]
     total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
     lines = [f"## ballotproof: {f'{len(wrong)} not as they should be' if wrong else total}", ""]
@@ -214,7 +214,7 @@ def markdown(entries: Sequence[Entry]) -> str:
 
 
 def _cell(text: str) -> str:
-    """Text in a table, where nothing in it is Markdown or HTML."""
+    """Escape Markdown and HTML in a table cell."""
     return re.sub(r"([\\`*_{}\[\]<>|#&~$])", r"\\\1", " ".join(text.split()))
 
 

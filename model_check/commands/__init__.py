@@ -1,1 +1,1 @@
-"""The command line: one file a command, each a thin caller."""
+"""The command line: command declarations, and one thin implementation module per command."""

@@ -1,4 +1,4 @@
-"""Several models judged at the same time, in processes that are copies of this one."""
+"""Check several models in parallel, in forked worker processes."""
 
 from __future__ import annotations
 
@@ -29,21 +29,21 @@ LOOK_S = 0.5
 
 @dataclass(frozen=True)
 class Judged:
-    """What came of one model: the figures for a table, and what is said of it."""
+    """The result of one model: its figures for a table, and its captured output."""
 
     module: str
     code: ExitCode
     word: str
-    """Of the verdict, or ``error``."""
+    """The verdict word, or ``error``."""
     states: int
     seconds: float
     said: str
     mistakes: str
-    """What is said on the error stream."""
+    """The output on stderr."""
 
 
 def judged(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
-    """One model after the other, so many at a time. Ends with one that is interrupted."""
+    """Check the models, ``jobs`` at a time, and yield results in order until one is interrupted."""
     jobs = min(jobs, len(found))
     results = _side_by_side(run, found, jobs) if jobs > 1 and can_copy() else _in_turn(run, found)
     for result in results:
@@ -82,7 +82,7 @@ def _is_done(one: Future[Judged]) -> bool:
 
 
 def _one(run: Run, here: Found) -> Judged:
-    """One model, in a copy."""
+    """Check one model in a worker process."""
     run.progress = Progress(sys.stderr, quiet=True)
     if _Interruption.met:
         return interrupted(here)
@@ -97,8 +97,8 @@ def _one(run: Run, here: Found) -> Judged:
 
 
 class _Interruption:
-    """Ctrl-C reaches copies too. One ends what it does, and begins nothing more; it does not die,
-    as the others would be taken for broken."""
+    """Handles Ctrl-C in a worker, which abandons its model and starts no other. It must not die,
+    because the pool would then count as broken."""
 
     met = False
     busy = False

@@ -25,7 +25,7 @@ def ask_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
 
 
 def typed() -> dict[str, str]:
-    """The parameters of the running command that were given: by name, their flags."""
+    """Map the name of each parameter that the user gave to the running command to its flag."""
     context = click.get_current_context()
     return {
         p.name: p.opts[0]
@@ -35,7 +35,7 @@ def typed() -> dict[str, str]:
 
 
 class Duration(click.ParamType[float]):
-    """A time such as ``90``, ``90s``, ``5m`` or ``1h``; in seconds."""
+    """A time such as ``90``, ``90s``, ``5m`` or ``1h``, converted to seconds."""
 
     name = "time"
 
@@ -56,7 +56,7 @@ class Duration(click.ParamType[float]):
 
 
 class Memory(click.ParamType[int]):
-    """An amount of memory such as ``500MiB``, ``4GiB`` or ``4G``; in bytes."""
+    """An amount of memory such as ``500MiB``, ``4GiB`` or ``4G``, converted to bytes."""
 
     name = "memory"
 
@@ -75,7 +75,7 @@ POSITIVE = click.IntRange(min=1)
 
 
 def options(*declared: Callable[[F], F]) -> Callable[[F], F]:
-    """Several options as one decorator, in the order in which the help shows them."""
+    """Combine several options into one decorator, in the order in which the help shows them."""
 
     def decorate(command: F) -> F:
         for option in reversed(declared):
@@ -86,7 +86,7 @@ def options(*declared: Callable[[F], F]) -> Callable[[F], F]:
 
 
 def file_to_write(flag: str, said: str, metavar: str = "FILE") -> Callable[[F], F]:
-    """An option that names a file to be written, with its help."""
+    """Declare an option that names an output file."""
     kind = click.Path(dir_okay=False, writable=True)
     return click.option(flag, type=kind, metavar=metavar, help=said)
 
@@ -109,7 +109,7 @@ RESOURCES = click.option(
 def with_value(
     _: click.Context, option: click.Parameter, given: tuple[str, ...]
 ) -> tuple[str, ...]:
-    """Told before anything is looked for: in `--size Client 2` the 2 would count as a target."""
+    """Require NAME=VALUE before targets are resolved: in `--size Client 2`, the 2 is a target."""
     for said in given:
         if "=" not in said:
             value = "majority" if option.name == "quorums" else "2"

@@ -1,4 +1,4 @@
-"""What the commands about proofs share: which proofs are meant, and working through them."""
+"""Select the proofs that a command names, and process them one after another."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Attempt(Generic[T]):
-    """What came of one proof; ``made`` is None where an error kept it from being tried."""
+    """The result for one proof; ``made`` is None if an error prevented the attempt."""
 
     found: FoundProof
     made: T | None
@@ -29,8 +29,8 @@ class Attempt(Generic[T]):
 
 
 def named_proofs(targets: Sequence[str], *, slow: bool = False) -> list[FoundProof]:
-    """The proofs that the targets name, each once; without targets, the shipped ones that are
-    quick, or the ``slow`` ones too. **Errors** UsageError."""
+    """Return each proof that the targets name once. Without targets, return the shipped proofs,
+    including the slow ones only if ``slow`` is set. **Errors** UsageError."""
     if not targets:
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
     named = found_by(find_proofs, targets).values()
@@ -38,8 +38,8 @@ def named_proofs(targets: Sequence[str], *, slow: bool = False) -> list[FoundPro
 
 
 def selected_proofs(targets: Sequence[str], *, slow: bool) -> tuple[list[FoundProof], int]:
-    """The same, and how many slow ones were left out: without ``slow``, those of a target that
-    also names quick ones. **Errors** UsageError."""
+    """Return the named proofs and the number of slow ones omitted. Unless ``slow`` is set, a slow
+    proof is omitted if its target also names quick ones. **Errors** UsageError."""
     if not targets:
         return named_proofs(targets, slow=slow), 0
     chosen: dict[str, FoundProof] = {}
@@ -59,9 +59,9 @@ def attempted(
     *,
     keep_errors: bool = False,
 ) -> Iterator[Attempt[T]]:
-    """One proof after another. An error in one is told at once, and the others go on.
+    """Apply ``work`` to each proof. An error is printed at once, and the other proofs continue.
 
-    **Errors** those of the work if there is only one proof, unless ``keep_errors``.
+    **Errors** those of ``work`` if there is only one proof, unless ``keep_errors`` is set.
     """
     for one in found:
         progress.phase(one.identity)

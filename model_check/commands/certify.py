@@ -80,7 +80,7 @@ class Certifier:
         self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
 
     def lines(self, name: str, paint: Paint) -> Iterator[str]:
-        """What is said of the certificate of a proof."""
+        """Describe the certificate of a proof."""
         answer = self.answers[name]
         if answer.verified:
             command = f"python -I -S {shlex.quote(str(self.directory.path / 'check.py'))}"

@@ -1,7 +1,6 @@
-"""``ballotproof ci``: every model and proof of a project, in a pipeline.
+"""``ballotproof ci``: check every model and proof of a project in a CI pipeline.
 
-An answer is taken from an earlier run while nothing that it depends on has changed: see
-:mod:`..keys`.
+A cached result is reused as long as none of its inputs has changed; see :mod:`..keys`.
 """
 
 from __future__ import annotations
@@ -37,7 +36,8 @@ from .targets import unchecked
 __all__ = ["run_ci"]
 
 FINAL = {0, 1, 10, 11, 12, 13, 15}
-"""Exit codes of answers that the same text gives again; others are limits, and mistakes of ours."""
+"""The exit codes of reproducible results, which are cached. Others are limits or internal
+errors."""
 
 USES = re.compile(r"\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)")
 
@@ -53,8 +53,8 @@ class Configured(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A model, proof or TLA+ module, where it is written, and the key of its answer. A module has
-    no key: it may read files and the environment while it is searched."""
+    """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
+    key, because it may read files and the environment during the search."""
 
     found: Found | FoundProof | Path
     at: Place
@@ -62,7 +62,7 @@ class Question:
 
 
 def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
-    """Check and prove all that the project names, what is new first; then write the reports."""
+    """Check and prove everything that the project names, uncached jobs first; write the reports."""
     options = configured(options)
     files = [file for file in reports.values() if file]
     if len({Path(file).resolve() for file in files}) < len(files):
@@ -108,7 +108,7 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
 
 # ------------------------------------------------------------------------------- what is meant
 def configured(options: Options) -> Options:
-    """With what pyproject.toml says where the command line says nothing. **Errors** UsageError."""
+    """Fill in missing options from pyproject.toml. **Errors** UsageError."""
     file = Path("pyproject.toml")
     found = Configured()
     try:
@@ -135,7 +135,7 @@ def configured(options: Options) -> Options:
 
 
 def everything(options: Options) -> tuple[list[Question], list[Entry]]:
-    """Every model and proof, and the mistakes of what cannot be read. **Errors** UsageError."""
+    """Return a job per model and proof, and an entry per unreadable file. **Errors** UsageError."""
     questions: list[Question] = []
     mistakes: list[Entry] = []
     keys, slow = Keys(), 0
@@ -188,7 +188,7 @@ def unpaired(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
 
 # ------------------------------------------------------------------------------------- answers
 def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Question, Entry]]:
-    """Models side by side; then proofs, each of which has work for all processors."""
+    """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..induction.processes import side_by_side  # noqa: PLC0415  # only when something is new
     from .entries import examined  # noqa: PLC0415  # likewise
 
@@ -200,7 +200,7 @@ def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Questi
 
 
 def told_apart(entries: Sequence[Entry]) -> Iterator[Entry]:
-    """With a name of its own for each: of several with one name, a code host shows one."""
+    """Make the names unique, because a code host shows only one of several with the same name."""
     met: Counter[str] = Counter()
     for entry in entries:
         met[entry.name] += 1
@@ -214,8 +214,8 @@ def line(entry: Entry) -> str:
 
 
 def report(entries: list[Entry], reports: Mapping[str, str | None]) -> None:
-    """Write the files asked for; on GitHub, also mark lines of the change, and write the summary of
-    the job (``GITHUB_STEP_SUMMARY``). **Errors** UsageError for a file that cannot be written."""
+    """Write the requested files. On GitHub, also annotate the change and write the job summary
+    (``GITHUB_STEP_SUMMARY``). **Errors** UsageError if a file cannot be written."""
     for form, file in reports.items():
         if file is not None:
             write_text(Path(file), FORMATS[form](entries), folders=True)

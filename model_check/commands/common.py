@@ -1,4 +1,4 @@
-"""What commands need whichever language they read; it brings no front end with it."""
+"""Output and option helpers that all commands share. This module imports no front end."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def say(lines: Sequence[str] | str) -> None:
 
 
 def warn(warnings: Iterable[NoEffect]) -> None:
-    """Print warnings on the error stream."""
+    """Print warnings on stderr."""
     for warning in warnings:
         place = "" if warning.place is None else f"{warning.place}: "
         click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
 
 
 def note_slow(number: int, what: str) -> None:
-    """Say on the error stream that slow models, proofs or instances were left out, if any were."""
+    """Print on stderr how many slow models, proofs or instances were skipped, if any."""
     if number:
         them = "it" if number == 1 else "them"
         click.echo(f"{count(number, f'slow {what}')} left out; --all takes {them} too", err=True)
@@ -48,7 +48,7 @@ def say_json(answer: object) -> None:
 
 
 def describe(error: BallotproofError) -> tuple[str, ExitCode]:
-    """An error as text and exit code."""
+    """Return the message and exit code of an error."""
     match error:
         case SpecError():
             return str(error), ExitCode.SPEC
@@ -61,7 +61,7 @@ def describe(error: BallotproofError) -> tuple[str, ExitCode]:
 
 
 def complain(error: BallotproofError) -> ExitCode:
-    """Write an error to the error stream; its exit code."""
+    """Print an error on stderr, and return its exit code."""
     text, code = describe(error)
     click.echo(text, err=True)
     return code

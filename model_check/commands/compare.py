@@ -1,4 +1,4 @@
-"""``ballotproof compare``: what a variant does otherwise than the protocol that it varies."""
+"""``ballotproof compare``: show how a variant differs from its base protocol."""
 
 from __future__ import annotations
 
@@ -38,12 +38,13 @@ Failure = tuple[str, int]
 """An error as text and exit code."""
 
 FEW_STATES = 5_000
-"""A variant that has broken a claim may have far more states than its base. Further broken claims
-are looked for among so many more than the base has."""
+"""A variant that violates a property may have far more states than its base. The search for further
+violations stops after this many states more than the base has."""
 
 
 def run_compare(options: Options, proof_s: float | None) -> int:
-    """Compare in every instance of the variant, and try the proof of the base for so long."""
+    """Compare in every instance of the variant, and try the base's proof for ``proof_s``
+    seconds."""
     *first, last = options.targets
     found = variant(last, options)
     mine = found[0].model.protocol
@@ -82,7 +83,8 @@ def tried(task: Callable[[], Compared | Standing]) -> Compared | Standing | Fail
 
 # ----------------------------------------------------------------------------- what is meant
 def variant(target: str, options: Options) -> list[Found]:
-    """The instances of the protocol that a target names; the first alone if options change it."""
+    """Return the instances of the protocol that a target names; only the first if options change
+    it."""
     found = models_of(target)
     mine = found[0].model.protocol
     if others := {f.model.protocol.__name__: f for f in found if f.model.protocol is not mine}:
@@ -98,7 +100,7 @@ def variant(target: str, options: Options) -> list[Found]:
 
 
 def base_of(mine: type[Protocol], target: str) -> type[Protocol]:
-    """Of the protocols that a target names, the one nearest to the variant."""
+    """Among the protocols that a target names, choose the variant's nearest ancestor."""
     there = list(dict.fromkeys(f.model.protocol for f in find(target)))
     near = [cls for cls in mine.__mro__ if cls in there]
     return near[0] if near else there[0]
@@ -143,12 +145,12 @@ def compared(base: type[Protocol], model: Model, options: Options, paint: Paint)
 
 
 def kind_of(protocol: type[Protocol], name: str) -> str | None:
-    """How a method is marked."""
+    """The kind of property or action that a method is decorated as."""
     return getattr(getattr(protocol, name, None), "__kind__", None)
 
 
 def side(model: Model, options: Options, most: int | None = None) -> Side:
-    """What becomes of every claim; kept, since the base is the same from edit to edit."""
+    """Check every property. The result is cached, since the base rarely changes between runs."""
     kept, name = answers(enabled=options.cache), Keys().of(model, "compare")
     if (known := kept.get(name)) is not None:
         return msgspec.json.decode(known, type=Side)
@@ -173,7 +175,7 @@ def difference(found: Direction, other: Model, paint: Paint) -> Difference:
 
 
 def reasons(other: Model, run: Behaviour) -> Iterator[str]:
-    """Why the other protocol does not take the last step, if the run has all that it speaks of."""
+    """Explain why the other protocol rejects the last step, if the run has all of its fields."""
     if fields_of(other.protocol).keys() <= run.last.keys():
         last = replay(other, run).states[-1]
         yield from (f"     there: {reason}" for reason in last.reasons)

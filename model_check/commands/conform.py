@@ -1,4 +1,4 @@
-"""``ballotproof conform``: replay a log against a specification."""
+"""``ballotproof conform``: trace validation of a log against a specification."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ __all__ = ["model_of", "run_conform"]
 def run_conform(
     files: Sequence[str], spec: str | None, hidden: int, invariants: bool | None = None
 ) -> int:
-    """Print the verdict; the exit code. By default ``invariants`` are checked unless the protocol
-    is a shipped one, where they are checked already and cost much on a long log.
+    """Print the verdict and return the exit code. By default ``invariants`` are checked unless the
+    protocol is a shipped one, whose invariants are already checked and are slow on a long log.
 
-    **Errors** UsageError when a file is no log, or no log of this specification; SpecError.
+    **Errors** UsageError if a file is not a log of this specification; SpecError.
     """
     logs = read_logs([Path(f) for f in files])
     head, lines = logs.head, logs.lines
@@ -79,7 +79,7 @@ def run_conform(
 
 
 def _properties(model: Model, invariants: bool) -> str:
-    """Which of the protocol's properties are checked along the log."""
+    """Say which of the protocol's properties are checked along the log."""
     kinds = ("invariant", "step_invariant")
     names = [name for kind in kinds for name in methods_of(model.protocol, kind)]
     if not invariants:
@@ -104,8 +104,7 @@ def _said(arguments: dict[str, object]) -> str:
 
 
 def _instance(model: Model, head: Head) -> str:
-    """The instance that was judged, and of which the log says nothing. What bounds a search does
-    not bound a log."""
+    """Describe the checked instance, and which sizes the log omits. Search bounds do not apply."""
     bounds = replace(bounds_of(model, model.universe()), constraints=(), fairness=(), only=None)
     said = "; ".join(bounds.phrases())
     silent = [s.__name__ for s in model.sizes if s.__name__ not in head.sizes]
@@ -115,8 +114,7 @@ def _instance(model: Model, head: Head) -> str:
 
 
 def model_of(head: Head, spec: str | None) -> Model:
-    """The instance that the log is of: the first model of the specification, with the sizes that
-    the log says."""
+    """Return the first model of the specification, with the sizes that the log declares."""
     target = spec or head.spec
     if not target:
         raise UsageError("the log names no specification; --spec does")
@@ -139,7 +137,7 @@ def model_of(head: Head, spec: str | None) -> Model:
 
 
 def _text(constant: object) -> str:
-    """A constant as the command line takes it."""
+    """Format a constant as the command line takes it."""
     match constant:
         case None | bool():
             return {None: "none", True: "true", False: "false"}[constant]

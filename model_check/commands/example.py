@@ -1,4 +1,4 @@
-"""``ballotproof example``: the files that the manual speaks of, to read and to change."""
+"""``ballotproof example``: list, print or copy the example files of the manual."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""``ballotproof explore``: a model to walk about in, as a page or from a server on this machine."""
+"""``ballotproof explore``: step through a model interactively, in a page or from a local server."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from .run import selected
 __all__ = ["run_explore"]
 
 MOST = 3_000
-"""How many states a page has in it; a megabyte or so."""
+"""The maximum number of states embedded in a page, which takes about a megabyte."""
 
 HERE = "127.0.0.1"
 
 
 def run_explore(options: Options, html: str | None, port: int) -> int:
-    """Write the page, or serve it until the user has had enough."""
+    """Write the page, or serve it until interrupted."""
     found, _ = selected(options)
     if len(found) > 1:
         names = ", ".join(one.identity for one in found[:4])
@@ -49,7 +49,7 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
 
 
 def page(world: World) -> str:
-    """All of it in one file."""
+    """Render a self-contained HTML page."""
     without = "<p>Scripts are off; this page needs them.</p>"
     quiet = ".ballotproof h1 { color: inherit; font-size: 1.3rem; }"  # nothing is broken yet
     parts = [
@@ -61,7 +61,7 @@ def page(world: World) -> str:
 
 
 def serve(explorer: Explorer, port: int) -> int:
-    """Answer until interrupted."""
+    """Serve requests until interrupted."""
     with server_of(explorer, port) as server:
         click.echo(f"http://{HERE}:{server.server_port}/ has {explorer.title}; Ctrl+C ends it")
         try:
@@ -72,7 +72,8 @@ def serve(explorer: Explorer, port: int) -> int:
 
 
 def server_of(explorer: Explorer, port: int) -> ThreadingHTTPServer:
-    """A server that listens on this machine only. **Errors** UsageError when the port is taken."""
+    """Create a server that listens on localhost only. **Errors** UsageError if the port is
+    taken."""
     try:
         return ThreadingHTTPServer((HERE, port), partial(Answer, explorer, Lock()))
     except OSError as error:
@@ -80,7 +81,7 @@ def server_of(explorer: Explorer, port: int) -> ThreadingHTTPServer:
 
 
 class Answer(BaseHTTPRequestHandler):
-    """``/`` is the page, and ``/places/7`` the state with this number."""
+    """Serves the page at ``/``, and state number 7 at ``/places/7``."""
 
     def __init__(self, explorer: Explorer, lock: Lock, *given: object) -> None:
         self.explorer = explorer
@@ -111,4 +112,4 @@ class Answer(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, format: str, *args: object) -> None:
-        """Say nothing: the reader looks at the page."""
+        """Suppress the request log."""

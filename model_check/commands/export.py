@@ -1,4 +1,4 @@
-"""``ballotproof export``: a specification in the language of another tool."""
+"""``ballotproof export``: write a specification in the format of another tool."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ from .targets import models_of
 __all__ = ["run_export"]
 
 Written = tuple[dict[str, str], Sequence[str]]
-"""Texts by the names of their files, and what is to be said of them."""
+"""File contents by file name, and notes for the user."""
 
 SEARCHED = 1_000_000
-"""Among so many states a counterexample is looked for, if nothing else is said."""
+"""The default number of states to search for a counterexample."""
 
 
 def run_export(options: Options, to: str, folder: Path, steps: int | None, *, force: bool) -> int:
@@ -74,7 +74,7 @@ def written(found: Found, to: str, steps: int | None, options: Options) -> Writt
 
 
 def conditions(found: Found, options: Options) -> Written:
-    """Those of the protocol's proof; without one, that its own invariants are inductive."""
+    """Export the obligations of the protocol's proof, or else those of its own invariants."""
     from ..export.smt2 import smt2  # noqa: PLC0415  # brings the solver
     from ..induction.variant import proof_of  # noqa: PLC0415  # likewise
 
@@ -92,7 +92,7 @@ def conditions(found: Found, options: Options) -> Written:
 
 
 def trace(found: Found, steps: int | None, most: int) -> Written:
-    """A shortest counterexample, or else a behaviour that is the same each time."""
+    """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
     if code_of(verdict) is ExitCode.INTERRUPTED:

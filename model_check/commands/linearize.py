@@ -1,4 +1,4 @@
-"""``ballotproof linearize``: read a history, judge it, draw what is wrong with it."""
+"""``ballotproof linearize``: check the consistency of a client history, and draw a violation."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ __all__ = ["run_linearize"]
 def run_linearize(
     file: str, of: str, drawing: str | None, budget: Budget, model: str = "linearizable"
 ) -> int:
-    """Print the verdict; the exit code.
+    """Print the verdict and return the exit code.
 
-    **Errors** UsageError when a file cannot be read or written, or is no history of this object.
+    **Errors** UsageError if a file cannot be read or written, or is not a history of this object.
     """
     if drawing is not None and model != "linearizable":
         raise UsageError("--picture draws what is not linearizable; leave it out, or --model")

@@ -1,4 +1,4 @@
-"""``ballotproof mutate``: what of a protocol, and of its proof, is needed."""
+"""``ballotproof mutate``: mutation testing of a protocol and its proof."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from .common import say, say_json
 __all__ = ["MutateOptions", "run_mutate"]
 
 RESOURCES = 2_000_000
-"""The most work for one question about a mutant, in Z3's measure: some two seconds."""
+"""Z3's resource limit for one query about a mutant: about two seconds."""
 
 ROLES = {
     Class.KILLED: "good",
@@ -45,7 +45,7 @@ ROLES = {
     Class.UNDECIDED: "open",
 }
 WHOLE = (Kind.GUARD, Kind.UPDATE, Kind.SEND, Kind.INVARIANT)
-"""What the line of the text says by itself."""
+"""The kinds of mutant that their source line describes completely."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,7 +66,7 @@ class MutateOptions:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The mutants of one proof with their classes. ``every`` is how many there are."""
+    """The mutants of one proof with their outcomes. ``every`` is the number before selection."""
 
     found: FoundProof
     mutants: Sequence[Mutant]
@@ -81,7 +81,7 @@ class Result:
 
 
 def run_mutate(options: MutateOptions) -> int:
-    """Judge the mutants of all proofs that the targets name. The exit code."""
+    """Classify the mutants of all proofs that the targets name, and return the exit code."""
     progress = Progress(sys.stderr, quiet=options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
@@ -113,7 +113,7 @@ def run_mutate(options: MutateOptions) -> int:
 
 
 def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> Result | Proved:
-    """The mutants of one proof; the proof instead, if it does not hold."""
+    """Classify the mutants of one proof. If the proof itself fails, return its result instead."""
     start_s = processor_s()
     jobs = options.jobs or processors()
     proved = prove(
@@ -141,7 +141,7 @@ def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> R
 
 
 def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -> list[Mutant]:
-    """Those asked for. **Errors** UsageError for an action that there is not."""
+    """Apply --action and --limit. **Errors** UsageError for an unknown action."""
     mutants = list(every)
     if options.actions:
         known = [a.name for a in proved.conditions.spec.actions]
@@ -155,7 +155,7 @@ def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -
 
 # ----------------------------------------------------------------------------------------- text
 def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
-    """Each mutant, then how many there are of each class."""
+    """Describe each mutant, then count the mutants of each class."""
     counted = Counter(j.outcome for j in r.judged)
     of = f" of {r.every:,}" if len(r.mutants) < r.every else ""
     head = f"{r.found.identity}: {len(r.mutants):,}{of} mutants"
@@ -181,13 +181,13 @@ def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
 
 
 def _counts(judged: Iterable[Judged]) -> str:
-    """How many there are of each class, in words."""
+    """Count the mutants of each class, in words."""
     counted = Counter(j.outcome for j in judged)
     return ", ".join(f"{counted[c]} {c.value}" for c in Class if counted[c])
 
 
 def _places(m: Mutant) -> str:
-    """The action, invariant or law that is changed, and what else is."""
+    """Name the mutated action, invariant or law, and the others that change with it."""
     others = sorted(m.actions - {m.place}) + sorted(m.claims - {m.place})
     return ", ".join([m.place, *others])
 
@@ -197,7 +197,7 @@ def _what(m: Mutant) -> str:
 
 
 def _table(r: Result) -> list[str]:
-    """Kinds down, classes across."""
+    """Tabulate the mutants, with a row per kind and a column per class."""
     cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.judged, strict=True))
     classes = [c for c in Class if any(cells[k, c] for k in Kind)]
     rows = [["", *(c.value for c in classes), "all"]]
@@ -212,9 +212,9 @@ def _table(r: Result) -> list[str]:
 
 # ----------------------------------------------------------------------------------------- JSON
 class MutantAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One mutant. ``also`` are the actions and claims beside ``place`` that use the helper, and
-    change with it. ``claim`` and ``steps`` are those of a behaviour that breaks it, ``trace`` is
-    that behaviour as ITF; ``cell`` is a condition that fails or is open."""
+    """One mutant. ``also`` are the other actions and properties that use the mutated helper.
+    ``claim`` and ``steps`` describe the counterexample that kills it, and ``trace`` has it as ITF;
+    ``cell`` is a proof obligation that fails or is open."""
 
     file: str
     line: int

@@ -1,4 +1,4 @@
-"""``ballotproof new``: a protocol, or a variant of one, as a file that runs, and a test."""
+"""``ballotproof new``: scaffold a protocol, or a variant of one, together with a test."""
 
 from __future__ import annotations
 
@@ -136,15 +136,15 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
 
 
 def meant(base: str) -> type[Protocol]:
-    """The protocol that a target names: of several, the one called so, else the one that most of
-    the others extend."""
+    """Return the protocol that a target names. Among several, prefer the one with that name, and
+    then the one that most of the others extend."""
     there = list(dict.fromkeys(found.model.protocol for found in find(base)))
     named = [p for p in there if p.__name__.lower() == base.lower()]
     return named[0] if named else max(there, key=lambda p: sum(issubclass(q, p) for q in there))
 
 
 def write(files: dict[Path, str]) -> None:
-    """Write new files only. **Errors** UsageError if there is one already, or none can be made."""
+    """Write files without overwriting any. **Errors** UsageError if one exists or is unwritable."""
     for file in files:
         if file.exists():
             raise UsageError(f"{file} is there already; choose another name, or move it")
@@ -153,7 +153,7 @@ def write(files: dict[Path, str]) -> None:
 
 
 def variant(name: str, protocol: type[Protocol], action: str) -> str:
-    """The text of the variant: the action as its class has it, and the models of the protocol."""
+    """Generate a subclass with a copy of one action, and with the models of the protocol."""
     method = getattr(protocol, action)
     home = sys.modules[method.__module__]
     source = textwrap.dedent(inspect.getsource(method)).rstrip()
@@ -197,8 +197,8 @@ def variant(name: str, protocol: type[Protocol], action: str) -> str:
 
 
 def delegating(source: str) -> str:
-    """A method that only calls the one above. A copy of one that calls ``super()`` would reach the
-    original by that, and do its work twice."""
+    """Replace a method's body by a call of ``super()``. A copy of a method that itself calls
+    ``super()`` would reach the original and do its work twice."""
     (method,) = ast.parse(source).body
     assert isinstance(method, ast.FunctionDef)
     call = f"super().{method.name}({', '.join(a.arg for a in method.args.args[1:])})"
@@ -209,7 +209,7 @@ def delegating(source: str) -> str:
 
 
 def imports(used: Iterable[tuple[str, object, str]], protocol: type[Protocol]) -> Iterator[str]:
-    """Where each name comes from, a line for each module; the protocol and its models too."""
+    """Generate one import per module for the used names, the protocol and its models."""
     of = {protocol.__module__: [protocol.__name__]}
     for name, value, home in used:
         if name in lang.__all__:

@@ -1,6 +1,6 @@
-"""The commands about proofs, for every size.
+"""Declare the commands for proofs: ``prove``, ``mutate`` and ``suggest``.
 
-Nothing else of ours is imported before one runs, so that ``--help`` answers at once.
+Implementations are imported only when a command runs, so that ``--help`` is fast.
 """
 
 from __future__ import annotations
@@ -181,7 +181,7 @@ FINITE = {
     "max_states": "--states is of finite instances; add --bounded",
     "steps": "--depth is of finite instances; add --bounded",
 }
-"""The options of ``prove`` that are for ``--bounded`` only, with what is said without it."""
+"""The options of ``prove`` that need ``--bounded``, each with its error message."""
 
 EVERY_SIZE = {
     "seeds": "--seeds is of proofs for every size; leave out --bounded",
@@ -194,7 +194,7 @@ EVERY_SIZE = {
     "details": "--details is of proofs for every size; leave out --bounded, or ask for --json, "
     "which has each condition by name",
 }
-"""The others that are not for it, with what is said then."""
+"""The options that ``--bounded`` excludes, each with its error message."""
 
 
 @main.command(short_help="Take out or alter one thing of a proof after another: what is needed?")

@@ -1,4 +1,4 @@
-"""``ballotproof prove``: which proofs, and what is told of them."""
+"""``ballotproof prove``: run the selected proofs, and report them as text or JSON."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ from .options import ProveOptions
 __all__ = ["headline", "proving", "run_prove", "told"]
 
 SLOW = 5
-"""So many of the slowest conditions are shown."""
+"""The number of slowest proof obligations to show."""
 
 
 def run_prove(options: ProveOptions) -> int:
-    """Prove all that the targets name. The exit code."""
+    """Prove everything that the targets name, and return the exit code."""
     found, slow = selected_proofs(options.targets, slow=options.every_model)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
@@ -100,8 +100,8 @@ def proving(
     progress: Progress,
     certifier: Certifier | None = None,
 ) -> Iterator[Attempt[Proved]]:
-    """One proof after another, as :func:`.attempts.attempted` gives them. With a ``certifier``, a
-    proof that holds and is not certified is inconclusive."""
+    """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
+    certified is inconclusive."""
 
     def report(done: int, of: int, name: str) -> None:
         progress.text(lambda: f"{done} of {of}: {name}")
@@ -125,8 +125,8 @@ def proving(
 
 
 def graph_file(options: ProveOptions, proofs: int) -> Path | None:
-    """Where the graph goes. **Errors** UsageError for a form that there is not, or that takes one
-    proof only."""
+    """Return the path of --graph. **Errors** UsageError for an unknown format, or for several
+    proofs in a format that takes one."""
     if options.graph is None:
         return None
     file = Path(options.graph)
@@ -146,7 +146,7 @@ def graph_file(options: ProveOptions, proofs: int) -> Path | None:
 
 
 def make_folder(folder: Path) -> None:
-    """**Errors** UsageError when there can be no file in this folder."""
+    """Create a folder and check that it is writable. **Errors** UsageError."""
     try:
         folder.mkdir(parents=True, exist_ok=True)
         with TemporaryFile(dir=folder):
@@ -156,7 +156,7 @@ def make_folder(folder: Path) -> None:
 
 
 def support(one: FoundProof, p: Proved) -> Support:
-    """Which lemma supports which; of what is left, if lemmas were left out."""
+    """Build the dependency graph of the lemmas, after minimisation if that was requested."""
     conditions, results = p.conditions, p.results
     if p.minimal is not None:
         conditions, results = p.minimal.conditions, p.minimal.results
@@ -165,7 +165,7 @@ def support(one: FoundProof, p: Proved) -> Support:
 
 
 def write(file: Path, graphs: Sequence[Support]) -> None:
-    """**Errors** UsageError when the file cannot be written."""
+    """Write the dependency graphs. **Errors** UsageError if the file cannot be written."""
     try:
         file.write_text("\n".join([*written(graphs, file.suffix), ""]), encoding="utf-8")
     except OSError as error:
@@ -173,7 +173,7 @@ def write(file: Path, graphs: Sequence[Support]) -> None:
 
 
 def settings_for(settings: Settings, one: FoundProof, found: Sequence[FoundProof]) -> Settings:
-    """Questions of several proofs are written to a folder each."""
+    """Give each of several proofs its own folder for SMT-LIB queries."""
     if settings.smtlib is None or len(found) == 1:
         return settings
     folders = file_names((f.identity for f in found), slug_of)
@@ -182,7 +182,7 @@ def settings_for(settings: Settings, one: FoundProof, found: Sequence[FoundProof
 
 # ----------------------------------------------------------------------------------------- text
 def told(one: FoundProof, p: Proved, options: ProveOptions, paint: Paint) -> Iterator[str]:
-    """What is said of a proof."""
+    """Format the full report of a proof."""
     yield headline(one, p, paint)
     if options.quiet:
         if p.minimal is not None:
@@ -202,7 +202,7 @@ def told(one: FoundProof, p: Proved, options: ProveOptions, paint: Paint) -> Ite
 
 
 def headline(one: FoundProof, p: Proved, paint: Paint) -> str:
-    """The verdict in a line."""
+    """Format the verdict as one line."""
     proof = one.proof
     of = proof.of.__name__
     done = sum(r.status.holds for r in p.results.values())
@@ -236,7 +236,7 @@ def said_broken(p: Proved) -> str:
 
 
 def witnessed(p: Proved, paint: Paint) -> Iterator[str]:
-    """Whether the proof is about anything."""
+    """Report whether the assumptions are satisfiable and every action is enabled somewhere."""
     w = p.witnesses
     if not p.conditions.goals:
         of = p.conditions.proof.of.__name__
@@ -291,7 +291,7 @@ LEGEND = (
 
 
 def matrix(p: Proved, paint: Paint) -> Iterator[str]:
-    """Claims by actions: a mark for each condition."""
+    """Tabulate properties by actions, with one mark per proof obligation."""
     column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
     rows: dict[str, dict[str, Status]] = {}
     actions: dict[str, None] = {}
@@ -329,7 +329,7 @@ def matrix(p: Proved, paint: Paint) -> Iterator[str]:
 
 
 def wrapped(indent: str, words: Sequence[str]) -> Iterator[str]:
-    """Words with commas between, in lines that fit."""
+    """Join words with commas, wrapped to the terminal's width."""
     line = ""
     for word in words:
         more = f"{line}, {word}" if line else word
@@ -343,7 +343,7 @@ def wrapped(indent: str, words: Sequence[str]) -> Iterator[str]:
 
 
 def figures(p: Proved) -> Iterator[str]:
-    """What it took, and what it rests on."""
+    """Report the cost of the proof, and what it relies on."""
     results = p.results.values()
     asked = [r for r in results if r.status is Status.PROVED]
     known = sum(r.status is Status.KNOWN for r in results)
@@ -408,7 +408,7 @@ def minimal_in_a_line(m: Minimal) -> str:
 
 
 def stability(results: Sequence[CellResult]) -> Iterator[str]:
-    """How often each condition is proved with other seeds."""
+    """Report how often each proof obligation is proved with other seeds."""
     seeds = max(r.stable[1] for r in results if r.stable is not None)
     always = sum(r.stable is not None and r.stable[0] == r.stable[1] for r in results)
     yield f"  with {seeds} other seeds: {always} of {len(results)} conditions proved every time"
@@ -418,7 +418,7 @@ def stability(results: Sequence[CellResult]) -> Iterator[str]:
 
 
 def open_cells(p: Proved, paint: Paint) -> Iterator[str]:
-    """Why conditions are open."""
+    """Explain why proof obligations are open."""
     if not p.open:
         return
     yield ""
@@ -429,7 +429,7 @@ def open_cells(p: Proved, paint: Paint) -> Iterator[str]:
 
 
 def details(results: Iterable[CellResult]) -> Iterator[str]:
-    """A line for each condition."""
+    """Format one line per proof obligation."""
     rows = [("condition", "verdict", "time", "work", "cvc5", "strategy")]
     lemmas = [""]
     for r in results:
@@ -445,7 +445,7 @@ def details(results: Iterable[CellResult]) -> Iterator[str]:
 
 
 def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]:
-    """All proofs: how many conditions are closed, what it took, and in which fragment they lie."""
+    """Tabulate all proofs: obligations proved, time taken, and logical fragment."""
     asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
     seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())
     head = ["proof", "conditions", "closed", "Z3 asked"]
@@ -500,7 +500,7 @@ WORDS = {
 
 # ----------------------------------------------------------------------------------------- JSON
 class CellAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One condition. ``work`` is in Z3's own measure, ``seconds`` is processor time."""
+    """One proof obligation. ``work`` is in Z3's resource units; ``seconds`` is processor time."""
 
     name: str
     status: Status
@@ -514,10 +514,10 @@ class CellAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One proof. ``fired`` says in which instance an action was seen to happen; ``covers``
-    says for what it is proved, ``left_out`` are claims that are no part of it. ``not_needed`` are
-    lemmas that ``--minimise`` leaves out, ``needed`` says what is lost without the others. All that
-    is ``broken`` is so after the behaviour ``broken_trace``, an ITF document. ``cross_checked``
+    """One proof. ``fired`` gives an instance in which each action was taken; ``covers`` is the
+    scope of the proof, and ``left_out`` are the properties outside it. ``not_needed`` are the
+    lemmas that ``--minimise`` drops, and ``needed`` says what fails without each of the others. The
+    invariants in ``broken`` are false after ``broken_trace``, an ITF document. ``cross_checked``
     counts the states on which the formulas were compared with plain Python."""
 
     module: str
@@ -554,7 +554,7 @@ class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def answer(one: FoundProof, p: Proved) -> ProofAnswer:
-    """A proof for programs."""
+    """Convert the result of a proof for ``--json``."""
     broken = p.witnesses.broken
     said = f"breaks {said_broken(p)}"
     cells = msgspec.convert(list(p.results.values()), list[CellAnswer], from_attributes=True)

@@ -1,4 +1,4 @@
-"""``ballotproof prove --bounded``: proofs on their finite instances."""
+"""``ballotproof prove --bounded``: check inductiveness on the finite instances of a proof."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ CODES = {
 
 @dataclass(frozen=True, slots=True)
 class _Looked:
-    """What is said of one instance: its text, or that of an error, and the same for programs."""
+    """The result for one instance: its report or error message, and the same for ``--json``."""
 
     proof: str
     code: ExitCode
@@ -96,7 +96,8 @@ def run_bounded(options: Options) -> int:
 
 
 def _taken_apart(found: FoundProof, options: Options) -> Conditions:
-    """**Errors** UsageError for a condition or candidate that it does not have; SpecError."""
+    """Generate the proof obligations. **Errors** UsageError for an unknown obligation or candidate;
+    SpecError."""
     proof = found.proof
     if options.candidates:
         proof = replace(proof, candidates=(*proof.candidates, *options.candidates))
@@ -111,7 +112,7 @@ def _taken_apart(found: FoundProof, options: Options) -> Conditions:
 
 
 def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
-    """**Errors** UsageError if the proof has none."""
+    """Select the instances to check. **Errors** UsageError if the proof has none."""
     every = found.proof.instances
     if not every:
         raise UsageError(
@@ -122,7 +123,7 @@ def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
 
 
 def _look(found: FoundProof, conditions: Conditions, model: Model, options: Options) -> _Looked:
-    """One instance. **Errors** InternalError when engines disagree."""
+    """Check one instance. **Errors** InternalError if engines disagree."""
     start_s = time.process_time()
     try:
         made = bounded_proof(
@@ -182,7 +183,7 @@ def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) ->
 
 
 def _effort(options: Options) -> Effort:
-    """How far it is looked for the states of counterexamples."""
+    """The limits of the search for the states of counterexamples to induction."""
     made = Effort(solver=Name(options.solver), steps=options.steps)
     if options.max_states is not None:
         made = replace(made, states=min(made.states, options.max_states), more=options.max_states)

@@ -1,4 +1,4 @@
-"""``ballotproof replay``: take the steps of a trace again, ours or that of another tool."""
+"""``ballotproof replay``: validate an ITF trace, ours or another tool's, step by step."""
 
 from __future__ import annotations
 
@@ -82,10 +82,10 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
 
 
 def _taken(document: Document, protocol: type[Protocol]) -> tuple[Model, Behaviour, Replay]:
-    """The behaviour in a file, taken again. Other tools do not say of which instance it is: the
-    first model of the protocol is meant in which all of it is real, else the first that it fits.
+    """Replay the behaviour in a file. Other tools do not record the instance, so the first model of
+    the protocol in which every step is valid is used, or else the first that the values fit.
 
-    **Errors** UsageError where it does not fit the protocol.
+    **Errors** UsageError if the trace does not fit the protocol.
     """
     if not is_of_others(document):
         model = model_of(document.meta, protocol)

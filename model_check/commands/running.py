@@ -1,6 +1,6 @@
-"""The commands that judge what running systems did.
+"""Declare the commands that check running systems: ``linearize`` and ``conform``.
 
-Nothing else of ours is imported before one runs, so that ``--help`` answers at once.
+Implementations are imported only when a command runs, so that ``--help`` is fast.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The commands that look at the states and steps of a model.
+"""Declare the model-checking commands: ``check``, ``bound``, ``simulate`` and related ones.
 
-Nothing else of ours is imported before one runs, so that ``--help`` answers at once.
+Implementations are imported only when a command runs, so that ``--help`` is fast.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""``ballotproof suggest``: lemmas that a proof may lack, as text that can be pasted into it."""
+"""``ballotproof suggest``: propose missing lemmas, as code to paste into a proof."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ from .common import say, say_json
 __all__ = ["SuggestOptions", "run_suggest", "text"]
 
 RESOURCES = 2_000_000
-"""The most work for one question, in Z3's measure: some two seconds."""
+"""Z3's resource limit for one query: about two seconds."""
 
 SHOWN = 8
-"""So many candidates are shown that close nothing."""
+"""The number of candidates to show that close no proof obligation."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -44,7 +44,7 @@ class SuggestOptions:
 
 
 def run_suggest(options: SuggestOptions) -> int:
-    """Suggest lemmas for all that the targets name. The exit code."""
+    """Suggest lemmas for everything that the targets name, and return the exit code."""
     found = {f.identity: f for target in options.targets for f in proofs_of(target)}
     effort = Effort() if options.states is None else Effort(states=options.states)
     settings = Settings(resources=options.resources or RESOURCES)
@@ -72,9 +72,9 @@ def run_suggest(options: SuggestOptions) -> int:
 
 
 def proofs_of(target: str) -> list[FoundProof]:
-    """The proofs that a target names; of a protocol that has none, one that adds nothing.
+    """Return the proofs that a target names; a protocol without one gets a proof with no lemmas.
 
-    **Errors** UsageError when it names neither.
+    **Errors** UsageError if the target names neither.
     """
     try:
         return find_proofs(target)
@@ -95,7 +95,7 @@ def proofs_of(target: str) -> list[FoundProof]:
 
 
 def code_of(made: Suggested) -> ExitCode:
-    """What the command ends with."""
+    """The exit code for one proof."""
     if made.broken:
         return ExitCode.SAFETY
     if made.failing and (made.left or made.open or not made.closing):
@@ -105,7 +105,7 @@ def code_of(made: Suggested) -> ExitCode:
 
 # ----------------------------------------------------------------------------------------- text
 def text(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
-    """What fails, what is proposed, and how far it was shown."""
+    """Report the failing obligations, the proposed lemmas, and how far these were proved."""
     instance = f"`{min(one.proof.instances, key=lambda m: m.slow).name}`"
     head = f"{one.identity} ({one.proof.protocol.__name__})"
     if not made.failing:
@@ -130,7 +130,7 @@ def text(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
 
 
 def proposal(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
-    """The lemmas, those that close something first."""
+    """List the lemmas, starting with those that close a proof obligation."""
     if made.closing:
         if made.open:
             yield paint("open", "with these no condition fails in the instance")
@@ -157,7 +157,7 @@ def proposal(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
 
 
 def pasted(one: FoundProof, made: Suggested, chosen: dict[str, Candidate]) -> Iterator[str]:
-    """Methods as they stand in the class of the proof; what has to be imported first."""
+    """Format lemmas as methods of the proof's class, preceded by the imports that they need."""
     helpers = {h.name: h for c in chosen.values() for h in c.helpers}
     lines = [line for h in helpers.values() for line in (*h.text(), "")]
     for name, c in chosen.items():
@@ -185,8 +185,8 @@ class LemmaAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class SuggestedAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One proof. ``failing`` are conditions that fail in its instance as it stands, ``left`` with
-    the lemmas; ``open`` those that are then not proved for every size."""
+    """One proof. ``failing`` are the obligations that fail in its instance, ``left`` those that
+    still fail with the lemmas, and ``open`` those that are then not proved for every size."""
 
     module: str
     proof: str
@@ -209,7 +209,7 @@ class SuggestAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def answer(one: FoundProof, made: Suggested) -> SuggestedAnswer:
-    """What was found, for programs."""
+    """Convert the suggestions for ``--json``."""
     lemmas = [
         LemmaAnswer(
             name=name,

@@ -1,7 +1,7 @@
-"""All at once: models are explored, Z3 is asked about their first steps, proofs are proved.
+"""``ballotproof survey``: run explicit-state checking, bounded model checking and proofs together.
 
-One table says of each specification what is known of it: in every state of its instances, in all
-behaviours of so many steps, and for every size.
+One table shows for each specification what holds in every state of its instances, in all behaviours
+up to a number of steps, and for every size.
 """
 
 from __future__ import annotations
@@ -45,12 +45,12 @@ from .run import bounding, searching, selected
 __all__ = ["run_survey"]
 
 WHOLE_S = 135.0
-"""Processor time for all that is shipped, measured with nothing known from before."""
+"""The processor time for all shipped specifications, measured with an empty cache."""
 
 
 @dataclass
 class Row:
-    """What is known of one specification."""
+    """The results for one specification."""
 
     explored: list[Judged] = field(default_factory=list)
     bounded: list[Judged] = field(default_factory=list)
@@ -58,7 +58,7 @@ class Row:
 
 
 def run_survey(options: Options) -> int:
-    """``ballotproof survey``. The exit code: the worst of all."""
+    """Run the survey, and return the worst exit code."""
     paint = paint_for(sys.stdout)
     found, left_out = selected(options)
     about = proofs_about(found, replace(options, every_model=True))
@@ -112,8 +112,7 @@ def proofs_about(found: Sequence[Found], options: Options) -> list[FoundProof]:
 
 
 def files_of(targets: Sequence[str]) -> Iterator[str]:
-    """The targets that name a file or an example, and the specifications in those that name a
-    folder."""
+    """Yield the targets that name a file or an example, and the specifications in each folder."""
     for target in targets:
         place = target.partition("::")[0]
         if place.lower().endswith(".py") or place in example_modules():
@@ -123,8 +122,7 @@ def files_of(targets: Sequence[str]) -> Iterator[str]:
 
 
 def row_of(one: FoundProof) -> str:
-    """The specification that a proof is about: where its protocol is written, if that is shipped
-    and the proof too; else the file with the proof."""
+    """Name the row of a proof: its protocol's module if both are shipped, or else its own file."""
     home = one.proof.of.__module__
     return home.removeprefix(f"{SPEC}.") if not one.module.endswith(".py") else one.module
 
@@ -141,7 +139,7 @@ def interrupted(table: Mapping[str, Row]) -> bool:
 
 # ------------------------------------------------------------------------------- as it goes on
 def foretell(models: int, proofs: int, jobs: int) -> None:
-    """What is about to be done with all that is shipped, and for how long."""
+    """Announce how many shipped models and proofs are checked, and how long that takes."""
     minutes = max(1, round(WHOLE_S / jobs / 60))
     click.echo(
         f"{count(models, 'model')} and {count(proofs, 'proof')}, {jobs} at a time: about "
@@ -151,7 +149,7 @@ def foretell(models: int, proofs: int, jobs: int) -> None:
 
 
 def pass_on(result: Judged, told_of: set[str]) -> None:
-    """Say what was said of a model. A mistake is told once, though it is found with each model."""
+    """Print the captured output of a model. An error that several models share is printed once."""
     click.echo(result.said, nl=False)
     if result.mistakes not in told_of:
         click.echo(result.mistakes, nl=False, err=True)
@@ -164,7 +162,7 @@ def announce(text: str, options: Options, paint: Paint) -> None:
 
 
 def tell(attempt: Attempt[Proved], options: Options, paint: Paint) -> None:
-    """A line for a proof; all that can be said of one that fails."""
+    """Print one line for a proof that holds, and the full report for one that fails."""
     if attempt.made is None:
         return
     if attempt.code is not ExitCode.HOLDS:
@@ -175,7 +173,7 @@ def tell(attempt: Attempt[Proved], options: Options, paint: Paint) -> None:
 
 # -------------------------------------------------------------------------------- the one table
 def shown(table: Mapping[str, Row], steps: int) -> list[str]:
-    """A row for each specification; where it has several proofs, one more for each."""
+    """Format one row per specification, plus one per proof if it has several."""
     rows = [
         ("specification", "models", "states", "explored", f"{steps} steps", "every size", "time")
     ]
@@ -204,14 +202,14 @@ def is_limited(attempt: Attempt[Proved]) -> bool:
 
 
 def verdicts(results: Sequence[Judged]) -> str:
-    """What the models of a specification yield: how many of what, if they differ."""
+    """Summarise the verdicts of a specification's models, with counts if they differ."""
     words = Counter(r.word for r in results)
     said = ", ".join(x if len(words) == 1 else f"{n} {x}" for x, n in words.items())
     return said + "!" * any(r.code is not ExitCode.HOLDS for r in results)
 
 
 def closed(attempt: Attempt[Proved]) -> str:
-    """How many conditions of a proof are closed, of how many."""
+    """Format how many of a proof's obligations are proved."""
     if attempt.made is None:
         return "error!"
     results = attempt.made.results.values()
@@ -221,7 +219,7 @@ def closed(attempt: Attempt[Proved]) -> str:
 
 
 def seconds(row: Row) -> float:
-    """**Units** seconds of wall time."""
+    """The wall time spent on a row."""
     proofs = [a.made.seconds for a in row.proofs if a.made is not None]
     return sum(r.seconds for r in (*row.explored, *row.bounded)) + sum(proofs)
 
@@ -232,7 +230,7 @@ def codes(row: Row) -> list[ExitCode]:
 
 
 def closing(table: Mapping[str, Row], steps: int, code: ExitCode, paint: Paint) -> str:
-    """What all of it comes to."""
+    """Summarise the whole survey in one line."""
     wrong = [name for name, row in table.items() if worst(codes(row)) is not ExitCode.HOLDS]
     if wrong:
         names = ", ".join(wrong)

@@ -1,4 +1,4 @@
-"""``ballotproof sweep``: ever larger instances of a protocol, and a table of what was covered."""
+"""``ballotproof sweep``: check ever larger instances of a protocol, and tabulate the coverage."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
 
 
 def axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
-    """``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
+    """Parse ``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
     parts = re.fullmatch(r"(\w+)=([0-9]{1,6})(?:\.\.([0-9]{0,6}))?", said)
     if parts is None or (parts[3] and int(parts[3]) < int(parts[2])):
         name = {"size": "Server=", "const": "max_log=", "restarts": ""}[kind]
@@ -107,7 +107,8 @@ def word_of(verdict: Verdict) -> str:
 
 
 def table(grid: Grid, swept: Swept) -> Iterator[str]:
-    """Of the instances that hold, the largest: all below them hold too, or were skipped."""
+    """Tabulate the results. Of the instances that hold only the largest are listed, since all
+    smaller ones hold too or were skipped."""
     covered = set(swept.covered)
     rows = [["network" * any(grid.networks), *(a.name for a in grid.axes), "states", "time"]]
     words = [""]

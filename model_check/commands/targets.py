@@ -1,4 +1,4 @@
-"""Where the targets of a command stand for something else than their author may think."""
+"""Resolve the targets of a command, and warn when they may not mean what the user expects."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ T = TypeVar("T", Found, FoundProof)
 
 
 def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str, list[T]]:
-    """What each target names, with a warning for the user's files that it passes over.
+    """Resolve each target, with a warning for the user's files that are skipped.
 
-    **Errors** SpecError; UsageError, also if Python took a file of one target for that of another.
+    **Errors** SpecError; UsageError, also if Python confuses two files of the same name.
     """
     named: dict[str, list[T]] = {}
     for target in targets:
@@ -48,7 +48,7 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
 
 
 def models_of(target: str) -> list[Found]:
-    """The same for the models of one target."""
+    """Resolve one target to its models."""
     return found_by(find, [target])[target]
 
 
@@ -64,7 +64,7 @@ def unchecked(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
 
 
 def _hidden_by(target: str) -> str | None:
-    """The user's own file or folder that has the name of something shipped."""
+    """Return the user's own file or folder that a shipped name hides, if any."""
     name = target.partition("::")[0]
     if not is_shipped(name):
         return None

@@ -1,6 +1,6 @@
-"""The commands that show, write and compare specifications.
+"""Declare the commands that create, show, convert and compare specifications.
 
-Nothing else of ours is imported before one runs, so that ``--help`` answers at once.
+Implementations are imported only when a command runs, so that ``--help`` is fast.
 """
 
 from __future__ import annotations

@@ -1,1 +1,1 @@
-"""A specification for other tools and for papers, one file a format. TLA+ has a room of its own."""
+"""Exporters for other tools and for papers, one module per format. TLA+ is in ``tla.export``."""

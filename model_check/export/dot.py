@@ -1,7 +1,8 @@
-"""The graph of states in Graphviz's language DOT.
+"""Export the state graph in Graphviz's DOT language.
 
-An initial state is written out. Any other shows what the step that first reached it changed; that
-step is solid, the others into it are dashed. The whole state is its tooltip.
+An initial state is written in full. Any other state shows what changed in the step that first
+reached it; that edge is solid and the other incoming edges are dashed. The tooltip has the whole
+state.
 """
 
 from __future__ import annotations
@@ -20,12 +21,14 @@ from ..explore.system import State
 __all__ = ["MOST_STATES", "dot"]
 
 MOST_STATES = 2_000
-"""Graphviz takes minutes to lay out more, and nobody reads them."""
+"""Graphviz takes minutes to lay out more states, and the result is unreadable."""
 
 
 def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> str:
-    """The states within so many steps. What breaks a claim is red; a state that is not followed
-    further is dotted. **Errors** UsageError for more than ``most`` states; SpecError."""
+    """Draw the states within ``steps`` steps. Violations are red, and unexpanded states are dotted.
+
+    **Errors** UsageError for more than ``most`` states; SpecError.
+    """
     system = system_of(model, Engine.INTERPRET)
     claims = Claims(system, None if model.properties is None else set(model.properties))
     lines = [
@@ -76,6 +79,6 @@ def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> s
 
 
 def _quoted(lines: Iterable[str], end: str = r"\l") -> str:
-    """Lines as a string of DOT, in which backslashes and HTML's entities have a meaning."""
+    """Quote lines as a DOT string, in which backslashes and HTML entities are special."""
     escapes = {ord("\\"): r"\\", ord('"'): r"\"", ord("&"): "&amp;", ord("\n"): " "}
     return '"' + "".join(line.translate(escapes) + end for line in lines) + '"'

@@ -1,11 +1,11 @@
-"""Claims and actions as mathematics: from the IR, in the notation of logic.
+"""Pretty-print the properties and actions of the IR in mathematical notation.
 
-What Python says as ``all(v == w for v in Value for w in Value if self.chosen(v) and
-self.chosen(w))`` is ``∀ v, w ∈ Value : chosen(v) ∧ chosen(w) ⇒ v = w``.
+Python's ``all(v == w for v in Value for w in Value if self.chosen(v) and self.chosen(w))`` becomes
+``∀ v, w ∈ Value : chosen(v) ∧ chosen(w) ⇒ v = w``.
 
-The formula says what the Python says, and leaves out what only Python needs: that an optional value
-is known to be there, and which class a record has where that was tested. ``f′`` is a field after
-the step, ``⊥`` is None, and the records of a class in a set are ``Promise ∩ sent``.
+The formula omits what only Python needs: unwrapping an optional value, and narrowing a record to
+its class. ``f′`` is a field after the step, ``⊥`` is None, and the records of one class in a set
+are ``Promise ∩ sent``.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ SCOPE, IMPLIES, OR, AND, NOT, COMPARE, JOIN, SUM, PRODUCT, ATOM = range(10)
 SUBSCRIPTS = str.maketrans("0123456789", "₀₁₂₃₄₅₆₇₈₉")
 
 WIDTH = 88
-"""Longer formulas are broken behind their quantifiers."""
+"""Longer formulas are broken after their quantifiers."""
 
 PREFIX = {
     n.PropertyKind.EVENTUALLY: "◇ ",
@@ -34,7 +34,7 @@ PREFIX = {
 
 
 def formula(p: n.Property) -> list[str]:
-    """The claim, as lines."""
+    """Format a property as lines."""
     if p.kind is n.PropertyKind.LEADS_TO:
         return list(commands(p.body, _leads_to))
     return list(commands(p.body, lambda e: _lines(e, prefix=PREFIX.get(p.kind, ""))))
@@ -43,7 +43,7 @@ def formula(p: n.Property) -> list[str]:
 def commands(
     body: tuple[n.Stmt, ...], returned: Callable[[n.Expr], list[str]] | None = None
 ) -> Iterator[str]:
-    """An action as a guarded command, or a helper: lines that are done one after the other."""
+    """Format the body of an action or helper as a guarded command, one statement per line."""
     for s in body:
         match s:
             case n.Return(value):
@@ -80,7 +80,7 @@ def _leads_to(pair: n.Expr) -> list[str]:
 
 
 def _lines(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
-    """One line if it fits, else a quantifier or an operand on each; with the same parentheses."""
+    """Format on one line if that fits, and otherwise with one quantifier or operand per line."""
     text, tightness = _piece(e)
     lines = [text] if len(prefix + text) <= WIDTH else [*_broken(e)] or [text]
     if tightness < (ATOM if prefix else needed):
@@ -109,7 +109,7 @@ def _broken(e: n.Expr) -> Iterator[str]:
 
 
 def _quantified(e: n.Fold) -> tuple[str, list[str]]:
-    """The bound variables of ∀ or ∃, and what is said of them, as lines."""
+    """Return the binder of ∀ or ∃, and the lines of its body."""
     sign = "∀" if e.op is n.Op.ALL else "∃"
     head = f"{sign} {_bound(e.generators)} :"
     given = [g.where for g in e.generators if g.where is not None]
@@ -125,7 +125,7 @@ def _quantified(e: n.Fold) -> tuple[str, list[str]]:
 
 
 def _bound(generators: Iterable[n.Generator]) -> str:
-    """``v, w ∈ Value, q ∈ Quorum``: neighbours of one domain share it."""
+    """Format ``v, w ∈ Value, q ∈ Quorum``: adjacent variables share their domain."""
     groups: list[tuple[list[str], str]] = []
     for g in generators:
         domain = _expr(g.domain, JOIN)
@@ -137,7 +137,7 @@ def _bound(generators: Iterable[n.Generator]) -> str:
 
 
 def _name(name: str) -> str:
-    """The front end tells names apart by numbers, ``m_2``, and helpers after a step by a tick."""
+    """Turn the front end's suffixes into subscripts (``m_2``) and primes (next-state helpers)."""
     stem, _, number = name.rpartition("_")
     if stem and number.isdecimal():
         return stem + number.translate(SUBSCRIPTS)
@@ -149,7 +149,7 @@ def _list(parts: Iterable[n.Expr]) -> str:
 
 
 def _expr(e: n.Expr, needed: int = SCOPE) -> str:
-    """The text of ``e``, in parentheses if it holds together less than ``needed``."""
+    """Format ``e``, in parentheses if its precedence is lower than ``needed``."""
     text, tightness = _piece(e)
     return f"({text})" if tightness < needed else text
 
@@ -275,7 +275,7 @@ def _piece(e: n.Expr) -> tuple[str, int]:
 
 
 def _negation(e: n.Expr) -> tuple[str, int]:
-    """``¬ e``, struck through where there is such a sign."""
+    """Format ``¬ e``, with a negated operator such as ≠ where one exists."""
     match e:
         case n.Eq():
             return _infix("≠", e, COMPARE)

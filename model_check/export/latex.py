@@ -1,7 +1,7 @@
-"""A specification as a LaTeX document, in the notation of :mod:`.formula`.
+"""Export a specification as a LaTeX document, in the notation of :mod:`.formula`.
 
-It needs amsmath and amssymb. Each definition is an environment of its own, to be copied into a
-paper.
+The document needs amsmath and amssymb. Each definition is a separate environment, so that it can be
+copied into a paper.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ DIGITS = str.maketrans("₀₁₂₃₄₅₆₇₈₉", "0123456789")
 
 
 def latex(spec: n.Spec) -> str:
-    """Types, state, helpers, actions and claims, each with the first paragraph of its docstring."""
+    """Typeset types, state, helpers, actions and properties, each with its docstring's summary."""
     lines = [PREAMBLE, r"\begin{document}", rf"\section*{{{_text(spec.name)}}}", _text(spec.doc)]
     for title, parts in _sections(spec).items():
         if parts:
@@ -92,7 +92,7 @@ def _given(spec: n.Spec) -> Iterator[str]:
 
 
 def _set(sort: ir.Sort) -> str:
-    """The set of the values of a sort."""
+    """Format a sort as the set of its values."""
     match sort:
         case ir.EnumSort():
             return f"{{{', '.join(sort.members)}}}"
@@ -146,7 +146,7 @@ def _math(line: str) -> str:
 
 
 def _text(doc: str) -> str:
-    """The first paragraph of an author's text, in which nothing is a command."""
+    """Return the first paragraph of a docstring, with LaTeX's special characters escaped."""
     words = " ".join(doc.partition("\n\n")[0].split())
     words = re.sub(r"(?::\w+:)?`+~?\.?([^`]*)`+", r"\1", words)
     return "".join(

@@ -1,8 +1,8 @@
-"""The conditions of an inductive proof as one script in SMT-LIB 2.6.
+"""Export the proof obligations of an inductive proof as one SMT-LIB 2.6 script.
 
-Each question stands between ``push`` and ``pop``, with all invariants as hypotheses; ``unsat``
-means that the condition holds, for every size. The formulas are plain first-order logic, without
-the tags and triggers by which ``prove`` steers Z3.
+Each query stands between ``push`` and ``pop``, with all invariants as hypotheses; ``unsat`` means
+that the obligation holds for every size. The formulas are plain first-order logic, without the tags
+and triggers by which ``prove`` steers Z3.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ __all__ = ["smt2"]
 
 
 def smt2(proof: Proof) -> str:
-    """**Errors** SpecError; Unsupported for what has no first-order form; UsageError if nothing is
-    claimed."""
+    """Return the script. **Errors** SpecError; Unsupported for a construct without a first-order
+    form; UsageError if the protocol has no invariant."""
     conditions = conditions_of(proof)
     if not conditions.invariants and not conditions.steps:
         raise UsageError(f"{proof.of.__name__} has no invariant to ask about; add an @invariant")

@@ -1,4 +1,4 @@
-"""Finding protocols and their models: those that are shipped, by name, and those in a user's file.
+"""Resolve command-line targets to protocols, models and proofs, shipped or in a user's file.
 
 A *target* is one of
 
@@ -54,14 +54,14 @@ PROOFS = __name__.rpartition(".model_check.")[0] + ".proofs"
 """The package of the shipped proofs, ``ballotproof.proofs``."""
 
 EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
-"""The package of the files that the lessons speak of, ``ballotproof.examples``."""
+"""The package of the examples that the lessons use, ``ballotproof.examples``."""
 
 NOT_SPECIFICATIONS = ("lang", "consistency")
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A model with where it was found: ``paxos.single_decree``, or the file as it was given."""
+    """A model with its origin: ``paxos.single_decree``, or the file as it was given."""
 
     module: str
     model: Model
@@ -72,7 +72,7 @@ class Found:
 
     @property
     def identity(self) -> str:
-        """Module and slug: a name that no other model has."""
+        """The module and slug, which together are unique."""
         return f"{self.module}/{self.slug}"
 
     @property
@@ -108,13 +108,13 @@ def example_modules() -> list[str]:
 
 
 def is_shipped(name: str) -> bool:
-    """Whether :func:`find` takes a name for modules of ours; none is imported."""
+    """Whether :func:`find` resolves a name to shipped modules; none is imported."""
     examples = () if Path(name).is_dir() else example_modules()
     return any(_names_module(name.lower(), m) for m in (*shipped_modules(), *examples))
 
 
 def shipped(modules: Iterable[str] | None = None) -> list[Found]:
-    """The models of the shipped specifications, or of some of them. **Errors** SpecError."""
+    """Load the models of all shipped specifications, or of some. **Errors** SpecError."""
     found = []
     for name in shipped_modules() if modules is None else modules:
         module = _imported(partial(importlib.import_module, f"{SPEC}.{name}"))
@@ -138,14 +138,14 @@ def _models_of(module: ModuleType, name: str) -> list[Found]:
 
 @dataclass(frozen=True, slots=True)
 class FoundProof:
-    """A proof with where it was found: ``paxos.single_decree``, or the file as it was given."""
+    """A proof with its origin: ``paxos.single_decree``, or the file as it was given."""
 
     module: str
     proof: Proof
 
     @property
     def identity(self) -> str:
-        """Module and slug: a name that no other proof has."""
+        """The module and slug, which together are unique."""
         return f"{self.module}/{slug_of(self.proof.name)}"
 
     @property
@@ -156,7 +156,7 @@ class FoundProof:
         return f"{folder}{module}::{self.proof.protocol.__name__}"
 
     def of_class(self) -> FoundProof:
-        """The same, told apart from a proof of that name about another class."""
+        """Add the class to the identity, to distinguish proofs that have the same name."""
         return replace(self, module=f"{self.module}::{self.proof.protocol.__name__}")
 
 
@@ -232,7 +232,7 @@ def find_proofs(target: str) -> list[FoundProof]:
 
 
 def _how_to_prove(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
-    """What a file without proofs lacks, ready to be pasted."""
+    """Explain that a file has no proofs, with code to paste."""
     yield f"{place} has no PROOFS, a list of Proof(...); nothing to prove"
     for protocol in [p for p in _protocols_in(module) if wanted in ("", p.__name__)][-1:]:
         name = protocol.__name__
@@ -267,7 +267,7 @@ def _classes_of(found: FoundProof) -> tuple[str, str]:
 
 
 def find(target: str) -> list[Found]:
-    """All models that a target names. **Errors** UsageError when there is none, SpecError."""
+    """Return all models that a target names. **Errors** UsageError if there is none; SpecError."""
     left, separator, name = target.partition("::")
     name, _, slug = name.partition("/")
     if not separator and ".py/" in left and not Path(left).is_file():
@@ -309,7 +309,7 @@ def find(target: str) -> list[Found]:
 
 
 def _named(found: list[Found], slug: str, target: str) -> list[Found]:
-    """Those with this slug, or all if none is given."""
+    """Select the models with this slug, or all of them if it is empty."""
     chosen = [f for f in found if slug in ("", f.slug)]
     if chosen:
         return chosen
@@ -332,7 +332,7 @@ def find_protocol(source: str) -> type[Protocol]:
 
 
 def _names_module(pattern: str, module: str) -> bool:
-    """Whether a module is meant: by its dotted name, a part of it, or its folder."""
+    """Whether a pattern matches a module's dotted name, its last component or its folder."""
     dotted = pattern.replace("/", ".")
     last = module.rpartition(".")[2]
     return (
@@ -392,14 +392,14 @@ def _has_claims(protocol: type[Protocol]) -> bool:
 
 
 def _is_imported(module: ModuleType) -> bool:
-    """Whether the MODELS of a module are those of another, which a star import has brought in."""
+    """Whether a module's MODELS came from another module through a star import."""
     models = vars(module).get("MODELS", ())
     homes = {sys.modules.get(m.protocol.__module__) for m in models}
     return any(home not in (None, module) and vars(home).get("MODELS") is models for home in homes)
 
 
 def _is_written_in(module: ModuleType, found: Found) -> bool:
-    """Whether a module has itself added a model to the list that it has imported."""
+    """Whether a module has itself added this model to the list that it imported."""
     span, file = found.model.span, getattr(module, "__file__", None)
     return (
         span is not None and file is not None and Path(span.file).resolve() == Path(file).resolve()
@@ -407,8 +407,8 @@ def _is_written_in(module: ModuleType, found: Found) -> bool:
 
 
 def models_for(protocol: type[Protocol], shown: str, own: Sequence[Found] = ()) -> list[Found]:
-    """The models of a protocol: its own; else those of its nearest base class that has some, taken
-    over without what was expected of them; else one without sizes, for the command line to fill."""
+    """Return a protocol's own models. Without any, return those of its nearest base class that has
+    some, minus their expected verdicts; failing that, one without sizes for the options to fill."""
     mine = [f for f in own if f.model.protocol is protocol]
     if mine:
         return mine
@@ -446,8 +446,8 @@ def _class_in(module: ModuleType, name: str, place: str) -> type[Protocol]:
 
 # ----------------------------------------------------------------------------------- importing
 def module_of(file: Path) -> ModuleType:
-    """One of several files, imported. **Errors** SpecError; UsageError, also if another file was
-    taken for it, or for one that it imports."""
+    """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
+    a file that it imports, with another of the same name."""
     for name, neighbour in neighbours(file):
         _is_itself(name, neighbour)  # or the import may fail, for a reason that is none
     module = _module(str(file))[1]
@@ -457,7 +457,7 @@ def module_of(file: Path) -> ModuleType:
 
 
 def _is_itself(name: str, file: Path) -> None:
-    """Python imports one module of a name: a second would be judged by the text of the first."""
+    """Python imports one module per name, so a second file would be checked as the first."""
     other = getattr(sys.modules.get(name), "__file__", None)
     if other is not None and Path(other).resolve() != file.resolve():
         raise UsageError(
@@ -467,7 +467,7 @@ def _is_itself(name: str, file: Path) -> None:
 
 
 def _module(place: str) -> tuple[str, ModuleType]:
-    """A module by file or by name, and how to call it."""
+    """Import a module by file or by name; return its display name and the module."""
     if not place.lower().endswith(".py"):
         if place in example_modules():
             example = f"{EXAMPLES}.{place.partition('.')[2]}"
@@ -492,10 +492,10 @@ def _module(place: str) -> tuple[str, ModuleType]:
 
 
 def _dotted_name(path: Path) -> str | None:
-    """The name under which a file is imported when it belongs to a package.
+    """Return the name under which a file in a package is imported.
 
-    Ours first: the folders of the repository are seen through links. Then any folder with an
-    ``__init__.py``, whose parent is put on the path.
+    Shipped packages come first, because the repository's folders are reached through links. For any
+    other folder with an ``__init__.py``, the parent is added to the path.
     """
     for package in (SPEC, PROOFS):
         ours = Path(next(iter(importlib.import_module(package).__path__))).resolve()
@@ -513,11 +513,11 @@ def _dotted_name(path: Path) -> str | None:
 
 
 MOST_LINES = 100_000
-"""A longer file is refused: to read it would take minutes."""
+"""A longer file is refused, because reading it would take minutes."""
 
 
 def _load(path: Path) -> ModuleType:
-    """Import a file by path, under its own name if that is free; its neighbours can be imported."""
+    """Import a file by path, under its own name if that is free; it can import its neighbours."""
     _put_on_path(path.parent)
     name = path.stem
     if name in sys.stdlib_module_names or not _is_free(name, path):
@@ -545,8 +545,8 @@ def _load(path: Path) -> ModuleType:
 
 
 class _FromText(SourceFileLoader):
-    """Loads what the file says now. Python's cached bytecode goes by whole seconds and the size of
-    the file, and so misses a quick edit of one character."""
+    """Compiles the current source. Python validates cached bytecode by whole seconds and file size,
+    and so misses a quick edit of one character."""
 
     def get_code(self, fullname: str) -> CodeType:
         code: CodeType = self.source_to_code(self.get_data(self.path), self.path)
@@ -558,9 +558,9 @@ _INSTALLED = frozenset({"site-packages", "dist-packages"})
 
 
 class _Neighbours(PathFinder):
-    """Finds what a user's file imports from its own folder, and loads it as it stands now too.
+    """Finds the modules that a user's file imports from its own folder, and loads them uncached.
 
-    The folder may also hold an environment, or the checker itself. These keep their bytecode:
+    The folder may also hold an environment, or the checker itself. These keep their bytecode, since
     compiling them would take longer than most checks.
     """
 
@@ -587,7 +587,7 @@ class _Neighbours(PathFinder):
 
 
 def _put_on_path(folder: Path) -> None:
-    """Let the files of a folder be imported."""
+    """Make the files of a folder importable."""
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
     _Neighbours.folders.add(folder.resolve())
@@ -602,7 +602,7 @@ def _is_free(name: str, path: Path) -> bool:
 
 
 def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> ModuleType:
-    """The module, or what is wrong with it as a SpecError at its place."""
+    """Import a module, and turn any failure into a SpecError with its location."""
     try:
         return load()
     except (KeyboardInterrupt, BallotproofError) as error:
@@ -635,7 +635,7 @@ def _loading_fails(error: BaseException) -> SpecError:
 
 
 def _author_span(error: BaseException) -> Span | None:
-    """The innermost line that is neither ours, nor Python's, nor a library's."""
+    """The innermost traceback line that is in the user's own code."""
     ours = str(Path(__file__).resolve().parents[1])
     language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())
     import sysconfig  # noqa: PLC0415  # only for a mistake

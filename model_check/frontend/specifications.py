@@ -1,4 +1,8 @@
-"""Which files of a project are specifications. It loads nothing of ours: pytest asks it."""
+"""Find the specification files of a project, in Python and TLA+, without running them.
+
+Commands, ``ci``, the language server and the pytest plugin all use this module. pytest loads it for
+every project, so it imports nothing else of ballotproof.
+"""
 
 from __future__ import annotations
 
@@ -36,22 +40,22 @@ IMPORT = re.compile(
 
 
 def has_models(file: Path) -> bool:
-    """Whether a file uses ballotproof and has a list ``MODELS`` or ``PROOFS``. It is not run."""
+    """Whether a file uses ballotproof and defines a list ``MODELS`` or ``PROOFS``."""
     return has_list(file) and is_ours(file)
 
 
 def has_configuration(module: Path) -> bool:
-    """Whether a TLA+ module has a .cfg of its name."""
+    """Whether a TLA+ module has a .cfg file of the same name."""
     return module.with_suffix(".cfg").is_file()
 
 
 def has_list(file: Path) -> bool:
-    """Whether a file has a list of such a name, which is usual in other fields too."""
+    """Whether a file defines ``MODELS`` or ``PROOFS``; unrelated projects use these names too."""
     return bool(LISTS.search(_text(file)))
 
 
 def lacks_models(file: Path) -> bool:
-    """Whether a file has a protocol of ours, and neither list."""
+    """Whether a file defines a protocol but neither list."""
     text = _text(file)
     shipped = " ".join(names for _, home, names in IMPORT.findall(text) if SHIPPED.match(home))
     varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
@@ -59,12 +63,13 @@ def lacks_models(file: Path) -> bool:
 
 
 def is_ours(file: Path) -> bool:
-    """Whether a file imports ballotproof, by itself or through its neighbours."""
+    """Whether a file imports ballotproof, directly or through local modules."""
     return any(OURS.search(_text(f)) for f in chain([file], (f for _, f in neighbours(file))))
 
 
 def neighbours(file: Path) -> Iterator[tuple[str, Path]]:
-    """The files of its folder or package that a file imports, at any remove, with their names."""
+    """Yield the files of its folder or package that a file imports transitively, with their
+    names."""
     waiting = [file.resolve()]
     root = waiting[0].parent
     while (root / "__init__.py").is_file() and root != root.parent:
@@ -83,8 +88,8 @@ def neighbours(file: Path) -> Iterator[tuple[str, Path]]:
 
 
 def _text(file: Path) -> str:
-    """Without its long strings. A file in UTF-16 is recognised too, so that it is told what is
-    wrong with it, and not passed over."""
+    """Read a file without its triple-quoted strings. A file in UTF-16 is recognised too, so that
+    its encoding is reported and the file is not skipped."""
     try:
         text = file.read_text(encoding="utf-8-sig", errors="ignore").replace("\0", "")
     except OSError:
@@ -100,8 +105,8 @@ def _text(file: Path) -> str:
 
 
 def files_in(name: str, suffix: str = ".py") -> list[Path]:
-    """The files of a folder or pattern, but for hidden folders, installed packages, and the old
-    copies that the TLA+ Toolbox keeps."""
+    """List the files of a folder or glob pattern, except for hidden folders, installed packages and
+    the old copies that the TLA+ Toolbox keeps."""
     if Path(name).exists():
         name = glob.escape(name) + f"/**/*{suffix}" * Path(name).is_dir()
     found = sorted(map(Path, glob.glob(name, recursive=True)))

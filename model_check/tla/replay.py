@@ -1,6 +1,6 @@
-"""A counterexample as a module that TLC takes: it replays the behaviour, state by state.
+"""Write a counterexample as a TLA+ module with which TLC replays it state by state.
 
-TLC writes such modules of its own counterexamples, and people add definitions to them to look at
+TLC writes such modules for its own counterexamples, and users add definitions to them to inspect
 each state. **Source** the modules ``*_TTrace_*`` that TLC 2.16 and later write.
 """
 

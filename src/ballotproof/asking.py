@@ -1,4 +1,4 @@
-"""The questions that can be asked from Python: of a protocol, and of what clients saw."""
+"""The Python API: model-check a specification, or check the consistency of a history."""
 
 from __future__ import annotations
 
@@ -148,7 +148,7 @@ def verify(
 
 
 class _Watch:
-    """Says on the error stream that a search may never end, once, while it goes on."""
+    """Warns once on stderr, during the search, that the state space may be infinite."""
 
     def __init__(self) -> None:
         self._told = False
@@ -160,7 +160,7 @@ class _Watch:
 
 
 def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
-    """The instance that is meant. **Errors** UsageError, with what to type, when it is none."""
+    """Build the model that the arguments describe. **Errors** UsageError, with what to type."""
     if isinstance(what, Model):
         if not given:
             return what
@@ -191,7 +191,7 @@ def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
 
 
 def _resources(threads: object, memory: object, forget_outside: bool) -> Resources:
-    """**Errors** UsageError for what the command line would refuse."""
+    """Validate the resource arguments as the command line does. **Errors** UsageError."""
     from .model_check.explore.resources import Resources, bytes_in  # noqa: PLC0415  # light
 
     if threads is not None and not (isinstance(threads, int) and 1 <= threads <= 256):
@@ -233,7 +233,7 @@ def _check_sizes(protocol: type[Protocol], given: object) -> None:
 def _advice(
     protocol: type[Protocol], sizes: Mapping[type[Sort], int | None], constants: Mapping[str, Any]
 ) -> str:
-    """Which sizes and constants are missing, and a call that has them."""
+    """Name the missing sizes and constants, and show a call that supplies them."""
     lacking = [sort.__name__ for sort, size in sizes.items() if size is None]
     lacking += [name for name, value in constants.items() if value is None]
     call = [protocol.__name__]
@@ -252,7 +252,7 @@ def _advice(
 
 # ------------------------------------------------------------------------------------ histories
 def read_history(path: str | PathLike[str]) -> History:
-    """What clients saw, from a file of events, as ``ballotproof linearize`` reads it.
+    """Read a client history from a file of events, as ``ballotproof linearize`` does.
 
     **Errors** UsageError with file and line.
     """
@@ -307,7 +307,7 @@ def check_history(
 
 
 def _of_events(events: Iterable[Mapping[str, object]]) -> History:
-    """A history of events that are no file: they are read as one, which has one on each line."""
+    """Parse in-memory events, by writing them to a temporary file with one event per line."""
     import msgspec  # noqa: PLC0415  # keeps the import light
 
     with TemporaryDirectory() as folder:

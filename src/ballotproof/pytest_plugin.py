@@ -49,7 +49,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Specificat
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    """Under xdist it is the workers that collect."""
+    """Receive the warnings of an xdist worker, since collection happens in the workers."""
     if files := getattr(node, "workeroutput", {}).get("ballotproof"):
         node.config.stash[LACKING] = [Path(file) for file in files]
 
@@ -60,7 +60,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
-    """Protocols that nothing asks about are told, so that nobody takes them for checked."""
+    """Report specifications that were not checked, so that nobody assumes that they were."""
     for file in config.stash.get(LACKING, []):
         terminalreporter.write_line(
             f"ballotproof: {file.name} has a protocol and no models, so it was not checked; add "
@@ -91,11 +91,11 @@ class Specification(pytest.File):
 
 
 class Refuted(Exception):
-    """What the checker says of a model or proof that is not as it should be."""
+    """A model or proof failed; the message is the checker's report."""
 
 
 class _Item(pytest.Item):
-    """A test that shows its own words when it fails."""
+    """A test that shows the checker's report instead of a traceback when it fails."""
 
     slow: bool
     found: Found | FoundProof

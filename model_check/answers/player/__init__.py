@@ -1,7 +1,7 @@
-"""A run that can be stepped through in a browser: what ``page`` and the documentation show.
+"""Embed the browser player, which steps through a behaviour, in HTML pages and the manual.
 
-The player is one script and one style sheet, with nothing to load. A page has each once, a
-``<ballotproof-run>`` for each run, and a ``<ballotproof-explorer>`` for each model to explore.
+The player is one script and one style sheet, and loads nothing else. A page includes each once, a
+``<ballotproof-run>`` for each behaviour, and a ``<ballotproof-explorer>`` for each model.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ PARTS = ("words.js", "figure.js", "panels.js", "player.js", "explorer.js")
 
 @cache
 def script() -> str:
-    """Preact and our parts in one block: it leaves no names in the page, and runs once however
-    many outputs of a notebook bring it."""
+    """Bundle Preact and the player. The bundle defines no global names, and runs only once even if
+    several notebook outputs include it."""
     library, *parts = (
         HERE.joinpath(name).read_text(encoding="utf-8") for name in ("preact.min.js", *PARTS)
     )
@@ -44,11 +44,11 @@ def style() -> str:
 
 
 def element(story: Story | World, otherwise: str, name: str = "") -> str:
-    """The place of a run in a page, or of a model to explore. ``otherwise`` is HTML for readers
-    without scripts; ``name`` is the key of its position in the page's address, if it has one.
+    """Return the HTML element for a behaviour or a model. ``otherwise`` is the fallback without
+    scripts; ``name``, if given, is the key under which the page's URL stores the position.
 
-    What closes a script in HTML is ``</``, and ``<!--`` may open one anew; neither stands in the
-    data, where JSON writes ``<`` as ``\\u003c`` (HTML Living Standard, 4.12.1.3).
+    In HTML ``</`` closes a script and ``<!--`` may reopen one, so the data encodes ``<`` as a JSON
+    escape (HTML Living Standard, 4.12.1.3).
     """
     data = json.dumps(story, ensure_ascii=False, separators=(",", ":")).replace("<", "\\u003c")
     own = f' id="{escape(name)}"' if name else ""

@@ -1,7 +1,7 @@
-"""What the player is told of a behaviour: plain JSON, with all values as text.
+"""Convert a behaviour to the player's JSON data, with all values as text.
 
-Positions of nodes are numbers in ``nodes``; ``null`` is whoever is no node. Each step has the whole
-state as lines of a place and its value, so that the player need not know the language.
+Nodes are indices into ``nodes``; ``null`` stands for an actor that is not a node. Every step has
+the whole state as pairs of a name and a value, so the player does not depend on the language.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ __all__ = ["Story", "story_of"]
 
 
 class Sending(TypedDict):
-    """A message: from whom, to whom, its class, all of it, and its fields by name."""
+    """A message: its sender, its receiver, its class, its full text, and its fields by name."""
 
     source: int | None
     dest: int | None
@@ -40,7 +40,7 @@ class Sending(TypedDict):
 
 
 class Happening(TypedDict):
-    """A step: what was done, at whom, and which messages came and went."""
+    """A step: its action, the node that takes it, and the messages received and sent."""
 
     call: str
     action: str
@@ -54,9 +54,9 @@ class Scene(TypedDict):
     """A state."""
 
     state: list[tuple[str, str | list[str]]]
-    """Places and their values; of a collection, its elements."""
+    """Names and their values; a collection is a list of its elements."""
     own: list[list[tuple[str, str | list[str]]]]
-    """Of each node, its entry in each map that has one for every node; of a sequence, its items."""
+    """For each node, its entry in every map keyed by nodes; a sequence is a list of its items."""
 
 
 class Moment(Happening, Scene):
@@ -64,35 +64,35 @@ class Moment(Happening, Scene):
 
 
 class Rule(TypedDict):
-    """The text of an action, and where it stands."""
+    """The source text of an action, and its location."""
 
     place: str
     text: str
 
 
 class Cast(TypedDict):
-    """Who takes part, and by which rules."""
+    """The nodes and actions of a protocol."""
 
     title: str
     nodes: list[str]
     hub: bool
-    """Whether the first node is no server, but stands for whoever else takes steps."""
+    """Whether the first node is not a server, but stands for all other actors."""
     rules: dict[str, Rule]
 
 
 class Story(Cast):
-    """All that the player shows."""
+    """Everything that the player shows of one behaviour."""
 
     moments: list[Moment]
     end: list[str]
     good: bool
-    """Whether the end is one that was wished for."""
+    """Whether the behaviour ends in a desired state."""
 
 
 def story_of(
     title: str, behaviour: Behaviour, protocol: type[Protocol] | None, claim: Claim | None = None
 ) -> Story:
-    """The story of a behaviour, and of the claim that it breaks."""
+    """Convert a behaviour, and the property that it violates, for the player."""
     chart = Chart.of(behaviour)
     nodes = () if chart is None else chart.nodes
     events = [None] * len(behaviour.steps) if chart is None else list(chart.events)
@@ -123,7 +123,7 @@ def story_of(
 def happening(
     call: str, action: str, event: Event | None, nodes: Sequence[Sort | None]
 ) -> Happening:
-    """A step as the player is told of it."""
+    """Convert a step for the player."""
 
     def number(node: Sort | None) -> int | None:
         return nodes.index(node) if node in nodes else None
@@ -149,7 +149,7 @@ def happening(
 
 
 def scene(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> Scene:
-    """A state as the player is told of it."""
+    """Convert a state for the player."""
     return {
         "state": [line for name, value in state.items() for line in _lines(name, value)],
         "own": [[] if node is None else list(_own(state, node)) for node in nodes],
@@ -157,12 +157,12 @@ def scene(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> Scene:
 
 
 def names_of(nodes: Sequence[Sort | None]) -> list[str]:
-    """What stands in the circles."""
+    """The labels of the nodes' circles."""
     return [NOBODY if node is None else render(node) for node in nodes]
 
 
 def _lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
-    """A field; of a map, each entry by itself."""
+    """Format a field; a map gets one line per entry."""
     match value:
         case Map():
             for key, entry in value.items():
@@ -183,12 +183,12 @@ def _own(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list
 
 
 def _cell(item: Any) -> str:
-    """An item of a sequence in few letters: ``Entry(t1, v1)`` is ``t1 v1``."""
+    """Abbreviate an item of a sequence: ``Entry(t1, v1)`` becomes ``t1 v1``."""
     return " ".join(render(x) for _, x in parts_of(item)) if is_record(item) else render(item)
 
 
 def rules_of(protocol: type[Protocol] | None, actions: set[str]) -> Iterator[tuple[str, Rule]]:
-    """The text of the actions that were taken; those of the network have none."""
+    """Yield the source text of these actions; those that the network adds have none."""
     if protocol is None:
         return
     for name, method in methods_of(protocol, "action").items():
@@ -201,7 +201,7 @@ def rules_of(protocol: type[Protocol] | None, actions: set[str]) -> Iterator[tup
 
 
 def _rule(protocol: type[Protocol], action: str) -> str:
-    """An action, then the helpers of it that a variant overrides: there it differs."""
+    """The source of an action, followed by that of its helpers that a variant overrides."""
     text = _method(protocol, action)
     called = dict.fromkeys(re.findall(r"\bself\.(\w+)\(", text))
     changed = [name for name in called if name in vars(protocol) and _versions(protocol, name)[1:]]
@@ -209,7 +209,7 @@ def _rule(protocol: type[Protocol], action: str) -> str:
 
 
 def _method(protocol: type[Protocol], name: str) -> str:
-    """A method, then those that it reaches through ``super()``."""
+    """The source of a method, followed by the definitions that it calls through ``super()``."""
     texts = []
     for method in _versions(protocol, name):
         texts.append(textwrap.dedent(inspect.getsource(method)).rstrip())

@@ -1,7 +1,7 @@
-"""What can be done from a state: what the explorer is told, a state at a time or all at once.
+"""Compute the states and steps that the interactive explorer shows, on demand or all at once.
 
-States are numbered as they are met, and steps lead from number to number. So a page can have all
-states of a small model in it, and ask a server for those of a large one.
+States are numbered in order of discovery, and steps refer to these numbers. A page can therefore
+embed all states of a small model, or request those of a large one from a server.
 """
 
 from __future__ import annotations
@@ -26,29 +26,29 @@ from .story import Cast, Happening, Scene, happening, names_of, rules_of, scene
 __all__ = ["Explorer", "Place", "World"]
 
 SAMPLE = 60
-"""So many states are looked at to see who takes part."""
+"""The number of states examined to find the participating nodes."""
 
 
 class Choice(Happening):
-    """A step that may be taken, to which state, and which claims it breaks by itself."""
+    """An enabled step, the number of its target, and the step properties that it violates."""
 
     to: int
     broken: list[str]
 
 
 class Place(Scene):
-    """A state, the claims that are false there, and the steps that lead to another one."""
+    """A state, the properties that it violates, and its enabled steps."""
 
     broken: list[str]
     choices: list[Choice]
 
 
 class World(Cast):
-    """All that a page begins with. ``places`` are by number; those that are missing are asked for.
+    """The initial data of a page. ``places`` has states by number; the page requests missing ones.
 
-    What many places have in common stands once, in ``things``: a place is a list of its lines, of
-    the entries of each node, of what is false, and of the choices, each a step, the number that it
-    leads to and what it breaks. Lines, entries and steps are numbers of things.
+    Shared parts are interned in ``things``. A state lists its lines, the entries of each node, its
+    violations, and its steps, each with the target's number and its violations. Lines, entries and
+    steps are indices into ``things``.
     """
 
     first: list[int]
@@ -57,11 +57,11 @@ class World(Cast):
 
 
 OF_HERE = ("to", "broken")
-"""What a choice says that is not the same wherever the step is taken."""
+"""The fields of a step that depend on its source state, and so are not interned."""
 
 
 class Explorer:
-    """A model to walk about in."""
+    """A model that is explored interactively."""
 
     def __init__(self, title: str, model: Model) -> None:
         self.title = title
@@ -86,7 +86,7 @@ class Explorer:
         return self.numbers[state]
 
     def taking_part(self) -> Sequence[Sort | None]:
-        """Who has a circle: seen in the steps of the first states, in the order of a search."""
+        """Find the nodes to draw, from the steps of the first states in breadth-first order."""
         found: dict[Sort | None, None] = {}
         seen = 0
         while seen < min(SAMPLE, len(self.states)):
@@ -103,8 +103,8 @@ class Explorer:
         return (*others, *in_order(n for n in found if n is not None))
 
     def seen(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
-        """The nodes of a single step, and what happens at them. Who has sent a message is known
-        from the step that sent it."""
+        """Return the nodes of a single step and its event. A message's sender is remembered from
+        the step that sent it."""
         chart = Chart.of(behaviour)
         if chart is None:
             return (), None
@@ -118,7 +118,8 @@ class Explorer:
         return chart.nodes, replace(event, received=tuple(received))
 
     def place(self, number: int) -> Place:
-        """The state with this number. **Errors** IndexError if there is none yet."""
+        """Describe the state with this number. **Errors** IndexError if it is not discovered
+        yet."""
         state = self.states[number]
         inside = self.system.within(state)
         steps = self.system.successors(state) if inside else ()
@@ -146,21 +147,22 @@ class Explorer:
         }
 
     def told(self, broken: Broken) -> str:
-        """A claim that is false, in the words of its author."""
+        """Describe a violated property, quoting its docstring."""
         if broken.kind is Kind.DEADLOCK:
             return "Nothing can happen any more."
         said = self.docs.get(broken.name)
         return f"{broken.name} is false" + (f": {said}" if said else "")
 
     def world(self, most: int) -> World | None:
-        """Every state and step; None if there are more states than ``most``."""
+        """Return every state and step, or None if there are more than ``most`` states."""
         places: dict[int, Place] = {}
         while len(places) < len(self.states) <= most:
             places[len(places)] = self.place(len(places))
         return None if len(self.states) > most else self.begun(places)
 
     def begun(self, places: dict[int, Place] | None = None) -> World:
-        """What a page begins with that asks for the rest."""
+        """Pack these states for a page; by default the initial ones, and the page requests the
+        rest."""
         things: dict[str, int] = {}
 
         def thing(x: object) -> int:

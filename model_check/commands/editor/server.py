@@ -1,7 +1,7 @@
-"""Mistakes and verdicts in an editor, by the Language Server Protocol.
+"""A language server that shows errors and verdicts in an editor.
 
-A file is read when it is opened and saved. A lens above each model checks it. A verdict speaks of
-the text as it was saved, and of all that it imports, so an edit anywhere takes every verdict away.
+A file is analysed when it is opened or saved. A code lens above each model checks it. A verdict
+depends on the saved text and on everything that it imports, so any edit clears all verdicts.
 """
 
 from __future__ import annotations
@@ -29,12 +29,13 @@ __all__ = ["serve"]
 CHECK = "ballotproof.check"
 
 READ_S = 60.0
-"""For importing and reading a file."""
+"""The time limit for importing and analysing a file."""
 
 
 @dataclass
 class Document:
-    """An open specification. ``verdicts`` and ``running`` go by the place in ``subjects``."""
+    """An open specification. The keys of ``verdicts`` and ``running`` are indices in
+    ``subjects``."""
 
     file: Path
     reading: asyncio.Task[None] | None = None
@@ -72,7 +73,7 @@ class Server(LanguageServer):
         self.show(uri)
 
     def check(self, uri: str, number: int) -> None:
-        """Begin a check, or stop the one that runs."""
+        """Start a check, or stop it if it is running."""
         document = self.documents.get(uri)
         if document is None or not 0 <= number < len(document.subjects):
             return
@@ -141,7 +142,8 @@ class Server(LanguageServer):
             self.workspace_code_lens_refresh(None)
 
     def diagnostic(self, entry: Entry, file: Path, otherwise: int) -> lsp.Diagnostic:
-        """At its place; if that is in another file, at a line of this one, with a link."""
+        """Build a diagnostic. One located in another file is shown at line ``otherwise``, with a
+        link."""
         related = [(f"{i}  {call}", at) for i, (call, at) in enumerate(entry.steps, 1)]
         at = entry.at
         if (self.root / at.file).resolve() != file.resolve():
@@ -160,7 +162,7 @@ class Server(LanguageServer):
         )
 
     def location(self, at: Place) -> lsp.Location:
-        """With columns in the editor's unit, which is mostly that of UTF-16."""
+        """Convert columns to the editor's unit, which is usually UTF-16 code units."""
         file, text = self.root / at.file, ""
         with suppress(OSError, IndexError):
             text = file.read_text("utf-8-sig", "replace").split("\n")[at.line - 1]
@@ -187,12 +189,12 @@ class Server(LanguageServer):
 
 
 def is_specification(file: Path) -> bool:
-    """Reading a file runs it, so a script that merely imports ballotproof is left alone."""
+    """Whether to analyse a file. That runs it, so a script that only imports ballotproof is not."""
     return has_models(file) or lacks_models(file)
 
 
 def serve(seconds: float) -> None:
-    """On standard input and output, until the editor ends it. ``seconds`` are for each check."""
+    """Serve on stdin and stdout until the editor exits. ``seconds`` limits each check."""
     server = Server(seconds)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_OPEN)

@@ -1,8 +1,8 @@
-"""One question of the language server, in a process of its own: ``worker FILE [NUMBER SECONDS]``.
+"""Answer one request of the language server in a subprocess: ``worker FILE [NUMBER SECONDS]``.
 
-A specification may print, exit or never end, and Python cannot forget what it has imported.
-Without a number, the answer has the mistakes of the file and an entry for each model and proof;
-with one, what becomes of that model or proof.
+A specification may print, exit or never terminate, and Python cannot unload a module. Without a
+number, the answer lists the file's errors, models and proofs; with one, it has the result of that
+model or proof.
 """
 
 from __future__ import annotations
@@ -39,7 +39,8 @@ def answer(file: Path, number: str | None = None, seconds: str = "60") -> list[E
 
 
 def listed(found: Found | FoundProof, at: Place, *, sized: bool) -> list[Entry]:
-    """A model or proof, and its mistakes. Sizes are missing only where models are written."""
+    """List a model or proof with its errors. Missing sizes are an error only in a file with
+    MODELS."""
     kind, subject = ("model", found.model) if isinstance(found, Found) else ("proof", found.proof)
     entry = Entry(name=subject.name, code=0, headline="", text="", at=at, rule=kind)
     try:
