@@ -1,4 +1,4 @@
-"""Warnings for a complete search whose "holds" covers less than a reader would assume.
+"""Warnings for a complete search whose verdict "holds" covers less than a reader would assume.
 
 Each is about an assumption that makes a model small: that every action does something, that a
 growing set stands for every network, and that minimal quorums stand for all quorums.
@@ -38,7 +38,7 @@ LARGER_QUORUMS = 50
 
 
 def blind_spots(system: Interpreter, claims: Claims, found: Exploration) -> Iterator[NoEffect]:
-    """The warnings for a search that has seen every state."""
+    """Yield the warnings for a search that has visited every state."""
     yield from _idle_actions(system, found)
     yield from _missing_messages(system, claims)
     yield from _larger_quorums(system, claims, found.expanded)
@@ -46,8 +46,10 @@ def blind_spots(system: Interpreter, claims: Claims, found: Exploration) -> Iter
 
 # ------------------------------------------------------------------------------- idle actions
 def _idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]:
-    """Actions that are enabled and write a field, yet never change the state. One that writes
-    nothing is a deliberate stuttering step."""
+    """Warn of actions that are enabled and write a field, but never change the state.
+
+    An action that writes nothing is a deliberate stuttering step, and gets no warning.
+    """
     counts = found.actions
     idle = {
         a.name: a
@@ -69,7 +71,8 @@ def _idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]
 
 
 def _never_changing(system: Interpreter, found: Exploration, names: Sequence[str]) -> list[str]:
-    """Search again, with these actions enabled only where they change something."""
+    """Search again with these actions enabled only where they change the state, and return those
+    that are then never enabled."""
     from .native.search.search import native  # noqa: PLC0415  # loaded by the first search
 
     def only_changing(action: n.Action) -> n.Action:
@@ -92,7 +95,8 @@ def _never_changing(system: Interpreter, found: Exploration, names: Sequence[str
 
 # ------------------------------------------------------------------------------------ networks
 def _missing_messages(system: Interpreter, claims: Claims) -> Iterator[NoEffect]:
-    """Places that gain when a message is gone, which never happens on a set network."""
+    """Warn of expressions that depend on a message being gone, which never happens on a set
+    network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
         return
     from .induction.absence import absences  # noqa: PLC0415  # only with a network
@@ -112,7 +116,7 @@ def _missing_messages(system: Interpreter, claims: Claims) -> Iterator[NoEffect]
 def _larger_quorums(
     system: Interpreter, claims: Claims, states: Sequence[State]
 ) -> Iterator[NoEffect]:
-    """A step, or a violation, that needs a larger quorum than the minimal ones which are listed."""
+    """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
     model, universe = system.model, system.codec.universe
     extended = {
         sort: partial(_with_supersets, [frozenset(x.index for x in q) for q in listed])
@@ -157,21 +161,20 @@ def _new_step(larger: Interpreter, step: Transition) -> tuple[str, Span]:
 
 
 def _lists_minimal_sets(model: Model, sort: type[SubsetOf[Any]]) -> bool:
-    """Whether the quorum system stands for more sets than it lists. One that the user spells out
-    does not."""
+    """Return whether a quorum system lists only its minimal sets. An explicit one lists all."""
     system = model.quorums.get(sort, quorum.majority)
     name = getattr(system, "__qualname__", "")
     return getattr(system, "__module__", "") == quorum.__name__ and not name.startswith("explicit")
 
 
 def _with_supersets(listed: Sequence[frozenset[int]], nodes: int) -> tuple[frozenset[int], ...]:
-    """The listed sets keep their places, so that states keep their meaning."""
+    """Append supersets to the listed sets, which keep their indices so that states stay valid."""
     supersets = [frozenset(range(nodes)), *(q | {x} for q in listed for x in range(nodes))]
     return tuple(dict.fromkeys([*listed, *supersets]))[: len(listed) + LARGER_QUORUMS]
 
 
 def _is_keyed_by_subsets(sort: Sort) -> bool:
-    """Whether a value of this sort has an entry for each quorum."""
+    """Return whether a value of this sort has an entry for each quorum."""
     if not isinstance(sort, MapSort):
         return False
     keys = sort.key.items if isinstance(sort.key, TupleSort) else (sort.key,)

@@ -1,7 +1,7 @@
-"""Bounded checking of one model: all behaviours of so many steps, as questions to Z3.
+"""Bounded model checking of one model with Z3 or CaDiCaL (``ballotproof bound``).
 
-The answer has the form of any other verdict. What was not looked at, refinements, deadlock and
-what must be reachable, is not among the properties that it names.
+The result is an ordinary verdict. Refinement, deadlock, reachability and liveness are not checked,
+and the verdict does not list them among its properties.
 """
 
 from __future__ import annotations
@@ -41,18 +41,18 @@ def bound(
     memory_bytes: int | None = None,
     report: Report | None = None,
 ) -> Verdict:
-    """Judge the invariants and step invariants in every behaviour of at most ``steps`` steps.
+    """Check the invariants and step invariants in every behaviour of at most ``steps`` steps.
 
-    ``solver`` is z3 or cadical. ``resources`` bounds Z3's work for each question, in its own unit;
-    CaDiCaL knows no such bound. Past ``seconds``, no further
-    question is asked, and the verdict speaks of the steps that were looked at. Likewise when the
-    process has ``memory_bytes``, by default three quarters of what the machine has.
+    ``solver`` is z3 or cadical. ``resources`` limits Z3's work per query, in Z3's resource units;
+    CaDiCaL has no such limit. After ``seconds``, the formula is not extended and no further query
+    is started; the verdict then covers the steps that were completed. The same happens when the
+    process uses ``memory_bytes``, by default three quarters of the machine's memory.
 
-    **Errors** SpecError when the specification cannot be read, or makes a mistake at run time;
-    Unsupported when no formula stands for it.
+    **Errors** SpecError when the specification cannot be read or raises an error at run time;
+    Unsupported when it cannot be encoded as a formula.
     """
     if model.properties and (wanted := only_for_check(model)):
-        raise UsageError(f"{wanted[0]} is not among what bound can ask about; `check` can")
+        raise UsageError(f"{wanted[0]} cannot be checked by `bound`; use `check`")
     from .backends.z3.solver import Name, version  # noqa: PLC0415  # importing Z3 takes a while
 
     using = Name(solver)
@@ -88,7 +88,7 @@ def bound(
         except MemoryError:
             by = (
                 f"the formula of {count(made[0].steps + 1, 'step')} needs more than "
-                f"{most >> 20:,} MiB; give more --memory, or ask for less --depth"
+                f"{most >> 20:,} MiB; raise --memory or lower --depth"
             )
             return Exploration(
                 stopped=Why.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
@@ -114,12 +114,12 @@ def bound(
         return verdict
     verdict = _within(verdict, made[0], {solver: version(using)})
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
-        return Unknown(verdict.evidence, Why.NOTHING)  # of nothing that it was asked about
+        return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
     return _earned(verdict, examination, system) if isinstance(verdict, Holds) else verdict
 
 
 def only_for_check(model: Model) -> tuple[str, ...]:
-    """The claims of a model, if a bounded check can judge none of them; else nothing."""
+    """Return the model's properties if bounded model checking supports none of them, else ()."""
     kinds = ("refines", "reachable", *(form.value for form in Form))
     elsewhere = [name for kind in kinds for name in methods_of(model.protocol, kind)]
     safety = [
@@ -130,11 +130,14 @@ def only_for_check(model: Model) -> tuple[str, ...]:
 
 
 def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict:
-    """A formula also has no counterexample where there is no state, or a constraint allows no
-    step. That is told as a search tells it."""
+    """Report a vacuous result as an explicit-state search would.
+
+    The formula also has no counterexample if there is no initial state, or if a state constraint
+    allows no step.
+    """
     try:
         first = breadth_first(system, Claims(system, ()), Limits(depth=1))
-    except MistakeFound:  # of a step beyond those that were asked about
+    except MistakeFound:  # in a step beyond the bound
         return verdict
     evidence, cuts = verdict.evidence, tuple(examination.cut_off(first))
     evidence = replace(evidence, warnings=evidence.warnings + cuts, cut_off=bool(cuts))
@@ -142,7 +145,7 @@ def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict
 
 
 def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:
-    """The verdict, no wider than what was looked at."""
+    """Restrict a verdict to the steps and properties that were checked."""
     evidence = verdict.evidence
     looked_at = set(result.claims)
     only = evidence.bounds.only
@@ -178,8 +181,8 @@ def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> 
 
 
 def expected_within(expect: Expectation | None, steps: int, verdict: Verdict) -> Expectation | None:
-    """What can be told of a model's expectation from its behaviours of at most so many steps; None
-    if that is nothing."""
+    """Return what a model's expectation implies for behaviours of at most ``steps`` steps; None if
+    it implies nothing."""
     checked = {p.name for p in verdict.evidence.properties}
     match expect:
         case _ if isinstance(verdict, AssumptionFalse):
@@ -193,6 +196,6 @@ def expected_within(expect: Expectation | None, steps: int, verdict: Verdict) ->
         case Violated(_, None, _) | ExpectHolds() | Deadlocks() if isinstance(verdict, IsViolated):
             return expect
         case Violated() if isinstance(verdict, IsViolated):
-            return ExpectHolds()  # it is broken before it should be, or something else is
+            return ExpectHolds()  # it is violated too early, or another property is
         case _:
             return None

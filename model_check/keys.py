@@ -1,9 +1,9 @@
-"""The key under which an answer is kept: a hash of all that it depends on.
+"""Cache keys for verdicts: a hash of everything that a verdict depends on.
 
 A specification is a Python program. It may take a number from a data file, the environment or an
-installed package, so no list of source files says whether it has changed. It is therefore imported
-and read each time, and the key is made of the result: the IR, and the instance with its quorums
-and constants worked out. The source of the protocol is added, since answers quote it.
+installed package, so no list of source files tells whether it has changed. It is therefore imported
+and read on every run, and the key is computed from the result: the IR, and the instance with its
+quorums and constants evaluated. The protocol's source is included because reports quote it.
 """
 
 from __future__ import annotations
@@ -27,19 +27,20 @@ __all__ = ["Keys", "answers"]
 
 
 def answers(*, enabled: bool = True) -> Cache:
-    """Where answers are kept; nowhere if ballotproof cannot read its own source."""
+    """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
     there = folder() if enabled and own_text() else None
     return Cache(None if there is None else there / "verdicts")
 
 
 class Keys:
-    """The keys of one run, which reads each protocol once."""
+    """Computes the cache keys of one run, reading each protocol only once."""
 
     def __init__(self) -> None:
         self._read: dict[type[Protocol], str] = {}
 
     def of(self, subject: Model | Proof, *question: str) -> str:
-        """The key of a question about a model or proof. **Errors** SpecError."""
+        """Return the key of a model or proof with the options ``question``. **Errors**
+        SpecError."""
         parts = self._model(subject) if isinstance(subject, Model) else self._proof(subject)
         return key([own_text(), *question, *parts])
 
@@ -63,7 +64,8 @@ class Keys:
         yield from _rest(proof, "protocol", "of", "instances")
 
     def _protocol(self, model: Model) -> str:
-        """Another network, or restarts, add nothing of the author's to the IR: one reading does."""
+        """Hash a protocol's IR and source. The network and restarts add no user code to the IR, so
+        one digest serves all models of the protocol."""
         if model.protocol not in self._read:
             spec = read(model.protocol, model)
             parts = (spec, spec.init, *spec.actions, *spec.functions, *spec.properties)
@@ -74,7 +76,8 @@ class Keys:
 
 
 def _rest(subject: Model | Proof, *done: str) -> Iterator[str]:
-    """Every other argument, so that one which is added to the language is not forgotten here."""
+    """Yield every field but those in ``done``, so that a new field cannot be left out of the
+    key."""
     for field in fields(subject):
         if field.name not in (*done, "span"):
             value = getattr(subject, field.name)

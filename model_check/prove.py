@@ -1,4 +1,8 @@
-"""Proofs for every size: the verdict on one proof, and what it rests on."""
+"""Prove a protocol safe for every size (parameterized verification) by an inductive invariant.
+
+This is the driver: it generates the proof obligations, runs the prover on them, validates the
+encoding against plain Python and collects the verdict.
+"""
 
 from __future__ import annotations
 
@@ -29,22 +33,23 @@ from .validation.proofs.instances import Validated, validate_proof
 __all__ = ["Proved", "processor_s", "prove"]
 
 KEEP_S = 5.0
-"""So often what is proved is written down."""
+"""How often newly proved obligations are written to the cache."""
 
 NOT_VALIDATED = Validated()
 
 Report = Callable[[int, int, str], None]
-"""Told how many conditions are done, of how many, and the last one."""
+"""A progress callback. It gets the number of finished obligations, the total, and the last name."""
 
 
 @dataclass(frozen=True)
 class Proved:
-    """What became of a proof.
+    """The result of an attempt to prove one proof.
 
-    ``partial`` says that only some conditions were asked for; ``minimal`` is what is left without
-    the lemmas that are not needed, if that was asked and all is proved. **Units** ``seconds`` is
-    wall time, ``cpu_s`` processor time, that of processes which it started included.
-    ``validated`` says how far the formulas were compared with plain Python, if all is proved.
+    ``partial`` is true if only some obligations were selected. ``minimal`` is the proof without its
+    redundant lemmas, if that was requested and everything is proved. ``validated`` records how far
+    the formulas were compared with plain Python, if everything is proved.
+
+    **Units** ``seconds`` is wall time; ``cpu_s`` is processor time, including child processes.
     """
 
     conditions: Conditions
@@ -60,12 +65,12 @@ class Proved:
 
     @cached_property
     def open(self) -> tuple[CellResult, ...]:
-        """The conditions that are not proved."""
+        """The results of the obligations that are not proved."""
         return tuple(r for r in self.results.values() if not r.status.holds)
 
     @cached_property
     def needed(self) -> frozenset[str]:
-        """The invariants that the goals rest on, as far as lemmas were told apart."""
+        """The invariants that the goals depend on, as far as the solver reported its lemmas."""
         by_claim: dict[str, set[str]] = {}
         always: set[str] = set()
         for name, r in self.results.items():
@@ -86,20 +91,20 @@ class Proved:
 
     @cached_property
     def unused(self) -> tuple[str, ...]:
-        """Invariants that nothing rests on: true, and not needed for the goals."""
+        """The invariants that are proved, but that no goal depends on."""
         if self.open or self.partial:
             return ()
         return tuple(x for x in self.conditions.by_name if x not in self.needed)
 
     @cached_property
     def scope(self) -> Scope | None:
-        """For what it speaks; None unless all is proved."""
+        """The instances that the proof covers; None unless everything is proved."""
         closed = self.conditions.goals and self.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
         return scope_of(self.conditions) if closed else None
 
     @property
     def code(self) -> ExitCode:
-        """What the command ends with."""
+        """The exit code of the command."""
         if self.witnesses.broken:
             return ExitCode.SAFETY
         if self.witnesses.false:
@@ -120,11 +125,12 @@ def prove(
     least: bool = False,
     report: Report | None = None,
 ) -> Proved:
-    """Prove a protocol safe for every size, or say which conditions are open; with the ``least``
-    lemmas that do, if all are proved.
+    """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
-    **Errors** SpecError for a mistake in the protocol or the proof; InternalError when solvers
-    disagree, or the formulas and plain Python do.
+    With ``least``, a successful proof is also reduced to a minimal set of lemmas.
+
+    **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
+    disagree, or the formulas disagree with plain Python.
     """
     start_s, before_s = time.monotonic(), processor_s()
     conditions = conditions_of(proof)
@@ -142,12 +148,12 @@ def prove(
 
         def note(result: CellResult) -> None:
             nonlocal written_s
-            wanted.discard(result.name)  # claims that follow from others come beside
+            wanted.discard(result.name)  # implications are reported too, but not counted
             if report is not None:
                 report(len(cells) - len(wanted), len(cells), result.name)
             if result.known is not None and result.status is Status.PROVED:
                 unwritten[result.name] = result.known
-                if time.monotonic() > written_s + KEEP_S:  # what is done survives an interruption
+                if time.monotonic() > written_s + KEEP_S:  # so an interruption loses little
                     store.write(unwritten)
                     unwritten.clear()
                     written_s = time.monotonic()
@@ -176,8 +182,11 @@ def prove(
 
 
 def _validated(prover: Prover, results: Collection[CellResult], found: Witnesses) -> Validated:
-    """Compare the formulas with plain Python, in each encoding that has proved something. Styles
-    with the same orders and sealing differ only in hints for the solver."""
+    """Compare the formulas with plain Python, in each encoding that proved an obligation.
+
+    Styles that encode orders and sealed records in the same way differ only in solver hints, so one
+    of them is validated.
+    """
     used = [first_style(prover.conditions), *(r.known.style for r in results if r.known)]
     styles: dict[tuple[str, bool], Style] = {}
     for style in used:
@@ -187,7 +196,7 @@ def _validated(prover: Prover, results: Collection[CellResult], found: Witnesses
 
 
 def processor_s() -> float:
-    """Of this process, and of those that it has waited for."""
+    """Return the processor time of this process and of the children that it has waited for."""
     spent = os.times()
     return spent.user + spent.system + spent.children_user + spent.children_system
 
@@ -195,7 +204,7 @@ def processor_s() -> float:
 def _asked(
     conditions: Conditions, cells: Iterable[Cell], results: Mapping[str, CellResult]
 ) -> Iterable[Cell]:
-    """The conditions that need a solver; of a claim that follows from others, that it does."""
+    """Yield the obligations that need a solver. An implied invariant yields its implication."""
     for cell in cells:
         status = results[cell.name].status if cell.name in results else None
         if status is Status.IMPLIED and cell.goal is not None:
@@ -207,7 +216,7 @@ def _asked(
 def _fragment(
     prover: Prover, cells: Iterable[Cell], results: Iterable[CellResult]
 ) -> Fragment | None:
-    """The fragment of the conditions together; None where one has no first-order form."""
+    """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
     style = other_styles(first_style(prover.conditions))["all unfolded"]
     lowering = prover.lowering(style if sealed else replace(style, sealed=False))

@@ -1,8 +1,8 @@
-"""A protocol over a grid of instances, the cheapest first, until one fails or the time is over.
+"""Check a protocol on a grid of instances, cheapest first, until one fails or time runs out.
 
-An instance is checked once all that lie next below it in the grid are done; their numbers of
-states say how dear it will be. Safety is what is checked: a small instance need not reach what
-must be reachable, and fairness is written for one network.
+An instance is checked once its immediate predecessors in the grid are done; their state counts are
+used to estimate its cost. Only safety is checked, because a small instance may not reach the states
+that must be reachable, and fairness conditions are written for one network.
 """
 
 from __future__ import annotations
@@ -35,21 +35,22 @@ from .ir.walk import everything_in
 __all__ = ["Axis", "Grid", "Point", "Swept", "grid_of", "out_of_reach", "sweep"]
 
 NETWORKS = ("bag:1:lossy", "bag:2:lossy:duplicating", "set")
-"""For a protocol that is meant to bear any network. With few messages a search gets deeper."""
+"""The networks for a protocol that must tolerate any network. A search gets deeper with few
+messages in flight."""
 
 SHARE = 0.25
-"""Of the whole time, what one instance gets while others wait."""
+"""The fraction of the total time that one instance gets while others are waiting."""
 
 FEW_STATES = 5_000
-"""An instance with more waits until the small ones are done, and then gets machine code."""
+"""A larger instance waits until the small ones are done, and is then searched in native code."""
 
 COMPILING = 50_000
-"""What that costs, in states of the interpreter."""
+"""The cost of compiling to native code, as a number of interpreted states."""
 
 
 @dataclass(frozen=True, slots=True)
 class Axis:
-    """A number that grows from ``low`` to ``high``, or as far as there is time."""
+    """A parameter that grows from ``low`` to ``high``, or without limit if ``high`` is None."""
 
     kind: Literal["size", "const", "restarts"]
     name: str
@@ -58,7 +59,7 @@ class Axis:
 
 
 class Point(NamedTuple):
-    """A value for each axis, and a network as the command line writes it."""
+    """One instance of the grid: a value for each axis, and a network in command-line syntax."""
 
     values: tuple[int, ...]
     network: str
@@ -69,7 +70,7 @@ class Point(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Grid:
-    """All else is as ``model`` has it."""
+    """The instances to check. Everything but the axes and the network is taken from ``model``."""
 
     model: Model
     axes: tuple[Axis, ...]
@@ -89,19 +90,22 @@ class Grid:
         return replace(apply(self.model, said), name=said.text() or self.model.name)
 
     def beside(self, point: Point, by: int) -> Iterator[Point]:
-        """The points next above, or next below."""
+        """Yield the immediate successors (``by`` is 1) or predecessors (``by`` is -1) of a
+        point."""
         for i, (axis, value) in enumerate(zip(self.axes, point.values, strict=True)):
             if axis.low <= value + by <= (math.inf if axis.high is None else axis.high):
                 yield point.moved(i, by)
 
     def asked(self) -> list[Point]:
-        """The largest points that are no matter of time: each axis at its end, if it has one."""
+        """Return the largest explicitly requested points: each axis at its upper limit, or at its
+        start if it has none."""
         ends = tuple(a.low if a.high is None else a.high for a in self.axes)
         return [Point(ends, network) for network in self.networks]
 
 
 def grid_of(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[str]) -> Grid:
-    """From the least that the models have upwards, but for what is given.
+    """Build a grid that starts at the smallest parameters of the models; ``given`` axes take
+    precedence.
 
     **Errors** UsageError, SpecError.
     """
@@ -139,7 +143,8 @@ def grid_of(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[s
 
 @dataclass(slots=True)
 class Swept:
-    """The verdicts in the order in which they came, and the points that are no instances."""
+    """The verdicts in the order in which they were reached, and the points that are not valid
+    instances."""
 
     verdicts: dict[Point, Verdict] = field(default_factory=dict)
     skipped: dict[Point, str] = field(default_factory=dict)
@@ -152,12 +157,17 @@ class Swept:
 
 
 def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> Swept:
-    """``report`` is told of each instance before it is checked. **Errors** SpecError."""
+    """Check the instances of a grid for at most ``seconds``.
+
+    ``report`` is called with each instance before it is checked.
+
+    **Errors** SpecError.
+    """
     until_s = time.monotonic() + seconds
     swept = Swept()
     start = tuple(axis.low for axis in grid.axes)
     waiting = sorted((0.0, Point(start, network)) for network in grid.networks)
-    done: dict[Point, int] = {}  # with their states
+    done: dict[Point, int] = {}  # the number of states of each
     while waiting and (left_s := until_s - time.monotonic()) > 0:
         cost, point = heapq.heappop(waiting)
         model, below = grid.instance(point), list(grid.beside(point, -1))
@@ -199,8 +209,10 @@ def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> Swept:
 
 
 def _cost(grid: Grid, point: Point, done: dict[Point, int], least: int = 0) -> float:
-    """The logarithm of a guess at its states. Each step up counts by itself too, so that an axis
-    that changes nothing does not take all the time."""
+    """Return the logarithm of an estimated state count.
+
+    Each step along an axis also adds 1, so that an axis without effect does not take all the time.
+    """
     below = list(grid.beside(point, -1))
     growth = (done[p] ** 2 / (done[q] + 1) for p in below for q in grid.beside(p, -1) if done[q])
     guess = max(least, *(done[p] for p in below), min(growth, default=0))
@@ -208,9 +220,10 @@ def _cost(grid: Grid, point: Point, done: dict[Point, int], least: int = 0) -> f
 
 
 def _no_instance(model: Model) -> str:
-    """Why the quorums, constants or assumptions of a model do not go with its sizes.
+    """Explain why the quorums, constants or assumptions of a model do not fit its sizes; return an
+    empty string if they do.
 
-    **Errors** SpecError when an assumption raises an error, which does not make it false.
+    **Errors** SpecError when an assumption raises an error, which does not count as being false.
     """
     try:
         universe = model.universe()
@@ -234,10 +247,13 @@ def _checked(model: Model, seconds: float, least: int) -> Verdict:
     return check(replace(model, symmetry=orbits and few), limits=limits)
 
 
-# ------------------------------------------------------------------------------ the catalogue
+# --------------------------------------------------------------------------------- known bugs
 def out_of_reach(protocol: type[Protocol], covered: Sequence[Model]) -> list[Found]:
-    """The known mistakes that could be made in a protocol, and whose models go beyond every
-    instance that was covered: one model of each."""
+    """Return the known bugs that apply to a protocol but need a larger instance than any that was
+    checked.
+
+    Each bug is represented by its smallest model.
+    """
     shown: dict[str, list[Found]] = {}
     for found in find("broken"):
         if isinstance(found.model.expect, expected.Violated) and _akin(found.model, protocol):
@@ -250,7 +266,7 @@ def out_of_reach(protocol: type[Protocol], covered: Sequence[Model]) -> list[Fou
 
 
 def _akin(known: Model, protocol: type[Protocol]) -> bool:
-    """Whether the protocol has the sorts and actions of the one that a mistake was made in."""
+    """Return whether the protocol has the sorts and actions of the one with the known bug."""
     right = next(c for c in known.protocol.__mro__ if not c.__module__.startswith(f"{SPEC}.broken"))
     actions = methods_of(right, "action").keys()
     return (
@@ -261,9 +277,12 @@ def _akin(known: Model, protocol: type[Protocol]) -> bool:
 
 
 def _includes(model: Model, known: Model) -> bool:
-    """Whether an instance is as large in every way. Five servers cannot split in halves as four
-    can, so where there are quorums an odd number does not stand for an even one; but for two
-    with the usual quorums, which is merely the smallest cluster."""
+    """Return whether an instance is at least as large as ``known`` in every dimension.
+
+    Five servers cannot split into equal halves as four can, so with quorums an odd size does not
+    cover an even one. The exception is two servers with the default quorums, which is merely the
+    smallest cluster.
+    """
     voters = {sort.base() for sort in sorts_of(model.protocol) if issubclass(sort, SubsetOf)}
     for sort, size in known.sizes.items():
         own = model.sizes.get(sort, size)
@@ -281,7 +300,7 @@ def _includes(model: Model, known: Model) -> bool:
 def _does_as_much(one: NetworkModel | None, other: NetworkModel | None) -> bool:
     if not isinstance(one, BagNetwork | FifoNetwork):
         return True  # a set loses, repeats and reorders any number of messages
-    if not isinstance(other, BagNetwork | FifoNetwork):  # the default: it asks for nothing special
+    if not isinstance(other, BagNetwork | FifoNetwork):  # the default needs no special faults
         other = BagNetwork(2, loses=True, duplicates=True)
     return (
         type(one) is type(other)

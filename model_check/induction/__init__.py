@@ -1,1 +1,2 @@
-"""Proofs by induction: their conditions, and what each of them needs."""
+"""Proofs by inductive invariant: proof obligations, the prover, counterexamples to induction and
+certificates."""

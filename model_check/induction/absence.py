@@ -1,15 +1,15 @@
-"""Whether a specification gains where a message is *not* there.
+"""Monotonicity analysis: find the expressions that depend on the *absence* of a message.
 
-A proof takes the network for a set that only grows. That stands for every other network, one that
-loses, delays, reorders or delivers once, if each step that is possible with some messages is also
-possible, and does the same, with more of them; and if each claim that is true with more messages is
-true with fewer. Then whatever another network does, the growing set can do too: by induction over
-the steps, with the same state but for the network, which holds at least as much (a simulation:
-Lynch and Vaandrager, "Forward and Backward Simulations", 1995).
+A proof models the network as a set that only grows. This covers every other network (one that
+loses, delays, reorders or delivers once) under two conditions. Each step that is possible with some
+messages must be possible, with the same effect, with more messages. Each property that is true with
+more messages must be true with fewer. The growing set then simulates the other network: by
+induction over the steps, the states are equal except that the set holds at least the same messages
+(Lynch and Vaandrager, "Forward and Backward Simulations", 1995).
 
-Both are read off the text, as the direction in which an expression can change when messages are
-added. What this cannot tell counts as both directions, so that a proof is never said to cover more
-than it does.
+Both conditions are checked syntactically, by computing the direction in which each expression can
+change when messages are added. An unknown direction counts as both, so the scope of a proof is
+never overstated.
 """
 
 from __future__ import annotations
@@ -25,8 +25,11 @@ __all__ = ["absences"]
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """How a value can change when messages are added. Truth rises from false to true, a number to a
-    larger one, a set to one with more elements; any other value that changes does both."""
+    """The directions in which a value can change when messages are added.
+
+    A Boolean rises from false to true, a number to a larger one, and a set to a superset. Any other
+    value that changes both rises and falls.
+    """
 
     rises: bool = False
     falls: bool = False
@@ -48,10 +51,12 @@ Locals = Mapping[str, Change]
 
 
 def absences(spec: n.Spec, claims: Collection[str]) -> tuple[n.Expr, ...]:
-    """The expressions that may gain from the absence of a message, in the order of the text: of the
-    actions, and of the claims that are named. Empty if there are none, or there is no network.
+    """Return the expressions that may depend on the absence of a message, in source order.
 
-    **In** a specification without helpers whose network is a set.
+    All actions are analysed, and the properties named in ``claims``. The result is empty if there
+    is no network.
+
+    **In** a specification with helpers inlined, whose network is a set.
     """
     networks = frozenset(f.name for f in spec.fields if f.network is not None)
     if not networks:
@@ -70,7 +75,8 @@ class _Reader:
 
     # ------------------------------------------------------------------------------ statements
     def of_block(self, body: tuple[n.Stmt, ...], known: Locals) -> Iterator[n.Expr]:
-        """What a block does otherwise, or no longer, when messages are added."""
+        """Yield the expressions that may disable a block or alter its effect if messages are
+        added."""
         scope = dict(known)
         for s in body:
             match s:
@@ -97,18 +103,21 @@ class _Reader:
                     scope |= self.written(s, scope)
                     yield from self.of_block(s.body, scope)
                 case n.Perform() | n.Return():
-                    raise AssertionError("helpers are expanded before")
+                    raise AssertionError("helpers must be inlined first")
 
     def written(self, s: n.Branch | n.Loop, scope: Locals) -> dict[str, Change]:
-        """The locals that a branch or loop gives a value. If nothing in it changes, they can
-        change as before: they may have kept their value."""
+        """Return the change directions of the locals that a branch or loop assigns.
+
+        If nothing inside depends on messages, each keeps its direction, since it may have kept its
+        value.
+        """
         inside = list(walk.statements_in((s,)))
         changes = any(self.change(e, scope) for x in inside for e in walk.expressions_of(x))
         names = [x.name for x in inside if isinstance(x, n.Let)]
         return {x: BOTH if changes else scope.get(x, NONE) for x in names}
 
     def of_claim(self, p: n.Property) -> Iterator[n.Expr]:
-        """What may be true with more messages only."""
+        """Yield the expressions that may make a property true only with more messages."""
         scope: dict[str, Change] = {}
         for s in p.body:
             match s:
@@ -119,14 +128,14 @@ class _Reader:
                 case n.Return(value=n.Node() as value):
                     if self.change(value, scope).rises:
                         yield value
-                case _:  # a claim with branches
+                case _:  # a property with branches
                     for e in walk.everything_in((s,)):
                         if self.change(e, scope):
                             yield e
                             break
 
     def smallest(self, e: n.Expr, scope: Locals) -> Iterator[n.Expr]:
-        """The conjuncts that are to blame."""
+        """Yield the conjuncts of a guard that may become false when messages are added."""
         if isinstance(e, n.And):
             for part in e.parts:
                 if self.change(part, scope).falls:
@@ -136,7 +145,7 @@ class _Reader:
 
     # ----------------------------------------------------------------------------- expressions
     def change(self, e: n.Expr, scope: Locals) -> Change:
-        """How the value of an expression can change."""
+        """Return the directions in which an expression's value can change."""
 
         def of(x: n.Expr) -> Change:
             return self.change(x, scope)
@@ -179,10 +188,10 @@ class _Reader:
                 return BOTH if any(map(of, walk.children(e))) else NONE
 
     def in_order(self, parts: tuple[n.Expr, ...], scope: Locals, *, until: bool) -> Change:
-        """Parts of which each is asked while those before are true, or ``until`` one is.
+        """Analyse the operands of a short-circuit ``and``, or of ``or`` if ``until`` is true.
 
-        Where a message that is missing lets a later part be asked, that part may be a mistake, such
-        as an index outside a sequence, that nobody meets while messages are kept.
+        A missing message may cause a later operand to be evaluated. That operand may raise an
+        error, such as an index outside a sequence, that never occurs while all messages are kept.
         """
         found = NONE
         for part in parts:
@@ -192,14 +201,14 @@ class _Reader:
         return found
 
     def only(self, e: n.Expr, changing: n.Expr, scope: Locals) -> Change:
-        """The change of one part, if no other part changes."""
+        """Return the direction of one operand if no other operand changes, else both directions."""
         others = [x for x in walk.children(e) if x is not changing]
         if any(self.change(x, scope) for x in others):
             return BOTH
         return self.change(changing, scope)
 
     def of_fold(self, e: n.Fold, scope: Locals) -> Change:
-        """A comprehension: which bindings there are, and what it makes of each."""
+        """Analyse a comprehension: how its bindings change, and how its body does."""
         if e.default is not None and self.change(e.default, scope):
             return BOTH
         bindings, inner = NONE, dict(scope)
@@ -207,7 +216,7 @@ class _Reader:
             if bindings.falls and walk.may_fail(g.domain):
                 return BOTH
             bindings |= self.change(g.domain, inner)
-            inner[g.name] = NONE  # an element is what it is, whatever comes beside it
+            inner[g.name] = NONE  # an element does not change when others are added
             if g.where is not None:
                 where = self.change(g.where, inner)
                 if bindings.falls and walk.may_fail(g.where):
@@ -232,6 +241,6 @@ class _Reader:
 
 
 def _may_come_to_fail(value: n.Expr, change: Change) -> bool:
-    """Whether the value of a local may be an error once a message is gone. That matters even if
-    nothing reads the local."""
+    """Return whether computing a local may raise an error once a message is gone. That matters even
+    if nothing reads the local."""
     return change == BOTH and walk.may_fail(value)

@@ -1,7 +1,7 @@
-"""``prove --bounded --json``: instances of proofs and counterexamples to induction, as plain data.
+"""The JSON output of ``prove --bounded --json``.
 
-The form is that of ``prove --json``: a proof for each proof, and in it, where that has one list of
-conditions, one for each instance.
+It has the same shape as that of ``prove --json``, except that each proof has one list of proof
+obligations per instance instead of a single list.
 """
 
 from __future__ import annotations
@@ -38,8 +38,8 @@ __all__ = [
 
 
 class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One cell. ``status`` is ``holds``, ``fails`` or ``unknown``; ``unchanged`` says that it holds
-    because the action changes nothing that the claim reads."""
+    """One proof obligation. ``status`` is ``holds``, ``fails`` or ``unknown``. ``unchanged`` is
+    true if it holds because the action writes nothing that the property reads."""
 
     name: str
     part: str
@@ -50,11 +50,12 @@ class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class ReachAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """Whether the first state of a counterexample can be reached.
+    """Whether the first state of a counterexample to induction is reachable.
 
-    If ``reached``, ``trace`` is a shortest way there, an ITF document. If not, no behaviour of at
-    most ``steps`` steps leads there, and none at all if ``never``. ``states`` were looked at:
-    ``apart``, only such as can lead there; ``formulas`` says that formulas went further.
+    If ``reached``, ``trace`` is a shortest path to it, as an ITF document. Otherwise no behaviour
+    of at most ``steps`` steps reaches it, and if ``never``, none at all does. ``states`` is the
+    number of states searched. ``apart`` is true if the search was limited to states that can lead
+    to this one, and ``formulas`` if bounded model checking went deeper than the search.
     """
 
     reached: bool
@@ -69,11 +70,11 @@ class ReachAnswer(msgspec.Struct, frozen=True, kw_only=True):
 class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """A counterexample to induction.
 
-    ``trace`` is an ITF document of the state and, if the claim is not about that state itself, of
-    the step. The state is an initial one, or one in which the invariants hold, which need not be
-    reached. What is wrong is the ``claim``, or an ``error`` where something is read that is not
-    there. ``reach`` is null where that was not looked for; ``excluded_by`` are the candidates that
-    are false of the state.
+    ``trace`` is an ITF document with the state, and with the step unless the property is about that
+    state itself. The state is initial, or satisfies the invariants without necessarily being
+    reachable. Either the property ``claim`` is violated, or evaluation raises ``error``. ``reach``
+    is null if reachability was not checked. ``excluded_by`` lists the candidates that are false in
+    the state.
     """
 
     condition: str
@@ -86,7 +87,8 @@ class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class VacuityAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """What makes an instance say nothing; ``open`` are actions about which the solver gave up."""
+    """Why the result on an instance is vacuous. ``open`` lists the actions for which the solver
+    could not decide whether they can be enabled."""
 
     false_assumptions: list[str]
     contradiction: bool
@@ -96,11 +98,11 @@ class VacuityAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class SeenAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """What exploring the instance showed, as far as it was.
+    """The result of the possibly incomplete state-space search of an instance.
 
-    ``broken`` is a claim that is false where the protocol can get, ``error`` a mistake that is made
-    there, after the behaviour ``error_trace``; ``candidates`` says after how many steps each is
-    false first, or null if it was not.
+    ``broken`` is a property that is violated in a reachable state. ``error`` is a run-time error
+    that occurs after the behaviour ``error_trace``. ``candidates`` maps each candidate to the
+    number of steps after which it is first false, or to null if it never was.
     """
 
     states: int
@@ -113,8 +115,11 @@ class SeenAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One instance. ``verdict`` is what the text ends with; ``not_shown`` are conditions that fail
-    and have no counterexample here (``--ctis``). **Units** ``seconds`` is processor time."""
+    """The result on one instance.
+
+    ``verdict`` is the last line of the text output. ``not_shown`` lists the failing obligations
+    whose counterexamples are omitted (see ``--ctis``). **Units** ``seconds`` is processor time.
+    """
 
     model: str
     bounds: BoundsAnswer
@@ -127,12 +132,12 @@ class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
     seen: SeenAnswer | None
     seconds: float
     limits: tuple[str, ...] = ()
-    """Of the states asked about, beyond the bounds of the model."""
+    """Limits on the pre-states that were considered, in addition to the bounds of the model."""
     cross_checked: int = 0
 
 
 class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """One proof, on its instances."""
+    """The results of one proof on its instances."""
 
     module: str
     proof: str
@@ -143,8 +148,8 @@ class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class FailedAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """A proof that could not be asked about, and why; ``model`` is null where that is no matter of
-    an instance."""
+    """A proof that could not be checked, and why. ``model`` is null unless the error belongs to one
+    instance."""
 
     module: str
     proof: str
@@ -154,7 +159,7 @@ class FailedAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class BoundedAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """The whole answer of ``ballotproof prove --bounded --json``."""
+    """The top-level document of ``ballotproof prove --bounded --json``."""
 
     exit_code: int
     proofs: list[BoundedProofAnswer]
@@ -165,7 +170,7 @@ class BoundedAnswer(msgspec.Struct, frozen=True, kw_only=True):
 def trace(
     source: str, model: Model, behaviour: Behaviour, *, description: str, claim: Claim | None = None
 ) -> msgspec.Raw:
-    """A behaviour as an ITF document, with as many restarts allowed as it takes."""
+    """Encode a behaviour as an ITF document that allows as many restarts as it contains."""
     restarts = max(model.restarts, sum(step.action == "restart" for step in behaviour.steps))
     made = document_of(model, behaviour, source, claim, restarts=restarts, description=description)
     return msgspec.Raw(made.encode())
@@ -174,7 +179,7 @@ def trace(
 def failed(
     one: FoundProof, error: BallotproofError, code: ExitCode, model: Model | None = None
 ) -> FailedAnswer:
-    """Why there is no answer about a proof, or about one instance of it."""
+    """Describe the error that prevented checking a proof, or one of its instances."""
     return FailedAnswer(
         module=one.module,
         proof=one.proof.name,
@@ -185,18 +190,18 @@ def failed(
 
 
 def instance(one: FoundProof, made: BoundedProof, code: ExitCode, seconds: float) -> InstanceAnswer:
-    """What an instance says of a proof."""
-    said = _Instance(one, made)
+    """Convert the result of a proof on one instance to its JSON form."""
+    encoder = _Instance(one, made)
     return InstanceAnswer(
         model=made.model.name,
         bounds=bounds_answer(bounds_of(made.model, made.model.universe())),
         verdict=made.outcome.value,
         exit_code=int(code),
         conditions=list(_conditions(made.matrix)),
-        ctis=[said.cti(j) for j in made.judged],
+        ctis=[encoder.cti(j) for j in made.judged],
         not_shown=[c.name for c in made.not_shown],
         vacuity=None if made.vacuity is None else _vacuity(made.vacuity),
-        seen=None if made.seen is None else said.seen(made.seen),
+        seen=None if made.seen is None else encoder.seen(made.seen),
         seconds=seconds,
         limits=made.limits,
         cross_checked=made.cross_checked,
@@ -226,6 +231,8 @@ def _vacuity(found: Vacuity) -> VacuityAnswer:
 
 
 class _Instance:
+    """Converts the counterexamples and search results of one instance to their JSON form."""
+
     def __init__(self, one: FoundProof, made: BoundedProof) -> None:
         self.source = one.source
         self.model = made.model
@@ -246,7 +253,7 @@ class _Instance:
 
     def reach(self, reach: Reach) -> ReachAnswer:
         way = reach.way
-        said = "the way to the first state of a counterexample to induction"
+        said = "the path to the first state of a counterexample to induction"
         return ReachAnswer(
             reached=way is not None,
             never=reach.never,
@@ -259,7 +266,7 @@ class _Instance:
 
     def seen(self, seen: Seen) -> SeenAnswer:
         way = None if seen.mistake is None else seen.mistake.behaviour
-        said = "the next step reads something that is not there"
+        said = "the next step reads an undefined value"
         return SeenAnswer(
             states=seen.states,
             steps=seen.steps,

@@ -1,10 +1,10 @@
-"""``prove --bounded``: a proof on its finite instances, with what stands against it.
+"""Check a proof on its finite instances and explain the failures (``prove --bounded``).
 
-An instance that is inductive says nothing of larger ones; one that is not shows a counterexample to
-induction, and whether its first state can be reached decides who is wrong. If it can, one step from
-there breaks a claim, so the protocol is wrong, or the claim. If it cannot, the invariant is too
-weak, and wants a lemma that excludes the state; of the candidates that the proof names, or whoever
-asks, it is said which of them do.
+Inductiveness on one instance implies nothing about larger ones. A failure gives a counterexample to
+induction, and the reachability of its first state decides what is wrong. If the state is reachable,
+one more step violates a property, so the protocol or the property is wrong. If it is not, the
+invariant is too weak and needs a lemma that excludes the state. The report then says which of the
+candidate lemmas, from the proof or the command line, exclude it.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ __all__ = ["BoundedProof", "Effort", "Judged", "Outcome", "bounded_proof"]
 
 
 class Outcome(Enum):
-    """What an instance says of a proof."""
+    """The verdict on a proof for one instance. The values appear in JSON output."""
 
     INDUCTIVE = "inductive on this instance"
     IN_PART = "in part: the cells asked for hold"
@@ -44,10 +44,10 @@ class Outcome(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Judged:
-    """A counterexample to induction, and what is known of the state that it begins in.
+    """A counterexample to induction, with what is known about its first state.
 
-    ``reach`` is None for an initial state, and where the instance contradicts what is assumed.
-    ``excluded`` are the candidates that are false of the state.
+    ``reach`` is None for an initial state, and if the instance violates an assumption. ``excluded``
+    lists the candidates that are false in the state.
     """
 
     cti: Cti
@@ -57,9 +57,12 @@ class Judged:
 
 @dataclass
 class BoundedProof:
-    """One instance of a proof: its matrix, counterexamples to some of the failing cells, what is
-    vacuous, and what exploring the instance says of them. ``partial``: of some cells only, and not
-    of what is vacuous. ``limits`` are those of the states asked about that the model has not."""
+    """The result of checking a proof on one instance.
+
+    It has the matrix of obligations, counterexamples for some of the failures, the vacuity checks
+    and the result of the state-space search. ``partial`` is true if only some obligations were
+    checked, and vacuity was not. ``limits`` are limits on the pre-states beyond those of the model.
+    """
 
     model: Model
     matrix: Matrix
@@ -74,12 +77,12 @@ class BoundedProof:
 
     @property
     def ctis(self) -> list[Cti]:
-        """The counterexamples alone."""
+        """The counterexamples to induction, without their diagnoses."""
         return [j.cti for j in self.judged]
 
     @property
     def not_shown(self) -> list[Cell]:
-        """The failing cells that have no counterexample here."""
+        """The failing obligations whose counterexamples are not shown."""
         shown = {j.cti.cell for j in self.judged}
         return [c for c in self.matrix.of(Standing.FAILS) if c not in shown]
 
@@ -105,12 +108,12 @@ class BoundedProof:
 
     @property
     def proviso(self) -> str:
-        """What a good verdict is followed by."""
+        """The qualification that follows an inductive verdict if the pre-states were limited."""
         limited = self.limits and self.outcome is Outcome.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """The matrix, then what stands against it, then the verdict."""
+        """Format the matrix, the counterexamples and the verdict as lines."""
         lines = [f"  {bounds_of(self.model, self.model.universe())}", ""]
         lines += [*self.matrix.text(paint), "", f"  {paint('dim', LEGEND)}", ""]
         for j in self.judged:
@@ -125,7 +128,9 @@ class BoundedProof:
             lines += [*self._in_general(self.seen, paint), ""]
             if not self.matrix.of(Standing.FAILS):
                 within = " and ".join(self.limits) or "the model's `lengths` and `integers`"
-                lines.append(f"  The cells hold only from states within the limits: {within}.")
+                lines.append(
+                    f"  The obligations hold only from states within the limits: {within}."
+                )
         if self.vacuity is not None:
             lines += [f"  {line}" for line in self.vacuity.text()]
         if self.cross_checked:
@@ -137,50 +142,53 @@ class BoundedProof:
         lines.append(paint("good" if good else "bad", said))
         if good:
             lines.append(
-                "  this instance only; `ballotproof prove` without --bounded asks for every size"
+                "  this instance only; `ballotproof prove` without --bounded covers every size"
             )
         return lines
 
     def _of_state(self, j: Judged, paint: Paint) -> Iterator[str]:
-        """Whether the first state can be reached, and which lemma would exclude it."""
+        """Say whether the first state is reachable, and which candidates exclude it."""
         if j.reach is None:
             return
         reach = j.reach
         if reach.way is not None:
-            yield paint("bad", f"This state is reached, in {count(reach.steps, 'step')}:")
+            yield paint("bad", f"This state is reachable in {count(reach.steps, 'step')}:")
             yield from reach.way.text(paint)
         elif reach.never and reach.apart:
             few = count(reach.states, "state")
             yield (
-                f"This state cannot be reached: sets only grow, and of the {few} with no more in "
-                "them it is none."
+                f"This state is unreachable (all {few} that could lead to it searched; "
+                "the sets only grow)."
             )
         elif reach.never:
-            all_ = f"{reach.states:,}"
-            yield f"This state cannot be reached: it is none of the {all_} of the instance."
+            yield f"This state is unreachable (all {count(reach.states, 'state')} searched)."
         elif self.seen is not None and self.seen.mistake is None:
-            how = f"{reach.states:,} states explored" + ", then formulas" * reach.formulas
+            how = (
+                f"{reach.states:,} states explored"
+                + ", then bounded model checking" * reach.formulas
+            )
             yield (
                 f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
-                "beyond that it is open."
+                "longer behaviours were not checked."
             )
         yield from self._candidates(j)
 
     def _candidates(self, j: Judged) -> Iterator[str]:
-        """What the candidates say of the state."""
+        """Say which candidate lemmas exclude the state, and whether they are invariants."""
         if self.seen is None or not self.seen.candidates:
             return
         for name in j.excluded:
             false = self.seen.candidates.get(name)
             if false is None:
-                where = "every state" if self.seen.complete else f"{self.seen.states:,} states"
-                yield (
-                    f"The candidate `{name}` excludes it, and is true of {where} that can be "
-                    "reached."
+                where = (
+                    "every reachable state"
+                    if self.seen.complete
+                    else f"{self.seen.states:,} reachable states"
                 )
+                yield f"The candidate `{name}` excludes it, and holds in {where}."
             else:
                 yield (
-                    f"The candidate `{name}` excludes it, but is no lemma: it is false "
+                    f"The candidate `{name}` excludes it, but is not an invariant: it is false "
                     f"after {count(false, 'step')}."
                 )
         if not j.excluded and (j.reach is None or j.reach.way is None):
@@ -190,29 +198,29 @@ class BoundedProof:
     def _in_general(self, seen: Seen, paint: Paint) -> list[str]:
         if seen.mistake is not None:
             lines = [
-                paint("bad", "a mistake is made where the protocol can get"),
+                paint("bad", "an error is raised in a reachable state"),
                 str(seen.mistake),
             ]
             way = seen.mistake.behaviour
             return lines if way is None else [*lines, *way.text(paint)]
         if seen.broken is not None:
             return [
-                paint("bad", "a claim is false where the protocol can get"),
+                paint("bad", "a property is violated in a reachable state"),
                 *seen.broken.text(paint),
             ]
         if seen.complete:
             lines = [
                 f"  All {seen.states:,} states of the instance were explored, "
-                "and nothing that fails is false there."
+                "and the failing properties hold in all of them."
             ]
             if all(j.reach is not None and j.reach.never for j in self.judged):
                 lines.append(
-                    "  A lemma that is true of those, and false of the state shown, is missing."
+                    "  A lemma is missing: one that holds in them, but not in the state shown."
                 )
             return lines
         return [
-            f"  {seen.states:,} states of the instance were explored, all within {seen.steps} "
-            "steps among them, and nothing that fails is false there."
+            f"  {seen.states:,} states of the instance were explored, including all within "
+            f"{seen.steps} steps, and the failing properties hold in all of them."
         ]
 
 
@@ -226,12 +234,12 @@ def bounded_proof(
     ctis: int = 3,
     effort: Effort | None = None,
 ) -> BoundedProof:
-    """Ask about every cell on one instance, and look into those that fail.
+    """Check the obligations of a proof on one instance, and diagnose the failures.
 
-    ``ctis`` bounds how many counterexamples are made small and shown, one for each claim at first;
-    ``effort`` how far it is looked for the states that they begin in.
+    At most ``ctis`` counterexamples are shrunk and shown, one per property first. ``effort`` limits
+    the search for their first states.
 
-    **Errors** Unsupported when the instance cannot be laid out.
+    **Errors** Unsupported when the instance cannot be encoded.
     """
     finite = Finite(conditions, model, solver=solver, resources=resources)
     matrix = matrix_of(finite, cells)
@@ -253,7 +261,7 @@ def bounded_proof(
 
 
 def judge(made: BoundedProof, conditions: Conditions, effort: Effort) -> None:
-    """Look whether what fails is false where the protocol can get, and whether that is so far."""
+    """Search for reachable violations of the failing properties, and for each CTI's first state."""
     failing = made.matrix.of(Standing.FAILS)
     reaching = Reaching(conditions, made.model, effort)
     states = {i: j.cti.state for i, j in enumerate(made.judged) if j.cti.state is not None}
@@ -266,7 +274,7 @@ def judge(made: BoundedProof, conditions: Conditions, effort: Effort) -> None:
 
 
 def _worth_showing(failing: Sequence[Cell]) -> list[Cell]:
-    """One cell of each claim first, in order; then the others."""
+    """Order the failures with one obligation of each property first, followed by the rest."""
     by_claim: dict[str, Cell] = {}
     for cell in failing:
         by_claim.setdefault(cell.claim or cell.name, cell)

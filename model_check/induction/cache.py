@@ -1,10 +1,9 @@
-"""What was proved before, so that an edit costs only the conditions that it touches.
+"""The proof cache, which lets an edit cost only the proof obligations that it affects.
 
-For each condition of a proof the last few ways in which it was proved are kept: from which lemmas,
-how it was put to the solver, and a digest of everything that this question is made of: the action,
-the claim, those lemmas, the assumptions, the encoding and the version of the solver. Where the
-digest is what it was, the question is the same, letter by letter, and is not asked again. Where it
-is not, the lemmas that sufficed before are tried first.
+For each obligation, the last few proofs are stored: the lemmas, the encoding style, and a digest of
+all inputs of the query (the action, the property, those lemmas, the assumptions, the encoder's
+source and the solver's version). If the digest is unchanged, the query is identical and is not run
+again. Otherwise the stored lemmas are tried first.
 """
 
 from __future__ import annotations
@@ -29,11 +28,11 @@ __all__ = ["Kept", "Known", "Memory", "ProofMemory", "digest", "elements_of"]
 T = TypeVar("T")
 
 KEPT = 4
-"""So many ways are kept of each condition: an edit and its undoing cost one proof."""
+"""Several proofs are kept for each obligation, so that undoing an edit needs no new proof."""
 
 
 class Known(msgspec.Struct, frozen=True, kw_only=True):
-    """A condition proved: ``work`` is in the solver's own measure."""
+    """How an obligation was proved. ``work`` is in Z3's resource units."""
 
     digest: str
     lemmas: tuple[str, ...]
@@ -43,25 +42,25 @@ class Known(msgspec.Struct, frozen=True, kw_only=True):
     work: int
     seconds: float
     confirmed: str = ""
-    """The version of cvc5 that has come to the same answer, if one has."""
+    """The version of cvc5 that confirmed the proof, if any did."""
 
 
 Memory = dict[str, list[Known]]
-"""By condition, newest first."""
+"""The cached proofs of each obligation, newest first."""
 
 
 class Kept(Generic[T]):
-    """Plain data of one kind, by name, in a folder of the cache."""
+    """Values of one type, stored by name as JSON in a subfolder of the cache."""
 
     def __init__(self, what: str, kind: type[T], *, enabled: bool) -> None:
         place = folder() if enabled else None
-        if place is not None and place.name == "native":  # that of machine code: stand beside it
+        if place is not None and place.name == "native":  # use a sibling of the native code cache
             place = place.parent
         self._cache = Cache(None if place is None else place / what)
         self._kind = kind
 
     def get(self, name: str) -> T | None:
-        """None also for what is damaged, or of another version."""
+        """Return the stored value; None if it is missing, damaged or from another version."""
         try:
             return msgspec.json.decode(self._cache.get(name) or b"", type=self._kind)
         except msgspec.MsgspecError:
@@ -72,7 +71,7 @@ class Kept(Generic[T]):
 
 
 class ProofMemory:
-    """What is remembered of a proof."""
+    """The cache entry of one proof."""
 
     def __init__(self, conditions: Conditions, *, enabled: bool = True) -> None:
         protocol = conditions.proof.protocol
@@ -83,7 +82,7 @@ class ProofMemory:
         return self._kept.get(self._name) or {}
 
     def write(self, found: Mapping[str, Known]) -> None:
-        """Add what was proved now."""
+        """Add newly proved obligations to the entry."""
         memory = self.read()
         for cell, known in found.items():
             others = [k for k in memory.get(cell, []) if k.digest != known.digest]
@@ -92,7 +91,7 @@ class ProofMemory:
 
 
 def elements_of(model: Model) -> str:
-    """The elements, quorums and constants of an instance, as part of a name."""
+    """Serialise the elements, quorums and constants of an instance, for use in a cache key."""
     universe = model.universe()
     pools = sorted((s.__name__, tuple(map(repr, p))) for s, p in universe.elements.items())
     return repr((pools, sorted((x, repr(v)) for x, v in universe.constants.items())))
@@ -101,7 +100,7 @@ def elements_of(model: Model) -> str:
 def digest(
     conditions: Conditions, cell: Cell, lemmas: Iterable[str], how: tuple[Style, bool]
 ) -> str:
-    """Everything that a question is made of. Places in the source and comments are not."""
+    """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
     made = [encoding(), z3_version(), repr(how), cell.part.value, cell.name]
     made += [_text(conditions, f) for f in conditions.spec.fields]
     made += [_text(conditions, p) for p in conditions.assumptions]
@@ -115,7 +114,7 @@ def digest(
 
 
 def _text(conditions: Conditions, x: n.FieldDecl | n.Action | n.Property) -> str:
-    """What a question has of a field, an action or a claim; written out once for all questions."""
+    """Serialise a field, an action or a property, only once for all queries."""
     found = conditions.texts.get(id(x))
     if found is None:
         found = conditions.texts[id(x)] = (x, _written(x))
@@ -136,7 +135,7 @@ def _written(x: n.FieldDecl | n.Action | n.Property) -> str:
 
 @cache
 def encoding() -> str:
-    """The hash of the modules that make questions of conditions, and of what they are made with."""
+    """Hash the source of the modules that turn obligations into queries, and of those they use."""
     here = Path(__file__).resolve().parents[1]
     folders = [here / "backends" / "fol", here / "induction", here / "passes", here / "ir"]
     files = sorted(f for folder in folders for f in folder.rglob("*.py"))

@@ -1,19 +1,20 @@
-"""The conditions of a proof by induction: one cell for each action and each claim.
+"""The proof obligations (verification conditions) of an inductive invariant.
 
-With ``Inv`` for all invariants together:
+There is one obligation for each action and each property: one cell of the proof's matrix. With
+``Inv`` for the conjunction of all invariants:
 
-========================  ========================================================================
-initiation                every initial state satisfies the invariant I
-consecution               every step of action A from a state with Inv leads to a state with I
-step                      every step of action A from a state with Inv satisfies the step invariant
-definedness               in a state with Inv, evaluating A (or a claim) reads nothing that is not
-                          there: no index outside a sequence, no None used as a value
-implication               the invariant I follows, in any state, from others; then initiation and
-                          consecution of those give it, and nothing else has to be shown of it
-========================  ========================================================================
+============  ================================================================================
+initiation    every initial state satisfies the invariant I
+consecution   every step of action A from a state that satisfies Inv leads to one that satisfies I
+step          every step of action A from a state that satisfies Inv satisfies the step invariant
+definedness   in a state that satisfies Inv, evaluating A (or a property) raises no error: no
+              index is outside a sequence, and None is not used as a value
+implication   the invariant I follows from other invariants in every state; this replaces its
+              initiation and consecution
+============  ================================================================================
 
-If all hold, every reachable state satisfies Inv, in every instance, whatever its size. Nothing here
-says how a condition is decided; back ends read the actions and claims as IR.
+If all obligations hold, every reachable state of every instance satisfies Inv, whatever its size.
+This module does not decide obligations; the back ends read the actions and properties as IR.
 """
 
 from __future__ import annotations
@@ -45,11 +46,11 @@ __all__ = ["Cell", "Conditions", "Part", "conditions_of", "specification"]
 NAMED = re.compile(r"`(\w+)`")
 
 RESTARTS = "restarts"
-"""The field by which the front end counts restarts; a proof allows any number of them."""
+"""The field in which the front end counts restarts. A proof allows any number of restarts."""
 
 
 class Part(Enum):
-    """What a condition is about."""
+    """The kind of a proof obligation; the module docstring defines each."""
 
     INITIATION = "initiation"
     CONSECUTION = "consecution"
@@ -60,12 +61,15 @@ class Part(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """One condition. ``action`` is None where a claim is evaluated, ``goal`` where an action is.
+    """One proof obligation: a cell in the matrix of actions and properties.
 
-    Results are stored by name, so no two cells may share one, and :attr:`Conditions.cells` checks
-    that none do. ``defined`` is a word that no claim is called. ``namesake`` says that the plain
-    name is taken: a claim is called like an action, as ``restart`` can be, or an action is called
-    ``init``, which stands for the initial states.
+    ``action`` is None if the obligation only evaluates a property, and ``goal`` is None if it only
+    evaluates an action.
+
+    Results are stored by name, so names must be unique; :class:`VerificationConditions` checks that
+    they are. ``defined`` is the label for definedness, chosen so that no property has that name.
+    ``namesake`` is true if the plain name is taken: a property has the name of an action (as
+    ``restart`` can), or an action is called ``init``, which denotes the initial states.
     """
 
     part: Part
@@ -76,19 +80,19 @@ class Cell:
 
     @property
     def row(self) -> str:
-        """The action, or what stands for it in the matrix."""
+        """The label of the action in the matrix and in the obligation's name."""
         if self.action is None:
             return "any state"
         return f"{'action ' * self.namesake}{self.method}"
 
     @property
     def method(self) -> str:
-        """The name of the method that the action is written as; empty without an action."""
+        """The name of the action's method; empty if there is no action."""
         return "" if self.action is None else self.action.name
 
     @property
     def column(self) -> str:
-        """The claim, or what stands for it in the matrix."""
+        """The label of the property, or of definedness, in the matrix."""
         return self.defined if self.part is Part.DEFINED else self.claim
 
     @property
@@ -97,7 +101,7 @@ class Cell:
 
     @property
     def name(self) -> str:
-        """``accept/agreement``, ``accept/defined``, ``agreement/defined``."""
+        """The unique name, such as ``accept/agreement`` or ``accept/defined``."""
         if self.part is Part.DEFINED and self.action is None:
             return f"{'claim ' * self.namesake}{self.claim}/{self.defined}"
         return f"{self.row}/{self.column}"
@@ -105,11 +109,12 @@ class Cell:
 
 @dataclass(frozen=True)
 class Conditions:
-    """A proof taken apart. ``spec`` has no helpers, no limit of restarts and no bounds of search.
+    """All proof obligations of one proof, with the specification that they refer to.
 
-    ``invariants`` are the conjuncts of Inv, in the order of the text; ``steps`` the step invariants
-    proved; ``goals`` the names of what is claimed of the protocol in the end. ``candidates`` are
-    invariants that are neither assumed nor proved, and no part of ``spec``.
+    ``spec`` has its helpers inlined, no limit on restarts and no search bounds. ``invariants`` are
+    the conjuncts of Inv in source order, and ``steps`` the step invariants to prove. ``goals``
+    names the protocol's own properties that the proof establishes. ``candidates`` are invariants
+    that are neither assumed nor proved, and are not part of ``spec``.
     """
 
     proof: Proof
@@ -122,7 +127,7 @@ class Conditions:
 
     @cached_property
     def cells(self) -> tuple[Cell, ...]:
-        """All conditions, by action, then by claim.
+        """All proof obligations, ordered by action and then by property.
 
         **Errors** Unsupported when their names would be ambiguous.
         """
@@ -141,18 +146,21 @@ class Conditions:
         return tuple(made)
 
     def is_initial(self, cell: Cell) -> bool:
-        """Whether a condition is about the initial states, where no invariant may be assumed."""
+        """Return whether an obligation is about the initial states, where no invariant is
+        assumed."""
         return cell.part in (Part.INITIATION, Part.DEFINED) and cell.row == self.spec.init.name
 
     @cached_property
     def defined(self) -> str:
-        """What stands for definedness in the names of conditions."""
+        """The word that stands for definedness in the names of obligations."""
         return _defined(self.spec)
 
     def selected(self, names: Sequence[str]) -> Sequence[Cell]:
-        """The conditions that are named: one, or all of an action or of a claim; all if none is.
+        """Return the obligations with these names, or all if ``names`` is empty.
 
-        **Errors** UsageError for a name that is none.
+        The name of an action or a property selects all its obligations.
+
+        **Errors** UsageError for an unknown name.
         """
         if not names:
             return self.cells
@@ -163,39 +171,41 @@ class Conditions:
                 hint = f"; did you mean {near[0]}?" if near else ""
                 example = self.cells[-1].name
                 raise UsageError(
-                    f"there is no condition {name!r}{hint}; they are named like {example}"
+                    f"there is no proof obligation {name!r}{hint}; names look like {example}"
                 )
         wanted = set(names)
         return [c for c in self.cells if wanted & {c.name, c.row, c.claim, c.column}]
 
     @cached_property
     def texts(self) -> dict[int, tuple[n.Node, str]]:
-        """What parts of it look like written out, by identity, which the part itself keeps alive;
-        filled by those who ask again and again."""
+        """A cache of serialised IR nodes for :mod:`.cache`. It is keyed by identity, so each entry
+        keeps its node alive."""
         return {}
 
     @cached_property
     def order(self) -> dict[str, int]:
-        """The place of each invariant in the argument: lemmas as in the text, then the claims of
-        the protocol. After a step those before it may be assumed of the state after: whatever they
-        are kept by, it is not this one."""
+        """The position of each invariant in the proof: lemmas in source order, then the goals.
+
+        The consecution of an invariant may assume earlier invariants in the post-state, because
+        their own consecution does not assume this one there.
+        """
         names = [x for x in self.by_name if x not in self.goals]
         names += [x for x in self.by_name if x in self.goals]
         return {x: i for i, x in enumerate(names)}
 
     def reasons(self, claim: str) -> tuple[str, ...]:
-        """The invariants that the text of a claim names, in backquotes, as what it rests on."""
+        """Return the invariants that a property's docstring cites in backquotes."""
         found = next((p for p in (*self.invariants, *self.steps) if p.name == claim), None)
         named = NAMED.findall(found.doc) if found is not None else []
         return tuple(dict.fromkeys(x for x in named if x in self.by_name and x != claim))
 
     def implication(self, p: n.Property) -> Cell:
-        """That an invariant follows from others."""
+        """Return the obligation that an invariant follows from other invariants."""
         return Cell(Part.IMPLIED, None, p)
 
     @cached_property
     def seal(self) -> Seal:
-        """What makes elements of the records into which no condition looks."""
+        """The pass that replaces records by opaque elements if no obligation reads their fields."""
         spec, claims = self.spec, (*self.invariants, *self.steps, *self.assumptions)
         return Seal(sealable(spec.records, (*spec.fields, spec.init, *spec.actions, *claims)))
 
@@ -206,9 +216,9 @@ class Conditions:
 
 
 def conditions_of(proof: Proof) -> Conditions:
-    """The conditions of a proof, once it is clear that its ghosts change nothing.
+    """Generate the proof obligations of a proof, after checking that its ghost state is erasable.
 
-    **Errors** SpecError for a mistake in the protocol or in the proof.
+    **Errors** SpecError for an error in the protocol or in the proof.
     """
     proof.check()
     extended = specification(proof, proof.protocol)
@@ -238,8 +248,11 @@ def conditions_of(proof: Proof) -> Conditions:
 
 
 def _check_names(cells: Sequence[Cell]) -> None:
-    """Names that ``setattr`` gives to methods need not be identifiers. A slash separates the action
-    from the property, and a prime means the state after the step."""
+    """Refuse ambiguous obligation names.
+
+    Methods added with ``setattr`` can have names that are not identifiers. In an obligation's name
+    a slash separates the action from the property, and a prime denotes the post-state.
+    """
     seen: set[str] = set()
     for cell in cells:
         if cell.name in seen or cell.name.count("/") != 1 or "'" in cell.name:
@@ -258,7 +271,7 @@ def _defined(spec: n.Spec) -> str:
 
 
 def _candidates(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[n.Property, ...]:
-    """The invariants that the proof, or whoever asks, holds back."""
+    """Return the invariants that the proof or the command line marks as candidates."""
     own = extended.of_kind(n.PropertyKind.INVARIANT)
     possible = {p.name: p for p in own if not _belongs(p, original)}
     for name in proof.candidates:
@@ -277,7 +290,7 @@ def _belongs(p: n.Property, spec: n.Spec) -> bool:
 
 
 def _goals(proof: Proof, original: n.Spec) -> tuple[str, ...]:
-    """The claims of the protocol that the proof is about."""
+    """Return the names of the protocol's properties that the proof is to establish."""
     kinds = (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
     claimed = [p.name for p in original.properties if p.kind in kinds]
     if proof.goals is None:
@@ -300,7 +313,8 @@ def _check_lemmas(
     invariants: tuple[n.Property, ...],
     steps: tuple[n.Property, ...],
 ) -> None:
-    """Whatever ``lemmas`` names is there, or held back."""
+    """Check that ``Proof(lemmas=...)`` names only existing obligations, invariants and
+    candidates."""
     known = {p.name for p in invariants}
     actions = {extended.init.name, *(a.name for a in extended.actions)}
     claims = known | {p.name for p in steps} | {"defined", _defined(extended)}
@@ -315,7 +329,7 @@ def _check_lemmas(
 
 
 def specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
-    """The protocol as IR without helpers, with the network of the proof and any number of restarts.
+    """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
 
     **Errors** SpecError when the protocol cannot be read.
     """
@@ -334,7 +348,7 @@ def specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
 
 
 def _unlimited(spec: n.Spec) -> n.Spec:
-    """The specification without the field that counts restarts."""
+    """Return the specification without the field that counts restarts."""
 
     def without(a: n.Action) -> n.Action:
         body = tuple(s for s in a.body if not _counts(s))
@@ -349,7 +363,7 @@ def _unlimited(spec: n.Spec) -> n.Spec:
 
 
 def _counts(s: n.Stmt) -> bool:
-    """Whether a statement, of those that the front end adds, counts restarts."""
+    """Return whether a statement generated by the front end counts or limits restarts."""
     match s:
         case n.Assign():
             return s.field == RESTARTS

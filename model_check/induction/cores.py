@@ -1,11 +1,10 @@
-"""Which lemmas a cell rests on, as an instance shows.
+"""Unsat cores on finite instances: the lemmas that each proof obligation depends on.
 
-Where a cell holds on an instance, the solver names hypotheses that sufficed, and some are dropped
-as long as the rest still do. What is left proves the cell there, not everywhere; but a proof for
-every size seldom needs more, and is much easier with few hypotheses than with all.
+If an obligation holds on an instance, the solver reports the hypotheses that it used, and this core
+is then minimised by deletion. The result proves the obligation on that instance only. A proof for
+every size seldom needs more, however, and is much easier with few hypotheses than with all.
 
-Taken over all cells, the lemmas of a claim make the graph of its proof: which conjunct supports
-which (:mod:`.support`).
+The cores of all obligations together form the dependency graph of the proof.
 """
 
 from __future__ import annotations
@@ -23,17 +22,19 @@ from .finite import Finite, Standing, instance_of, laid_out, quickest
 __all__ = ["Cores", "NotInductive", "OnDemand", "cores", "cores_on"]
 
 Cores = dict[str, tuple[str, ...] | None]
-"""By the name of a cell, the lemmas that suffice for it, in the order of the text; None if the cell
-fails, or is open."""
+"""For each obligation's name, the lemmas that suffice for it, in source order; None if the
+obligation fails or is undecided."""
 
 
 class NotInductive(Exception):
-    """A condition is false of a finite instance, and so not to be proved."""
+    """An obligation fails on a finite instance, so it cannot be proved."""
 
 
 class OnDemand:
-    """The cores of single cells on the first instance of a proof, kept by what they are made from:
-    an edit of one action leaves those of the others."""
+    """Computes unsat cores lazily, one obligation at a time, on the first instance of a proof.
+
+    Each core is cached under a hash of its inputs, so editing one action keeps the other cores.
+    """
 
     def __init__(self, conditions: Conditions, *, cache: bool = True) -> None:
         self.conditions = conditions
@@ -43,9 +44,9 @@ class OnDemand:
         self._impossible = not conditions.proof.instances
 
     def core(self, cell: Cell) -> tuple[str, ...] | None:
-        """The lemmas that suffice for a cell; None if that cannot be told.
+        """Return the lemmas that suffice for an obligation; None if they cannot be determined.
 
-        **Errors** NotInductive when the cell is false of the instance.
+        **Errors** NotInductive when the obligation fails on the instance.
         """
         if self._impossible or cell.part in (Part.INITIATION, Part.IMPLIED):
             return None
@@ -69,7 +70,7 @@ class OnDemand:
                 return None
 
     def finite(self) -> Finite | None:
-        """The instance, encoded when it is first asked for; None if it cannot be."""
+        """Return the instance, encoding it on first use; None if it cannot be encoded."""
         if self._finite is None and not self._impossible:
             self._finite = laid_out(
                 self.conditions, self.conditions.proof.instances[0], self.solver
@@ -100,10 +101,12 @@ def cores(
     resources: int | None = None,
     cache: bool = True,
 ) -> Cores:
-    """The cores on all quick instances of a proof together: what one of them needs is needed.
+    """Return, for each obligation, the union of its cores on all instances not marked slow.
 
-    A cell that fails on one of them has none. Kept on disk under the hash of all that they are made
-    from. **Errors** Unsupported when an instance cannot be laid out.
+    An obligation that fails on one of them has no core. Results are cached on disk under a hash of
+    their inputs.
+
+    **Errors** Unsupported when an instance cannot be encoded.
     """
     quick = [m for m in conditions.proof.instances if not m.slow]
     made: Cores = {}
@@ -139,14 +142,16 @@ def _kept(
 
 
 def _instance(conditions: Conditions, model: Model) -> str:
-    """All that an instance is made of."""
+    """Serialise everything that determines an instance, for use in a cache key."""
     instance = instance_of(conditions.proof, model)
     return repr((elements_of(instance), instance.lengths, instance.integers, str(instance.network)))
 
 
 def cores_on(finite: Finite, cells: Iterable[Cell] | None = None) -> Cores:
-    """The cores on one instance. **Cost** up to as many questions for a cell as its core has
-    lemmas, most of them easy."""
+    """Return the cores on one instance.
+
+    **Cost** per obligation, up to one query for each lemma of its core; most are easy.
+    """
     made: Cores = {}
     for cell in finite.conditions.cells if cells is None else cells:
         if cell.part is Part.INITIATION:
@@ -161,7 +166,7 @@ def cores_on(finite: Finite, cells: Iterable[Cell] | None = None) -> Cores:
 
 
 def _fewer(finite: Finite, cell: Cell, core: frozenset[str]) -> tuple[str, ...]:
-    """Drop one lemma after the other, the last of the text first, while the rest suffice."""
+    """Drop lemmas one at a time, last in the source first, while the rest suffice."""
     left = _in_order(finite.conditions, core)
     for name in reversed(left):
         if name in left:

@@ -1,8 +1,9 @@
-"""Counterexamples to induction: a state with the invariant, one step, and what it breaks.
+"""Counterexamples to induction (CTIs): shrinking them, and replaying them in plain Python.
 
-The state need not be reachable. It is made small before it is shown: whatever can be taken out of
-a set is taken out, whatever can be as it is initially is left so, and the solver says each time
-whether a counterexample is left. The state after is not the solver's: the Python method is run.
+A CTI is a state that satisfies the invariant, with one step that violates a property. The state
+need not be reachable. It is shrunk before it is shown: elements are removed from sets and fields
+are reset to their initial values for as long as the solver still finds a counterexample. The
+post-state does not come from the solver; it is computed by running the action's Python method.
 """
 
 from __future__ import annotations
@@ -32,11 +33,11 @@ __all__ = ["Cti", "cti_of", "shrunk"]
 
 @dataclass(frozen=True, slots=True)
 class Cti:
-    """A counterexample to induction, as people see it.
+    """A counterexample to induction, ready to be shown.
 
-    ``behaviour`` has no step if the claim is about a state, and begins in an initial state if the
-    cell is an initiation. ``mistake`` is what Python raises when something is read that is not
-    there.
+    ``behaviour`` has no step if the obligation is about a single state, and starts in an initial
+    state if the obligation is an initiation. ``mistake`` is the error that Python raises if an
+    undefined value is read.
     """
 
     cell: Cell
@@ -46,7 +47,7 @@ class Cti:
     mistake: SpecError | None = None
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """State, action, what changes, what is broken."""
+        """Format the state, the action, the changes and the violated property as lines."""
         steps = self.behaviour.steps
         start = "an initial state" if self.state is None else "a state with the invariant"
         lines = [f"  {paint('action', start)}"]
@@ -56,7 +57,7 @@ class Cti:
             changed = differences(self.behaviour.initial, steps[0].state)
             lines += [f"    {line}" for line in changed or ["(nothing changes)"]]
         if self.mistake is not None:
-            where = f"evaluating {self.cell.claim or self.cell.row} there is a mistake"
+            where = f"evaluating {self.cell.claim or self.cell.row} raises an error"
             return [*lines, paint("bad", where), *(f"  {x}" for x in str(self.mistake).split("\n"))]
         assert self.claim is not None
         kind = "of this step" if self.cell.part is Part.STEP else "afterwards" if steps else "there"
@@ -69,9 +70,9 @@ class Cti:
 
 # ------------------------------------------------------------------------------------ shrinking
 def shrunk(finite: Finite, cell: Cell) -> Found:
-    """The counterexample to a cell, made small. To be called right after it was found to fail.
+    """Shrink the counterexample to an obligation. Call this directly after the obligation failed.
 
-    **Cost** some dozens of questions to the solver, each easier than the first.
+    **Cost** a few dozen solver queries, each easier than the first.
     """
     first = finite.found(cell)
     if first.before is None:
@@ -80,10 +81,10 @@ def shrunk(finite: Finite, cell: Cell) -> Found:
 
 
 class _Shrinking:
-    """Takes away as long as a counterexample is left.
+    """Simplifies a counterexample for as long as it remains one.
 
-    What is settled is said by clauses that hold while ``here`` is assumed, so that each question
-    has few assumptions.
+    Each decision is added as a clause guarded by the activation literal ``here``, so that every
+    query has few assumptions.
     """
 
     def __init__(self, finite: Finite, cell: Cell, found: Found) -> None:
@@ -103,7 +104,7 @@ class _Shrinking:
         return self.found
 
     def _left(self, *literals: Literal) -> bool:
-        """Whether a counterexample is left in which these literals are true."""
+        """Return whether there is still a counterexample in which these literals are true."""
         if FALSE in literals:
             return False
         asked = self.finite.stands(self.cell, extra=[self.here, *literals])
@@ -116,9 +117,9 @@ class _Shrinking:
     def _true(self, x: Literal) -> bool:
         return x == TRUE or (x != FALSE and self.finite.solver.true(x))
 
-    # -- sets: out with what is not needed
+    # Sets: remove the elements that are not needed.
     def _absent(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
-        """The literals that say of each possible element that it is not there."""
+        """Yield, for each possible element, the literal that says that it is absent."""
         match sort:
             case SetSort():
                 yield from (self.finite.circuit.no(c) for c in x.values())
@@ -131,7 +132,7 @@ class _Shrinking:
                 pass
 
     def _out(self, absent: list[Literal]) -> None:
-        """Settle as many of the literals as can be, in halves: most of them go at once."""
+        """Make as many of the literals true as possible, by bisection: most succeed together."""
         if not absent:
             return
         self._left()
@@ -150,14 +151,14 @@ class _Shrinking:
                 self._settle([self.finite.circuit.no(part[0])])
 
     def _all_out(self, part: Sequence[Literal]) -> bool:
-        """Whether all of them may be true together; by one new literal that implies them."""
+        """Return whether the literals can all be true, using one new literal that implies them."""
         if len(part) == 1:
             return self._left(part[0])
         together = self.finite.circuit.input()
         self.finite.solver.require([[self.finite.circuit.no(together), x] for x in part])
         return self._left(together)
 
-    # -- single values: as at the beginning, or else the simplest there are
+    # Scalars: prefer the initial value, and then the first value of the sort.
     def _values(self, x: Guarded, sort: Sort, simple: Value) -> None:
         match sort:
             case SetSort() | BagSort():
@@ -183,7 +184,7 @@ class _Shrinking:
 
 
 def _initial_values(finite: Finite) -> dict[str, Value]:
-    """The values of the fields in the first initial state, where they are the same for sure."""
+    """Return the fields' values in the first initial state, as far as they are constant."""
     outcomes = finite.evaluator.initial()
     finite.evaluator.mistakes.clear()
     if not outcomes:
@@ -198,7 +199,7 @@ def _initial_values(finite: Finite) -> dict[str, Value]:
 
 
 def _certain(x: Guarded, sort: Sort) -> Value | None:
-    """The value of a guarded value that is the same in every case; None if there is none."""
+    """Return the value of a guarded value if it is unconditional, else None."""
     match sort:
         case BoolSort():
             return {TRUE: True, FALSE: False}.get(x)
@@ -210,16 +211,18 @@ def _certain(x: Guarded, sort: Sort) -> Value | None:
             return next((v for v, c in x.items() if c == TRUE), None)
 
 
-# -------------------------------------------------------------------------------------- showing
+# --------------------------------------------------------------------------------------- replay
 def cti_of(finite: Finite, found: Found) -> Cti:
-    """The counterexample as the Python text has it: the method run, the claim evaluated.
+    """Replay a solver's counterexample in plain Python: run the action, evaluate the property.
 
-    **Errors** InternalError when Python does not do what the formula said.
+    **Errors** InternalError when Python disagrees with the formula.
     """
     return _Replay(finite).cti(found)
 
 
 class _Replay:
+    """Replays the counterexamples of one finite instance in plain Python."""
+
     def __init__(self, finite: Finite) -> None:
         self.finite = finite
         self.model = replace(finite.model, lengths=None, integers=None)
@@ -252,7 +255,7 @@ class _Replay:
         return shown
 
     def _initial(self, found: Found) -> Cti:
-        """**Errors** SpecError when ``init`` itself makes a mistake."""
+        """Find the initial state that violates the property. **Errors** SpecError from ``init``."""
         for state in list(self.system.execution.initial()):
             behaviour = Behaviour(self._show(state), ())
             try:
@@ -263,7 +266,7 @@ class _Replay:
         raise self._disagree(found)
 
     def _broken(self, found: Found, behaviour: Behaviour, before: Snapshot, after: Snapshot) -> Cti:
-        """The claim is false there, and Python says so too."""
+        """Build the CTI after checking that plain Python also finds the property violated."""
         cell = found.cell
         execution = self.system.execution
         try:

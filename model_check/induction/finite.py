@@ -1,12 +1,13 @@
-"""Induction on a finite instance: every cell as a question about one free state and one step.
+"""Check inductiveness on a finite instance with an incremental SAT solver.
 
-The state before is any that the types allow (:mod:`..backends.z3.free`), reachable or not. Each
-action is encoded once, each hypothesis is one literal that is assumed, and so is the negation of
-each claim after each action; one incremental solver answers for all cells. What it assumed in
-vain, the *core*, names the lemmas that a cell rests on.
+Each proof obligation is a query about one unconstrained pre-state and one step. The pre-state is
+any state that the types allow (:mod:`..backends.z3.free`), reachable or not. Each action is encoded
+once. Each hypothesis is an assumption literal, and so is the negation of each property after each
+action, so one solver serves all obligations. Its unsat core names the lemmas that an obligation
+depends on.
 
-The state after may lie beyond the limits of the instance: a sequence may have grown by one. Nothing
-is cut off.
+The post-state may exceed the limits of the instance; for example, a sequence may have grown by one
+element. It is not cut off.
 """
 
 from __future__ import annotations
@@ -45,11 +46,11 @@ __all__ = [
 
 
 MOST_WORK = 20_000_000
-"""For one question about an instance, in Z3's measure."""
+"""The limit for one query on a finite instance, in Z3's resource units."""
 
 
 class Standing(Enum):
-    """How a cell stands on an instance."""
+    """Whether a proof obligation holds on a finite instance."""
 
     HOLDS = "holds"
     FAILS = "fails"
@@ -58,7 +59,7 @@ class Standing(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """One choice of an action's parameters, and the literal that says it is taken."""
+    """One choice of an action's arguments, with the literal that selects it."""
 
     arguments: tuple[Value, ...]
     selector: Literal
@@ -66,10 +67,10 @@ class Choice:
 
 @dataclass(frozen=True, slots=True)
 class Encoded:
-    """One action out of the free state.
+    """The encoding of one action from the unconstrained pre-state.
 
-    ``taken`` says that one of the choices is; ``mistake`` that evaluating the action reads
-    something that is not there.
+    The literal ``taken`` is true if one of the choices is selected, and ``mistake`` if evaluating
+    the action reads an undefined value.
     """
 
     action: n.Action
@@ -81,9 +82,9 @@ class Encoded:
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A step, or a state alone, that breaks a claim: a counterexample to induction.
+    """A counterexample to induction as the solver found it: a step, or a single state.
 
-    ``before`` is None for an initial state; ``arguments`` are those of the action, if there is one.
+    ``before`` is None for an initial state. ``arguments`` are those of the action, if any.
     """
 
     cell: Cell
@@ -92,7 +93,7 @@ class Found:
 
 
 def instance_of(proof: Proof, model: Model) -> Model:
-    """The instance as the proof is about it: of its protocol, with its network."""
+    """Adapt a model to a proof: use the proof's protocol, network and restarts."""
     return replace(
         model,
         protocol=proof.protocol,
@@ -106,12 +107,12 @@ def instance_of(proof: Proof, model: Model) -> Model:
 
 
 class Finite:
-    """The cells of a proof on one instance.
+    """The propositional encoding of a proof's obligations on one finite instance.
 
-    ``orbits`` asks about one of those choices of parameters only that a permutation of elements
-    makes of each other.
+    ``orbits`` enables symmetry reduction: of the arguments that differ only by a permutation of
+    elements, one representative is encoded.
 
-    **Errors** Unsupported when the instance does not bound what its states hold, or is too large.
+    **Errors** Unsupported when the instance does not bound its states, or is too large.
     """
 
     def __init__(
@@ -137,14 +138,16 @@ class Finite:
         self.hypotheses: dict[str, Literal] = {
             p.name: self.claim(p, self.before) for p in conditions.invariants
         }
-        # By identity, which the values keep alive: a proof and its variations share them.
+        # These caches are shared with modified proofs. They are keyed by identity, so each value
+        # keeps its key's object alive.
         self._encoded: dict[int, Encoded] = {}
         self._bad: dict[tuple[int, int], tuple[Cell, Literal]] = {}
 
     def varied(self, conditions: Conditions) -> Finite:
-        """The same free state, asked about a variation of the proof: with another action, initial
-        state or invariant, of the same fields and sorts. What both have in common is encoded
-        once."""
+        """Return an encoding of a modified proof that shares the pre-state and all unchanged parts.
+
+        Actions, initial states and invariants may differ; the fields and sorts must be the same.
+        """
         made = copy(self)
         made.conditions, made.spec = conditions, conditions.spec
         made.evaluator = copy(self.evaluator)
@@ -160,17 +163,17 @@ class Finite:
 
     @property
     def encodings(self) -> int:
-        """How many actions and initial states were encoded, those of variations included."""
+        """The number of actions and initial states encoded, including those of modified proofs."""
         return len(self._encoded)
 
     # ----------------------------------------------------------------------------- encoding
     def claim(self, p: n.Property, state: Guarded, after: Guarded | None = None) -> Literal:
-        """That a claim is true of a state (or step), and reads nothing that is not there."""
+        """Return the literal that says a property is defined and true in a state or step."""
         value = self.evaluator.truth(p.value, state, after)
         return self.circuit.both(value, self.circuit.no(self.evaluator.mistaken()))
 
     def encoded(self, action: n.Action) -> Encoded:
-        """The action out of the free state, encoded when it is first asked for."""
+        """Return the encoding of an action, building it on first use."""
         found = self._encoded.get(id(action))
         if found is None:
             found = self._encoded[id(action)] = self._encode(action)
@@ -193,11 +196,11 @@ class Finite:
         return Encoded(action, choices, self.circuit.any(selectors), after, mistake)
 
     def initial(self) -> Encoded:
-        """The initial states."""
+        """Return the encoding of the initial states."""
         return self.encoded(self.spec.init)
 
     def broken(self, cell: Cell) -> tuple[Literal, ...]:
-        """The literals that together say: the cell's step is taken, and its claim is false."""
+        """Return literals that together say: the obligation's step is taken, and it fails."""
         no = self.circuit.no
         match cell.part:
             case Part.INITIATION:
@@ -221,7 +224,7 @@ class Finite:
                 return (no(self.hypotheses[cell.claim]),)
 
     def _after(self, cell: Cell, step: Encoded) -> Literal:
-        """The truth of the cell's claim after the step, or of the step."""
+        """Return the literal for the obligation's property in the post-state, or for the step."""
         assert cell.goal is not None
         key = (id(step.action), id(cell.goal))
         found = self._bad.get(key)
@@ -233,9 +236,9 @@ class Finite:
             found = self._bad[key] = (cell, made)
         return found[1]
 
-    # ---------------------------------------------------------------------------- questions
+    # ------------------------------------------------------------------------------ queries
     def untouched(self, cell: Cell) -> bool:
-        """Whether the action changes nothing that the claim reads."""
+        """Return whether the action changes nothing that the property reads."""
         return (
             cell.part is Part.CONSECUTION
             and cell.action is not None
@@ -244,7 +247,7 @@ class Finite:
         )
 
     def assumed(self, cell: Cell, names: Iterable[str] | None = None) -> dict[str, Literal]:
-        """The hypotheses of a cell by name: all of them, or some."""
+        """Return the hypotheses of an obligation by name: those in ``names``, or all."""
         if self.conditions.is_initial(cell):
             return {}
         chosen = self.hypotheses if names is None else names
@@ -253,10 +256,10 @@ class Finite:
     def stands(
         self, cell: Cell, names: Iterable[str] | None = None, extra: Sequence[Literal] = ()
     ) -> Standing:
-        """Whether a cell follows from the hypotheses (all of them, or those named).
+        """Check whether an obligation follows from the named hypotheses (default: all).
 
-        Of a claim being defined, the claim itself is no hypothesis: that it is true says that it
-        is.
+        The definedness of a property may not assume that property, whose literal already implies
+        that it is defined.
         """
         literals = self.broken(cell)
         hypotheses = self.assumed(cell, names)
@@ -273,14 +276,15 @@ class Finite:
                 return Standing.UNKNOWN
 
     def enabled(self, action: n.Action) -> Answer:
-        """Whether some state with the invariant enables an action."""
+        """Check whether some state that satisfies the invariant enables an action."""
         taken = self.encoded(action).taken
         if taken == FALSE:
             return Answer.UNSATISFIABLE
         return self.solver.ask(taken, *self.hypotheses.values())
 
     def core(self, cell: Cell, names: Iterable[str] | None = None) -> frozenset[str]:
-        """The hypotheses that the solver needed for a cell, right after it was found to hold."""
+        """Return the hypotheses that the solver used. Call this directly after a successful
+        check."""
         if FALSE in self.broken(cell):
             return frozenset()
         used = self.solver.core()
@@ -290,7 +294,7 @@ class Finite:
         return frozenset(name for literal, name in made.items() if literal in used)
 
     def found(self, cell: Cell) -> Found:
-        """What breaks a cell, right after it was found to fail."""
+        """Decode the solver's model. Call this directly after the obligation failed."""
         true = self.solver.true
         if self.conditions.is_initial(cell):
             return Found(cell, None, ())
@@ -303,16 +307,16 @@ class Finite:
         for choice in step.choices:
             if choice.selector == TRUE or self.solver.true(choice.selector):
                 return choice.arguments
-        raise InternalError("engines disagree: a step is taken, and no choice of it is")
+        raise InternalError("engines disagree: a step is taken, but it has no arguments selected")
 
 
 def quickest() -> Name:
-    """The solver for instances, where nobody has chosen one."""
+    """Return the default solver for finite instances: CaDiCaL if it is installed, else Z3."""
     return Name.CADICAL if find_spec("pysat") else Name.Z3
 
 
 def laid_out(conditions: Conditions, model: Model, solver: Name) -> Finite | None:
-    """An instance with a limit of work; None where it bounds too little, or is too large."""
+    """Encode an instance with a resource limit; return None if it is unbounded or too large."""
     try:
         return Finite(
             conditions, model, solver=solver, resources=MOST_WORK if solver is Name.Z3 else None

@@ -1,8 +1,9 @@
-"""Ghosts change nothing: a protocol extended for a proof does what the protocol itself does.
+"""Check that the ghost state of a proof does not change the behaviour of its protocol.
 
-Ghost fields are those that the extension adds. Erasing them must leave every action as it was, and
-nothing that is left may depend on them; then each behaviour of the protocol is one of the extended
-protocol with the ghosts forgotten, and what holds of the extension holds of the protocol.
+Ghost fields are the fields that the proof's extension of the protocol adds. Erasing them must leave
+every action as it was, and nothing that remains may depend on them. Each behaviour of the protocol
+is then the projection of a behaviour of the extension, so what holds for the extension holds for
+the protocol.
 """
 
 from __future__ import annotations
@@ -24,12 +25,12 @@ Stays = Callable[[n.Stmt], bool]
 
 
 def ghost_fields(of: n.Spec, extended: n.Spec) -> frozenset[str]:
-    """The names of the fields that the extension adds."""
+    """Return the names of the fields that the extension adds."""
     return frozenset(f.name for f in extended.fields) - {f.name for f in of.fields}
 
 
 def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
-    """Compare an extended protocol with the protocol; both without helpers (after ``inline``).
+    """Check that an extension adds only ghost state. Both specifications have helpers inlined.
 
     Actions must be equal once the assignments to ghost fields are erased, up to the names of
     locals. An action that the extension adds may write ghost fields only. Claims and assumptions
@@ -69,7 +70,7 @@ def _same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
 
 
 def _same_claims(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
-    """The claims proved are those that the protocol makes, under the assumptions that it states."""
+    """Check that the extension keeps the protocol's properties and adds no assumption."""
     claims = (
         n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT, n.PropertyKind.ASSUMPTION,
     )  # fmt: skip
@@ -100,8 +101,10 @@ def _same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spe
 
 
 def _unused_but_fallible(body: Block) -> tuple[n.Expr, ...]:
-    """The expressions whose values have no effect, and that may raise an error. The extension has
-    to evaluate them too, since definedness is proved of the extension only."""
+    """Return the expressions whose values are unused, but that may raise an error.
+
+    The extension must evaluate them too, since definedness is proved only for the extension.
+    """
 
     def evaluated(block: Block) -> list[n.Expr]:
         return [e for s in walk.statements_in(block) for e in walk.expressions_of(s)]
@@ -121,8 +124,10 @@ def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
 
 # ------------------------------------------------------------------------------------ erasure
 def erased(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr] = ()) -> Block:
-    """The block without assignments to ghost fields, and without what was only there for them.
-    Statements that evaluate one of the ``needed`` expressions stay."""
+    """Remove the assignments to ghost fields from a block, and the code that only served them.
+
+    Statements that evaluate one of the ``needed`` expressions are kept.
+    """
     places = {e.span for e in needed} - {n.NOWHERE}  # expanding a helper renames its locals
 
     def stays(s: n.Stmt) -> bool:
@@ -149,8 +154,11 @@ def _without_ghosts(body: Block, ghosts: frozenset[str], stays: Stays) -> Block:
 
 
 def _without_repetition(body: Block) -> Block:
-    """The block without conditions that repeat how a parameter was drawn: an extension that looks
-    at the parameter first has to say ``require(m in ...)`` itself, and the action says it again."""
+    """Remove the guards that repeat how a parameter was drawn.
+
+    An extension that reads the parameter first has to write ``require(m in ...)`` itself, and the
+    original action then repeats it.
+    """
     drawn: dict[str, n.Expr] = {}
     made: list[n.Stmt] = []
     for s in body:
@@ -173,7 +181,7 @@ def _without_repetition(body: Block) -> Block:
 
 
 def _without_unused(body: Block, stays: Stays) -> Block:
-    """The block without locals that nothing mentions."""
+    """Remove the assignments to locals that are never read."""
     used = walk.variables(body)
     return walk.rewritten(
         lambda s: None if isinstance(s, n.Let) and s.name not in used and not stays(s) else s, body
@@ -181,7 +189,7 @@ def _without_unused(body: Block, stays: Stays) -> Block:
 
 
 def _canonical(body: Block, names: Mapping[str, str] | None = None) -> Block:
-    """The block with everything that it binds renamed in order of appearance."""
+    """Rename all bound names of a block canonically, in order of appearance."""
     renaming = dict(names or {})
     for name in walk.names_bound(body):
         renaming.setdefault(name, f"local {len(renaming)}")

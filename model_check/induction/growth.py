@@ -1,4 +1,4 @@
-"""Which sets of a specification only grow: what was added once is never taken out again."""
+"""Find the grow-only sets of a specification: those from which no step removes an element."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ __all__ = ["growing"]
 
 
 def growing(spec: n.Spec) -> frozenset[str]:
-    """The fields that hold a set, of which every step keeps all elements.
+    """Return the set-valued fields from which no step removes an element.
 
-    **In** a specification without helpers. Told by the form of the assignments alone, so that of a
-    set which grows for a deeper reason it is not said.
+    **In** a specification with helpers inlined. The analysis is syntactic, so it misses a set that
+    grows for a less obvious reason.
     """
     sets = {f.name for f in spec.fields if isinstance(f.sort, SetSort)}
     for action in spec.actions:
@@ -24,7 +24,7 @@ def growing(spec: n.Spec) -> frozenset[str]:
 
 
 def _keeps(field: str, e: n.Expr) -> bool:
-    """Whether a value has every element of the field."""
+    """Return whether an expression is syntactically a superset of the field."""
     match e:
         case n.Field():
             return e.name == field

@@ -1,8 +1,8 @@
-"""The matrix of a proof on one instance: how each claim stands after each action.
+"""The matrix of a proof on one finite instance: the status of each property after each action.
 
-All cells are shown, not the first that fails: which row or column the failures lie in says what is
-missing. A row of failures is a claim that wants a lemma of its own, a column an action of which too
-little is known.
+All proof obligations are shown, not only the first failure, because the pattern shows what is
+missing. A row of failures is a property that needs a lemma of its own. A column of failures is an
+action about which the invariant says too little.
 """
 
 from __future__ import annotations
@@ -25,22 +25,22 @@ ROLES = {"+": "good", "x": "bad", "?": "open", ".": "dim", " ": "dim"}
 
 @dataclass
 class Matrix:
-    """How the cells stand. ``untouched`` are those that hold because the action changes nothing
-    that the claim reads."""
+    """The status of each obligation. ``untouched`` names those that hold because the action changes
+    nothing that the property reads."""
 
     cells: tuple[Cell, ...]
     standing: dict[str, Standing] = field(default_factory=dict)
     untouched: set[str] = field(default_factory=set)
 
     def of(self, standing: Standing) -> list[Cell]:
-        """The cells that stand so, in order."""
+        """Return the obligations that have this status, in order."""
         return [c for c in self.cells if self.standing.get(c.name) is standing]
 
     def count(self) -> Mapping[Standing, int]:
         return Counter(self.standing.values())
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """The claims down, the actions across, numbered."""
+        """Format the matrix with a row for each property and a numbered column for each action."""
         rows = list(dict.fromkeys(c.column for c in self.cells if c.row != "any state"))
         actions = list(dict.fromkeys(c.row for c in self.cells))
         by_place = {(c.row, c.column): c for c in self.cells if c.row != "any state"}
@@ -64,20 +64,20 @@ class Matrix:
         return UNTOUCHED if cell.name in self.untouched else MARKS[self.standing[cell.name]]
 
     def summary(self) -> str:
-        """The counts, in words."""
+        """Say how many obligations hold, fail and are unknown."""
         count = self.count()
         total = sum(count.values())
-        parts = [f"{count[Standing.HOLDS]} of {total} cells hold"]
+        parts = [f"{count[Standing.HOLDS]} of {total} proof obligations hold"]
         parts += [f"{count[Standing.FAILS]} fail"] * bool(count[Standing.FAILS])
         parts += [f"{count[Standing.UNKNOWN]} unknown"] * bool(count[Standing.UNKNOWN])
         return ", ".join(parts)
 
 
-LEGEND = "+ holds   . the action changes nothing that the claim reads   x fails   ? unknown"
+LEGEND = "+ holds   . the action changes nothing that the property reads   x fails   ? unknown"
 
 
 def matrix_of(finite: Finite, chosen: Sequence[Cell] | None = None) -> Matrix:
-    """Ask about every cell, or about those chosen."""
+    """Check the ``chosen`` obligations (default: all) on a finite instance."""
     cells = finite.conditions.cells if chosen is None else tuple(chosen)
     made = Matrix(cells)
     for cell in cells:
@@ -90,7 +90,7 @@ def matrix_of(finite: Finite, chosen: Sequence[Cell] | None = None) -> Matrix:
 
 
 def _in_columns(items: Sequence[str], width: int = 96) -> list[str]:
-    """Short texts side by side, as many as fit."""
+    """Lay out short strings in as many columns as fit."""
     widest = max(map(len, items), default=0) + 3
     each = max(1, width // widest)
     return [

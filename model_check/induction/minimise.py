@@ -1,12 +1,12 @@
-"""A proof without the lemmas that it does not need.
+"""Remove the redundant lemmas of a proof.
 
-One lemma after the other is left out, the last of the text first, with all that cannot be proved
-without it. If the claims of the protocol still are, what was left out was not needed, and stays
-out. A set in which no lemma can be left out like that has no smaller part that proves them either:
-whatever proves them without that lemma lies in what is left of the set.
+Lemmas are removed one at a time, last in the source first, each with everything that cannot be
+proved without it. If the protocol's properties are still proved, the removed lemmas were redundant.
+When no lemma can be removed in this way, no proper subset proves the properties either: any proof
+without a given lemma lies within what remains after removing it.
 
-A condition that is false of the instance without a lemma needs it, and no solver is asked for every
-size; where the instance does not tell, a lemma that the solver does not do without is kept.
+If an obligation fails on the finite instance without a lemma, the lemma is needed and no unbounded
+query is made. If the instance does not decide, a lemma is kept when the solver fails without it.
 """
 
 from __future__ import annotations
@@ -25,16 +25,16 @@ from .prover import CellResult, Prover, Settings
 __all__ = ["Minimal", "Minimiser", "OnInstance", "minimise", "restricted"]
 
 Report = Callable[[int, int, str], None]
-"""Told how many lemmas are done, of how many, and the next one."""
+"""A progress callback. It gets the number of finished lemmas, the total, and the next name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Minimal:
-    """What is left of a proof.
+    """A proof without its redundant lemmas.
 
-    ``dropped`` are the lemmas that are not needed, in the order in which they were left out, each
-    with those that went with it because they do not hold without it. ``needed`` says of each lemma
-    kept what is lost without it. ``results`` are the conditions of what is left, all proved.
+    ``dropped`` maps each redundant lemma, in order of removal, to the lemmas that were removed with
+    it because they depend on it. ``needed`` says for each remaining lemma which obligation is lost
+    without it. ``results`` are the obligations of the reduced proof, all of them proved.
     """
 
     conditions: Conditions
@@ -44,12 +44,12 @@ class Minimal:
 
     @property
     def left_out(self) -> list[str]:
-        """All lemmas that are not needed."""
+        """All lemmas that were removed."""
         return [x for name, others in self.dropped.items() for x in (name, *others)]
 
 
 def restricted(conditions: Conditions, without: Iterable[str]) -> Conditions:
-    """The proof without some of its invariants and step invariants."""
+    """Return the proof without the named invariants and step invariants."""
     gone = set(without)
     return replace(
         conditions,
@@ -59,7 +59,7 @@ def restricted(conditions: Conditions, without: Iterable[str]) -> Conditions:
 
 
 class OnInstance(OnDemand):
-    """Cores on an instance that is encoded once, of the invariants of a part of a proof."""
+    """Unsat cores for a subset of a proof's invariants, reusing the whole proof's encoding."""
 
     def __init__(self, whole: OnDemand, part: Conditions) -> None:
         super().__init__(part, cache=False)
@@ -69,7 +69,8 @@ class OnInstance(OnDemand):
         return self._whole.finite()
 
     def core(self, cell: Cell) -> tuple[str, ...] | None:
-        """**Errors** NotInductive when the cell is false of the instance."""
+        """Return the unsat core. **Errors** NotInductive when the obligation fails on the
+        instance."""
         finite = self.finite()
         if finite is None or cell.part in (Part.INITIATION, Part.IMPLIED):
             return None
@@ -86,8 +87,12 @@ class OnInstance(OnDemand):
 
 @dataclass
 class Minimiser:
-    """Leaves out one lemma after another. ``memory`` is how the conditions were proved before, and
-    grows with each that is proved from fewer lemmas; ``bounded`` asks of the instance alone."""
+    """Removes redundant lemmas one at a time.
+
+    ``memory`` holds earlier proofs of the obligations, and gains each new proof from fewer lemmas.
+    ``kept`` names the properties that must stay. With ``bounded``, only the finite instance is
+    checked.
+    """
 
     conditions: Conditions
     settings: Settings
@@ -98,8 +103,8 @@ class Minimiser:
     _why: str = field(default="", init=False)
 
     def proved(self, conditions: Conditions) -> tuple[Conditions, Mapping[str, CellResult]] | None:
-        """The largest part of a proof that is proved, with its conditions; None if something that
-        must be kept is lost."""
+        """Return the largest provable part of a proof with its results; None if a property that
+        must stay is lost."""
         while True:
             small = self.on_instance(conditions)
             if small is None:
@@ -117,7 +122,8 @@ class Minimiser:
             conditions = restricted(conditions, lost)
 
     def on_instance(self, conditions: Conditions) -> Conditions | None:
-        """The largest part of a proof that is inductive on the instance; None as before."""
+        """Return the largest part of a proof that is inductive on the finite instance; None if a
+        property that must stay is lost."""
         finite = self.cores.finite()
         if finite is None:
             return conditions
@@ -138,7 +144,7 @@ class Minimiser:
             conditions = restricted(conditions, lost)
 
     def known(self, conditions: Conditions, cell: Cell) -> bool:
-        """Whether a condition was proved from lemmas that are still there."""
+        """Return whether an obligation has a proof from lemmas that are all still present."""
         names = conditions.by_name
         return any(
             all(x.removesuffix("'") in names for x in known.lemmas)
@@ -146,7 +152,7 @@ class Minimiser:
         )
 
     def for_every_size(self, conditions: Conditions) -> Mapping[str, CellResult]:
-        """All conditions of a part of the proof; what is proved is remembered."""
+        """Prove all obligations of a part of the proof for every size, and remember the proofs."""
         cores = OnInstance(self.cores, conditions)
         prover = Prover(conditions, self.settings, self.memory, cores)
         results = prover.prove(conditions.cells)
@@ -154,8 +160,8 @@ class Minimiser:
         return results
 
     def lost(self, open_cells: Iterable[Cell], said: str) -> set[str] | None:
-        """The lemmas of conditions that do not hold; None if one is of a claim that must be kept,
-        or of an action."""
+        """Return the lemmas whose obligations failed; None if a failure concerns a property that
+        must stay, or the definedness of an action."""
         found: set[str] = set()
         for cell in open_cells:
             if cell.claim in self.kept or not cell.claim:
@@ -165,7 +171,7 @@ class Minimiser:
         return found
 
     def run(self, report: Report | None = None) -> Minimal:
-        """**Cost** for each lemma, the conditions that were proved from it."""
+        """Minimise the proof. **Cost** for each lemma, the obligations that were proved from it."""
         conditions = self.conditions
         results: Mapping[str, CellResult] | None = None
         dropped: dict[str, tuple[str, ...]] = {}
@@ -199,9 +205,9 @@ def minimise(
     cores: OnDemand,
     report: Report | None = None,
 ) -> Minimal:
-    """What is left of a proof without the lemmas that the claims of the protocol do not need.
+    """Remove the lemmas that the protocol's properties do not need.
 
-    **In** the proof, and its conditions as proved.
+    **In** the obligations of a proof, and their results, all proved.
     """
     original = specification(conditions.proof, conditions.proof.of)
     kept = frozenset({*conditions.goals, *(p.name for p in original.properties)})
@@ -212,7 +218,7 @@ def minimise(
 
 
 def remember(memory: Memory, results: Iterable[CellResult]) -> None:
-    """What was proved comes before what was known."""
+    """Add new proofs to ``memory``, ahead of the older ones."""
     for r in results:
         if r.known is not None:
             others: Sequence[Known] = memory.get(r.name, ())

@@ -1,7 +1,7 @@
-"""One state of an instance as an expression, so that every engine can look for it.
+"""Express one concrete state as an IR predicate, so that every engine can search for it.
 
-A specification has no names for the elements of its sorts, as nothing tells them apart. To speak of
-one state they are needed: each element becomes a constant, which the instance binds.
+A specification has no names for the elements of its sorts, because they are interchangeable.
+Describing one state needs such names, so each element becomes a constant that the instance binds.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ __all__ = ["Naming", "is_state", "named", "value_of", "with_names"]
 
 
 class Naming(Model):
-    """A model in whose universe each element is the value of a constant, too."""
+    """A model whose universe also binds a constant to each element."""
 
     def universe(self) -> Universe:
         made = super().universe()
@@ -46,13 +46,13 @@ class Naming(Model):
 
 
 def named(model: Model) -> Naming:
-    """The same instance, with names for its elements."""
+    """Return the same instance with a constant bound to each element."""
     fields = {name: getattr(model, name) for name in model.__dataclass_fields__}
     return Naming(**fields)
 
 
 def with_names(spec: n.Spec, codec: Codec) -> n.Spec:
-    """The specification with a constant for each element of the instance."""
+    """Return the specification with a constant declared for each element of the instance."""
     names = [(_name(s.name, i), s) for s in spec.sorts for i in range(codec.size(s))]
     return replace(spec, constants=(*spec.constants, *names))
 
@@ -62,7 +62,8 @@ def _name(sort: str, number: int) -> str:
 
 
 def is_state(codec: Codec, state: State) -> n.Expr:
-    """That the state at hand is this one. **In** a codec of the specification that is asked."""
+    """Build the predicate that holds only in ``state``. **In** the codec of the specification that
+    will be searched."""
     parts = [
         part
         for f, v in zip(codec.spec.fields, state, strict=True)
@@ -72,7 +73,7 @@ def is_state(codec: Codec, state: State) -> n.Expr:
 
 
 def _is(codec: Codec, e: n.Expr, v: Value) -> Iterator[n.Expr]:
-    """What together says that an expression has a value; small parts, quick to be found false."""
+    """Yield conjuncts that say that ``e`` equals ``v``. They are small, so that they fail fast."""
     match e.sort:
         case MapSort() as sort:
             keys = codec.values(sort.key)
@@ -92,7 +93,7 @@ def _is(codec: Codec, e: n.Expr, v: Value) -> Iterator[n.Expr]:
 
 
 def value_of(codec: Codec, sort: Sort, v: Value) -> n.Expr:
-    """An expression that has this value, in a specification with names."""
+    """Build an expression with the value ``v``, using the element constants."""
     match sort:
         case BoolSort() | IntSort() | EnumSort():
             return n.Literal(v, sort)
@@ -112,9 +113,9 @@ def value_of(codec: Codec, sort: Sort, v: Value) -> n.Expr:
         case SetSort():
             return n.SetOf(tuple(value_of(codec, sort.of, x) for x in _sorted(v)), sort)
         case _:
-            raise InternalError(f"a {sort} is no part of a value")
+            raise InternalError(f"a value cannot contain a {sort}")
 
 
 def _sorted(v: Value) -> list[Value]:
-    """The elements of a set, in an order that does not depend on the run."""
+    """Return the elements of a set in a deterministic order."""
     return sorted(v, key=repr)

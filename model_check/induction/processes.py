@@ -1,8 +1,8 @@
-"""Copies of this process that work beside it, and end with it.
+"""Pools of forked worker processes that exit when their parent does.
 
-A copy starts from all that has been computed. When the process that asked is killed, its copies
-would go on, or wait for work for ever: each looks now and then whether it still has a parent.
-Ctrl-C reaches copies too. They pay no heed to it, and the process that asked ends them.
+A forked worker inherits everything that has been computed. If the parent is killed, its workers
+would keep running or wait for work for ever, so each polls whether it still has a parent. Ctrl-C
+also reaches the workers; they ignore it, and the parent terminates them.
 """
 
 from __future__ import annotations
@@ -29,15 +29,15 @@ LOOK_S = 1.0
 
 
 def can_copy() -> bool:
-    """Whether the system can make copies of a process."""
+    """Return whether this platform can fork a process."""
     return "fork" in multiprocessing.get_all_start_methods()
 
 
 def copies(number: int, *, patient: bool = False) -> ProcessPoolExecutor:
-    """So many copies of this process, as they are first needed; requires :func:`can_copy`.
+    """Create a pool of ``number`` workers, forked on first use. Requires :func:`can_fork`.
 
-    When the work is interrupted or given up, they are ended at once; if ``patient``, they are
-    waited for, as they clean up after themselves.
+    If the work is interrupted or abandoned, the workers are killed at once. With ``patient`` the
+    pool waits for them instead, so that they can clean up.
     """
     context = multiprocessing.get_context("fork")
     kind = _Patient if patient else _Copies
@@ -45,8 +45,10 @@ def copies(number: int, *, patient: bool = False) -> ProcessPoolExecutor:
 
 
 class _Patient(ProcessPoolExecutor):
+    """A process pool that blocks Ctrl-C while it forks workers."""
+
     def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
-        """Copies are made here, and Ctrl-C has to wait until they know to pay it no heed."""
+        """Submit a task. Workers are forked here, so Ctrl-C must wait until they ignore it."""
         before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
         try:
             return super().submit(fn, *args, **kwargs)
@@ -55,6 +57,8 @@ class _Patient(ProcessPoolExecutor):
 
 
 class _Copies(_Patient):
+    """A process pool that kills its workers when it is interrupted or abandoned."""
+
     def __exit__(
         self,
         kind: type[BaseException] | None,
@@ -62,7 +66,7 @@ class _Copies(_Patient):
         traceback: TracebackType | None,
     ) -> bool | None:
         if kind is not None and issubclass(kind, KeyboardInterrupt | GeneratorExit):
-            # In this order: what waits has to be dropped before the pool finds its copies dead.
+            # The order matters: cancel pending tasks before the pool finds its workers dead.
             working = list(self._processes.values())
             self.shutdown(wait=False, cancel_futures=True)
             for process in working:
@@ -71,14 +75,14 @@ class _Copies(_Patient):
 
 
 def _end_with(parent: int) -> None:
-    # No SIG_IGN: programs that a copy starts would inherit it.
+    # SIG_IGN would be inherited by the programs that a worker starts.
     signal.signal(signal.SIGINT, _pass_over)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGINT})
     Thread(target=_watch, args=(parent,), daemon=True).start()
 
 
 def _pass_over(signal_number: int, frame: FrameType | None) -> None:
-    """Ctrl-C is for the process that asked."""
+    """Ignore Ctrl-C, which the parent handles."""
 
 
 def _watch(parent: int) -> None:
@@ -90,9 +94,11 @@ def _watch(parent: int) -> None:
 def side_by_side(
     tasks: Sequence[Callable[[], T]], jobs: int, *, in_order: bool = True
 ) -> Iterator[T]:
-    """The results of tasks, in their order or as they are done. ``jobs`` of them run at a time; 0
-    means one for each processor. Tasks may hold anything; results are plain data, since they pass
-    from one process to another."""
+    """Run tasks in forked workers, and yield their results in order or as they complete.
+
+    ``jobs`` tasks run at a time; 0 means one per processor. Tasks may refer to any object, but
+    results must be picklable, because they pass between processes.
+    """
     jobs = min(jobs or processors(), len(tasks))
     if jobs < 2 or not can_copy():
         yield from (task() for task in tasks)
@@ -105,7 +111,7 @@ def side_by_side(
 def begun(
     tasks: Sequence[Callable[[], T]], jobs: int, *, patient: bool = False
 ) -> Generator[list[Future[T]]]:
-    """The tasks, handed to so many :func:`copies`. After an error no further one is begun."""
+    """Submit the tasks to a pool of ``jobs`` workers. After an error, no further task starts."""
     _tasks[:] = tasks
     with copies(jobs, patient=patient) as pool:
         waiting = [pool.submit(_run, number) for number in range(len(tasks))]
@@ -117,7 +123,7 @@ def begun(
 
 
 _tasks: list[Callable[[], Any]] = []
-"""What the copies start from."""
+"""The tasks, which the workers inherit when they are forked."""
 
 
 def _run(number: int) -> Any:

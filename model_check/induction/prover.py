@@ -1,4 +1,5 @@
-"""Proving the conditions of a proof, one by one, in several processes."""
+"""Discharge the proof obligations of a proof with Z3, optionally in parallel and confirmed by
+cvc5."""
 
 from __future__ import annotations
 
@@ -40,18 +41,18 @@ __all__ = ["RESOURCES", "CellResult", "Prover", "Settings", "Status"]
 
 
 RESOURCES = 10_000_000
-"""The most work for one question, in Z3's measure: some ten seconds."""
+"""The default limit for one query, in Z3's resource units: about ten seconds."""
 
 ALONE_S = 1.0
 
 
 class Status(Enum):
-    """What became of a condition."""
+    """Whether and how a proof obligation was discharged."""
 
-    UNCHANGED = "unchanged"  # the action writes nothing that the claim reads
+    UNCHANGED = "unchanged"  # the action writes nothing that the property reads
     PROVED = "proved"
-    KNOWN = "known"  # proved before, and the question is the same
-    IMPLIED = "implied"  # follows from other claims, which are proved
+    KNOWN = "known"  # the same query was proved in an earlier run
+    IMPLIED = "implied"  # the invariant follows from others, which are proved
     UNKNOWN = "unknown"
     UNSUPPORTED = "unsupported"
 
@@ -62,10 +63,12 @@ class Status(Enum):
 
 @dataclass(frozen=True, slots=True)
 class CellResult:
-    """One condition judged.
+    """The result for one proof obligation.
 
-    ``lemmas`` are those it follows from, as far as the solver tells; ``confirmed`` is None where
-    cvc5 was not asked. **Units** ``work`` is Z3's own measure, ``seconds`` is processor time.
+    ``lemmas`` are the invariants that it follows from, as far as the solver reports them.
+    ``confirmed`` is None if cvc5 was not run.
+
+    **Units** ``work`` is in Z3's resource units; ``seconds`` is processor time.
     """
 
     name: str
@@ -82,7 +85,7 @@ class CellResult:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Settings:
-    """How to prove. ``resources`` is the most work for one question, in Z3's measure."""
+    """The prover's options. ``resources`` is the limit for one query, in Z3's resource units."""
 
     resources: int = RESOURCES
     jobs: int = 1
@@ -92,12 +95,12 @@ class Settings:
 
 
 Problem = list[tuple[str, Term]]
-"""Formulas with their names."""
+"""The named assertions of one solver query."""
 
 
 @dataclass
 class Prover:
-    """Proves the conditions of one proof."""
+    """Discharges the obligations of one proof, trying a sequence of strategies on each."""
 
     conditions: Conditions
     settings: Settings
@@ -108,7 +111,8 @@ class Prover:
     _in_haste: bool = False
 
     def lowering(self, style: Style) -> Lowering:
-        """The proof in a style, made once; what is closed is closed in its formulas later."""
+        """Return the cached encoder for a style. ``style.closed`` is applied to its formulas
+        later."""
         style = replace(style, closed="")
         if style not in self._lowerings:
             self._lowerings[style] = Lowering(self.conditions, style)
@@ -117,10 +121,11 @@ class Prover:
     def prove(
         self, cells: Sequence[Cell], report: Callable[[CellResult], None] | None = None
     ) -> dict[str, CellResult]:
-        """All of these conditions, in their order; ``report`` is told of each as it is done.
+        """Prove these obligations and return the results in their order.
 
-        A first round tries only what is likely. A claim that it leaves open may yet follow from
-        others; then all strategies are tried on what is left.
+        ``report`` is called with each result as it arrives. The first round tries only the likely
+        strategies. An invariant that remains unproved may still follow from others; after that
+        check, the second round tries all strategies on the remaining obligations.
         """
         found: dict[str, CellResult] = {}
         implied: dict[str, CellResult] = {}
@@ -148,13 +153,17 @@ class Prover:
         return {name: found[name] for name in order}
 
     def may_assume(self, cell: Cell, lemmas: Iterable[str]) -> bool:
-        """Whether a proof from these lemmas has no circle, with what now follows from others."""
+        """Return whether a proof from these lemmas is not circular, given the known
+        implications."""
         primed = set(lemmas) - self.conditions.by_name.keys()
         return not primed or primed.issubset(self.kept(cell))
 
     def _judged(self, cells: Sequence[Cell]) -> Iterator[CellResult]:
-        """Each condition, in any order. Likely strategies get further processes only once they have
-        taken longer than to start these, and to make the formulas in each."""
+        """Yield the result of each obligation, in any order.
+
+        The first round starts worker processes only after it has run for longer than it takes to
+        start them and to rebuild the formulas in each.
+        """
         waiting: deque[Cell] = deque()
         for cell in cells:
             if (quick := self.without_asking(cell)) is None:
@@ -173,10 +182,10 @@ class Prover:
             yield self.cell(waiting.popleft())
 
     def implications(self, cells: Sequence[Cell]) -> list[CellResult]:
-        """The claims that follow, in any state, from the other invariants.
+        """Find the invariants that follow from other invariants in every state.
 
-        A lemma is tried if its text says what it may follow from, and with no more than that. What
-        one follows from may follow from others itself, but not from that one: there is no circle.
+        A lemma is tried only if its docstring cites other lemmas, and only from those. A premise
+        may itself be implied by others, but never by its own conclusion, so there is no cycle.
         """
         wanted = {
             c.claim: c.goal for c in cells if c.part is Part.CONSECUTION and c.goal is not None
@@ -200,22 +209,23 @@ class Prover:
         return found
 
     def rely(self, claim: str, lemmas: tuple[str, ...]) -> None:
-        """Take it that a claim follows from others, in any state, as was shown elsewhere."""
+        """Record that an invariant follows from ``lemmas`` in every state, as proved elsewhere."""
         self._implied[claim] = lemmas
 
     def rests_on(self, name: str, claim: str) -> bool:
-        """Whether an invariant is a claim, or was shown to follow from others that rest on it."""
+        """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
         return name == claim or any(self.rests_on(x, claim) for x in self._implied.get(name, ()))
 
     def rank(self, name: str) -> int:
-        """Where an invariant stands in the argument; what follows from others, after these."""
+        """Return an invariant's position in the proof order; an implied one has that of its last
+        premise."""
         if name in self._implied:
             return max(map(self.rank, self._implied[name]), default=0)
         return self.conditions.order[name]
 
     def kept(self, cell: Cell) -> list[str]:
-        """The invariants that may be assumed of the state after the step, with a prime each: those
-        that are kept for reasons which do not include this condition."""
+        """Return the primed invariants that may be assumed in the post-state: those whose
+        preservation does not depend on this obligation."""
         if cell.part is Part.STEP:
             return [f"{x}'" for x in self.conditions.by_name]
         if cell.part is not Part.CONSECUTION:
@@ -223,9 +233,10 @@ class Prover:
         here = self.conditions.order[cell.claim]
         return [f"{x}'" for x in self.conditions.by_name if self.rank(x) < here]
 
-    # ---------------------------------------------------------------------------- one condition
+    # --------------------------------------------------------------------------- one obligation
     def without_asking(self, cell: Cell) -> CellResult | None:
-        """A condition that needs no solver: nothing relevant changes, or it was proved before."""
+        """Return the result of an obligation that needs no solver: the action changes nothing
+        relevant, or the cache has a proof. Otherwise return None."""
         if unchanged(cell):
             assert cell.goal is not None
             lemmas = (cell.goal.name,)
@@ -251,7 +262,8 @@ class Prover:
         return None
 
     def cell(self, cell: Cell, among: Sequence[str] | None = None) -> CellResult:
-        """A condition, by the first strategy that proves it; from ``among``, or any invariants."""
+        """Try strategies until one proves the obligation from ``among`` (default: any
+        invariants)."""
         start_s = time.process_time()
         best = "no strategy"
         try:
@@ -271,14 +283,17 @@ class Prover:
         return CellResult(cell.name, Status.UNKNOWN, seconds=seconds, reason=best)
 
     def says_the_same(self, cell: Cell) -> bool:
-        """Whether the claim says in the same words after the step what it said before."""
+        """Return whether the invariant is the same formula in the post-state as in the
+        pre-state."""
         return not self.lowering(first_style(self.conditions)).questions(cell, ())
 
     def strategies(self, cell: Cell, among: Sequence[str] | None = None) -> Iterator[Strategy]:
-        """The ladder: what sufficed before, the reasons of the text, the core of an instance, and
-        what can be guessed; for little work first.
+        """Yield the strategies to try, those with small resource limits first.
 
-        **Errors** NotInductive when the condition is false of the instance.
+        The lemmas come, in this order, from earlier proofs, from the proof's source, from the unsat
+        core on a finite instance, and from heuristics.
+
+        **Errors** NotInductive when the obligation fails on the finite instance.
         """
         main = main_style(self.conditions)
         most = self.settings.resources
@@ -308,7 +323,7 @@ class Prover:
         yield from attempts(main, [*found, *self.guessed(cell)], [most])
 
     def likely(self, cell: Cell, named: Sequence[Hint]) -> Iterator[Strategy]:
-        """What closes nearly every condition: what its author has named, before any guess."""
+        """Yield the strategies that prove nearly every obligation, from the author's own lemmas."""
         first, most = first_style(self.conditions), self.settings.resources
         small, ample = min(most, FIRST // 4), min(most, 3 * FIRST // 2)
         written = [h for h in named if h.name == "lemmas of the text"]
@@ -320,7 +335,7 @@ class Prover:
         yield from attempts(first, written or reasons, [ample], styles=0)
 
     def likely_implied(self, cell: Cell, among: Sequence[str]) -> Iterator[Strategy]:
-        """The same for a claim that may follow from others. Most do not."""
+        """Yield cheap strategies for an implication; most invariants are not implied by others."""
         first, most = first_style(self.conditions), self.settings.resources
         small = min(most, FIRST // 4)
         hints = [h for h in self.exactly(cell, among) if h.lemmas]
@@ -332,19 +347,20 @@ class Prover:
             )
         yield Strategy("all lemmas", tuple(among), first, min(most, FIRST // 8))
 
-    # -------------------------------------------------------------------------- what may suffice
+    # --------------------------------------------------------------------------- lemma selection
     def hint(self, cell: Cell, name: str, lemmas: Iterable[str], among: Iterable[str]) -> Hint:
-        """Lemmas in the order of the text, the claim itself among them where it is one."""
+        """Build a hint from lemmas in source order, adding the obligation's own invariant if it is
+        a hypothesis."""
         own = [cell.claim] if keeps(cell) else []
         wanted = {*lemmas, *own}
         return Hint(name, tuple(x for x in among if x in wanted))
 
     def usable(self, cell: Cell, among: Sequence[str] | None) -> list[str]:
-        """All that may be assumed."""
+        """Return the names of all invariants, primed or not, that the obligation may assume."""
         return [*(self.conditions.by_name if among is None else among), *self.kept(cell)]
 
     def remembered(self, cell: Cell, among: Sequence[str] | None) -> list[Hint]:
-        """What sufficed before."""
+        """Return the sets of lemmas that proved this obligation in earlier runs."""
         usable = self.usable(cell, among)
         return [
             replace(
@@ -356,8 +372,11 @@ class Prover:
         ]
 
     def named(self, cell: Cell, among: Sequence[str] | None = None) -> list[Hint]:
-        """What the proof names for this condition, or for its claim; the reasons that the text of
-        the claim gives, also of the state after; and with their reasons."""
+        """Return the sets of lemmas that the proof's source suggests.
+
+        These are the ``lemmas=`` entries for the obligation or its property; the lemmas that the
+        property's docstring cites, also primed; and the lemmas that those cite in turn.
+        """
         usable = self.usable(cell, among)
         written = self.conditions.proof.lemmas
         found = [
@@ -376,8 +395,8 @@ class Prover:
         return found
 
     def exactly(self, cell: Cell, among: Sequence[str] | None = None) -> list[Hint]:
-        """What the proof names for this condition, or the reasons of its claim, and no more; then
-        the same with the claim itself, which an author need not name."""
+        """Return exactly the lemmas that the source names; then the same with the obligation's own
+        invariant, which an author need not name."""
         written = self.conditions.proof.lemmas
         here = next((written[x] for x in (cell.name, cell.claim) if x in written), ())
         reasons = self.conditions.reasons(cell.claim)
@@ -388,9 +407,9 @@ class Prover:
         return list(dict.fromkeys([*bare, *own]))
 
     def from_core(self, cell: Cell) -> list[Hint]:
-        """What sufficed on an instance; with the reasons of the text.
+        """Return the unsat core on a finite instance, alone and with the cited lemmas.
 
-        **Errors** NotInductive when the condition is false of the instance.
+        **Errors** NotInductive when the obligation fails on that instance.
         """
         core = None if self.cores is None else self.cores.core(cell)
         if core is None:
@@ -405,14 +424,14 @@ class Prover:
         ]
 
     def guessed(self, cell: Cell, among: Sequence[str] | None = None) -> list[Hint]:
-        """What the specification suggests, and everything."""
+        """Return sets of lemmas chosen by the fields that they read, and finally all lemmas."""
         usable = self.usable(cell, among)
         own = (cell.claim,) if keeps(cell) else ()
         made = guesses(self.conditions, cell, own)
         return [self.hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
 
     def attempt(self, cell: Cell, strategy: Strategy, seed: int = 0) -> Reply:
-        """All questions of a condition; refuted if each of them is."""
+        """Send all queries of an obligation to Z3. The reply is unsatisfiable if each query is."""
         used: dict[str, None] = {}
         work = 0
         lowering = self.lowering(strategy.style)
@@ -430,8 +449,12 @@ class Prover:
     def problems(
         self, lowering: Lowering, cell: Cell, strategy: Strategy
     ) -> tuple[list[Problem], bool]:
-        """The formulas of each question as a strategy puts them; and whether any of them differs
-        from what the same strategy gives with nothing closed, or with nothing left out."""
+        """Return the assertions of each query under a strategy, and whether the strategy is worth
+        running.
+
+        A strategy that hides subformulas or omits axioms is worth running only if that changes a
+        query.
+        """
         style = strategy.style
         special = not style.closed and style.laws
         made = []
@@ -447,14 +470,17 @@ class Prover:
         return made, special
 
     def branches(self, q: Question) -> list[tuple[Term, ...]]:
-        """Every way in which the tests of the action can turn out; at most 64."""
+        """Return every combination of outcomes of the action's first six branch conditions."""
         made: list[tuple[Term, ...]] = [()]
         for test in q.tests[:6]:
             made = [(*b, f) for b in made for f in (test, negate(test))]
         return made
 
     def proved(self, cell: Cell, strategy: Strategy, reply: Reply) -> CellResult:
-        """A condition proved; from the lemmas that were needed, if they suffice alone."""
+        """Build the result of a proved obligation, keeping only the lemmas used if they suffice.
+
+        This also runs cvc5, the stability check and the SMT-LIB export, where requested.
+        """
         lemmas = strategy.lemmas
         used = tuple(x for x in lemmas if x in reply.used)
         if used != lemmas:
@@ -487,11 +513,11 @@ class Prover:
             known=known,
         )
 
-    # ------------------------------------------------------------------------- second opinions
+    # ----------------------------------------------------------------- confirmation and export
     def second(self, cell: Cell, strategy: Strategy) -> bool | None:
-        """Whether cvc5 comes to the same answer; None if it is not asked.
+        """Return whether cvc5 confirms the proof; None if confirmation was not requested.
 
-        **Errors** InternalError when it comes to the opposite one.
+        **Errors** InternalError when cvc5 contradicts Z3.
         """
         if self.settings.solver == "z3":
             return None
@@ -502,7 +528,7 @@ class Prover:
         return self.agrees_otherwise(cell, strategy)
 
     def agrees(self, cell: Cell, problem: Problem, lowering: Lowering) -> bool:
-        """Whether cvc5, asked in one way or another, refutes a question that Z3 has refuted."""
+        """Return whether cvc5, with any of its option sets, refutes a query that Z3 has refuted."""
         for options in CVC5_WAYS:
             reply = ask_cvc5(lowering.signature, problem, resources=CVC5_RESOURCES, options=options)
             if reply.answer is Answer.UNSATISFIABLE:
@@ -510,15 +536,15 @@ class Prover:
             if reply.answer is Answer.SATISFIABLE:
                 raise InternalError(
                     f"solvers disagree on {cell.name}: Z3 refutes what cvc5 finds satisfiable; "
-                    "--smtlib DIR writes the question"
+                    "--smtlib DIR writes the query"
                 )
         return False
 
     def agrees_otherwise(self, cell: Cell, strategy: Strategy) -> bool:
-        """Whether cvc5 refutes the same condition, from the same lemmas, put in another way: each
-        conjunct of the claim is a question.
+        """Return whether cvc5 proves the obligation from the same lemmas in another encoding, with
+        one query for each conjunct of the property.
 
-        A style may leave something out, so that a model which cvc5 finds refutes nothing.
+        These encodings may omit axioms, so a model that cvc5 finds is not a counterexample.
         """
         main = main_style(self.conditions)
         for laws, shut, options in CVC5_STYLES:
@@ -535,13 +561,13 @@ class Prover:
         return False
 
     def shortened(self, lowering: Lowering, q: Question, style: Style) -> Problem:
-        """The formulas of a question, with all closed that the style says."""
+        """Return a query's assertions, with subformulas made opaque if the style asks for it."""
         problem = lowering.problem(q)
         return (closed(problem, None) if style.closed else None) or problem
 
     def stability(self, cell: Cell, strategy: Strategy) -> tuple[int, int] | None:
-        """With how many of so many seeds the same strategy proves the condition, within the most
-        work that is allowed for a question."""
+        """Return how many random seeds prove the obligation with this strategy at the full resource
+        limit, and how many were tried."""
         if not self.settings.seeds:
             return None
         strategy = replace(strategy, resources=self.settings.resources)
@@ -552,13 +578,14 @@ class Prover:
         return done, self.settings.seeds
 
     def file_name(self, cell: Cell) -> str:
-        """A name that no other condition has, also where file names ignore case."""
+        """Return a file name that is unique to the obligation, even where file names ignore
+        case."""
         conditions = self.conditions
         every = (*conditions.cells, *map(conditions.implication, conditions.invariants))
         return file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[cell.name]
 
     def export(self, cell: Cell, strategy: Strategy) -> None:
-        """The questions as files in SMT-LIB."""
+        """Write the queries of an obligation as SMT-LIB files, if that was requested."""
         if self.settings.smtlib is None:
             return
         lowering = self.lowering(strategy.style)
@@ -583,10 +610,10 @@ CVC5_WAYS: tuple[tuple[tuple[str, str], ...], ...] = (
     (("enum-inst", "true"),),
     (("finite-model-find", "true"),),
 )
-"""How cvc5 is asked, one way after another, each for so much work in its own measure."""
+"""The cvc5 options to try in turn, each for ``CVC5_RESOURCES`` of cvc5's resource units."""
 
 
 OWN_PATTERNS = (("user-pat", "interleave"),)
 CVC5_STYLES = ((False, "", OWN_PATTERNS), (False, "all", OWN_PATTERNS), (True, "", ()))
-"""How else a condition is put to cvc5, after the way in which Z3 has refuted it: with the laws of
-quorums or not, with what closed, and whether its own patterns are tried beside ours."""
+"""The encodings that cvc5 gets if it fails on Z3's. Each says whether the quorum axioms are
+included, which subformulas are opaque, and whether cvc5 adds its own triggers to ours."""

@@ -1,8 +1,8 @@
-"""The conditions of a proof as questions to a solver: is there a state where it fails?
+"""Translate proof obligations to first-order satisfiability queries.
 
-A condition is proved when its negation, together with the hypotheses, what is known of the action
-and the axioms, cannot be satisfied. An action whose parameter is drawn from messages of several
-shapes gives several questions, and all have to be refuted.
+An obligation is proved if its negation is unsatisfiable together with the hypotheses, the facts
+about the action and the axioms. An action whose parameter ranges over several message types gives
+several queries, and all of them must be unsatisfiable.
 """
 
 from __future__ import annotations
@@ -31,8 +31,11 @@ R = TypeVar("R")
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """``hypotheses`` and ``facts`` are assumed, ``goal`` is to follow. ``tests`` are conditions by
-    which a solver may distinguish cases; ``case`` is the position among the cases of the action."""
+    """One solver query: ``goal`` must follow from ``hypotheses`` and ``facts``.
+
+    ``tests`` are the branch conditions on which the query may be split into cases. ``case`` is the
+    index of the action's case.
+    """
 
     name: str
     hypotheses: Mapping[str, Term]
@@ -43,7 +46,7 @@ class Question:
 
 
 def unchanged(cell: Cell) -> bool:
-    """Whether an action writes nothing that the claim reads: then it keeps it."""
+    """Return whether the action preserves the invariant by writing no field that it reads."""
     return (
         cell.part is Part.CONSECUTION
         and cell.action is not None
@@ -53,7 +56,7 @@ def unchanged(cell: Cell) -> bool:
 
 
 class Lowering:
-    """One proof in one style. Whatever several conditions share is evaluated once."""
+    """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
 
     def __init__(self, conditions: Conditions, style: Style) -> None:
         self.conditions = conditions
@@ -75,7 +78,7 @@ class Lowering:
         self._made: dict[tuple[object, ...], Any] = {}
 
     def _once(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
-        """A condition is tried in many ways, of the same formulas."""
+        """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""
         if key not in self._made:
             self._made[key] = make(*given)
         made: R = self._made[key]
@@ -83,7 +86,7 @@ class Lowering:
 
     @cached_property
     def assumptions(self) -> tuple[Term, ...]:
-        """What the protocol assumes of its constants and quorums; nothing if the style says so."""
+        """The protocol's assumptions about constants and quorums; empty if the style omits them."""
         if not self.style.laws:
             return ()
         env = Env({}, {})
@@ -92,7 +95,7 @@ class Lowering:
         )
 
     def hypothesis(self, name: str) -> Term:
-        """An invariant in the state before."""
+        """Encode an invariant in the pre-state."""
         if name not in self._hypotheses:
             p = self.conditions.by_name[name]
             self._hypotheses[name] = self.evaluator.formula(
@@ -101,18 +104,22 @@ class Lowering:
         return self._hypotheses[name]
 
     def cases(self, action: n.Action) -> list[Case]:
-        """The action, once for each way of drawing its parameters. Actions are told apart by
-        identity: one may be called ``init``, like the initial states."""
+        """Encode an action, with one case for each way of drawing its parameters.
+
+        Actions are cached by identity, because one may be called ``init`` like the initial states.
+        """
         if id(action) not in self._cases:
             found = cases(self.evaluator, self.seal(action), self.before)
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
     def questions(self, cell: Cell, lemmas: Iterable[str] | None = None) -> list[Question]:
-        """The questions of a condition, with some of the invariants as hypotheses, or with all.
-        A name with a prime, ``x'``, is that invariant in the state after the step.
+        """Return the queries of an obligation, with ``lemmas`` (default: all invariants) as
+        hypotheses.
 
-        **Errors** Unsupported when the action or claim has no first-order form.
+        A primed name, ``x'``, denotes that invariant in the post-state.
+
+        **Errors** Unsupported when the action or the property has no first-order form.
         """
         hypotheses: dict[str, Term] = {}
         primed: list[str] = []
@@ -140,11 +147,11 @@ class Lowering:
         return made
 
     def goal(self, cell: Cell, case: Case) -> Term:
-        """The whole property of a condition, after one case of its action."""
+        """Encode the whole property of an obligation, after one case of its action."""
         return self._once((cell.part, cell.name, id(case)), self._goal, cell, cell.goal, case)
 
     def after(self, name: str, case: Case) -> Term:
-        """An invariant in the state after."""
+        """Encode an invariant in the post-state of one case of an action."""
         return self._once(("after", name, id(case)), self._after, name, case)
 
     def _after(self, name: str, case: Case) -> Term:
@@ -153,7 +160,7 @@ class Lowering:
         )
 
     def _goal(self, cell: Cell, goal: n.Property, case: Case) -> Term:
-        """The claim after the step; a step invariant has to be defined as well."""
+        """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not Part.STEP:
             return self.evaluator.formula(self.seal(goal).value, Env({}, case.fields))
         env = Env({}, self.before, case.fields)
@@ -163,8 +170,8 @@ class Lowering:
         return t.both((*obligations, held))
 
     def _changed(self, cell: Cell, goal: Term) -> Term:
-        """Those parts of a claim that the step touches. What it says afterwards in the very words
-        in which it was true before needs no solver."""
+        """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and
+        so need no solver."""
         if cell.part is not Part.CONSECUTION or cell.claim not in self.conditions.by_name:
             return goal
         before = self._parts.get(cell.claim)
@@ -174,7 +181,7 @@ class Lowering:
         return t.both(f for f in t.parts(goal) if t.renamed(f) not in before)
 
     def leaves_out(self, problem: Iterable[tuple[str, Term]]) -> bool:
-        """Whether the style leaves out anything that could be said of a question."""
+        """Return whether this style omits an assumption or axiom that is relevant to a problem."""
         if self.style.laws:
             return False
         if self.conditions.assumptions:
@@ -201,7 +208,8 @@ class Lowering:
         return [Question(cell.name, {}, tuple(facts), goal)]
 
     def _collected(self, run: Callable[[], R]) -> tuple[R, list[Term]]:
-        """What ``run`` evaluates to, and what must hold for nothing to go wrong on the way."""
+        """Call ``run``, and return its result with the conditions under which it raises no
+        error."""
         ev = self.evaluator
         ev.collecting, ev.obligations = True, []
         try:
@@ -210,14 +218,14 @@ class Lowering:
         finally:
             ev.collecting, ev.obligations = False, []
 
-    # ---------------------------------------------------------------------------- as problems
+    # --------------------------------------------------------------------------- solver input
     def assumed(self, f: Term) -> Term:
-        """A hypothesis as the solver gets it."""
+        """Return a hypothesis in the form that the solver receives."""
         names = self.definitions
         return f if names is None else self._once(("lemma", f), names.hypothesis, f)
 
     def problem(self, q: Question, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
-        """The formulas that cannot all hold if the condition is true, each with a name."""
+        """Return the named formulas that are unsatisfiable together if the query's goal follows."""
         hypotheses, facts, goal = q.hypotheses, (*q.facts, *extra), t.negate(q.goal)
         if self.definitions is not None:
             names = self.definitions

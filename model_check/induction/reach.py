@@ -1,18 +1,18 @@
-"""Whether the first state of a counterexample to induction can be reached, in its instance.
+"""Decide whether the first state of a counterexample to induction is reachable in its instance.
 
-Each state is a claim of its own, that no state is this one, so that every engine can be asked. In
-turn, until one of them can tell:
+Each such state becomes an invariant, "the state is not this one", which every engine can check.
+Three methods are tried in turn until one decides:
 
-1. **The instance explored**, breadth first, so many states. It also shows whether one of the claims
-   that fail is false of a state that is reached, and whether the candidates for a lemma are.
-2. **Only what leads there.** Where a set only grows, as the messages of most protocols do, no state
-   on the way to another has an element that the other lacks. A counterexample made small has few
-   messages, so few states are left, and often all of them are soon seen. The interpreter begins;
-   the native engine goes on.
-3. **Formulas**: all behaviours of at most so many steps, with the state at their end.
+1. **Breadth-first search** of the instance, up to a number of states. This also shows whether a
+   failing property or a candidate lemma is violated in a reachable state.
+2. **Pruned search.** If a set only grows, as the messages of most protocols do, no state on a path
+   to the target has an element that the target lacks. A shrunk counterexample has few messages, so
+   few states remain and the search is often exhaustive. It starts in the interpreter and continues
+   in the native engine.
+3. **Bounded model checking** of all behaviours up to a number of steps.
 
-What they find is taken again in plain Python before it is believed. Nodes restart as often as they
-like here, as in the proof.
+Every path that is found is replayed in plain Python before it is reported. As in the proof, nodes
+may restart any number of times.
 """
 
 from __future__ import annotations
@@ -47,10 +47,13 @@ __all__ = ["Effort", "Explored", "Reach", "Reaching", "Seen"]
 
 @dataclass(frozen=True, slots=True)
 class Effort:
-    """How far to look: ``states`` of the whole instance; ``more`` of those that can lead to one
-    state, by the native engine if the interpreter has not seen all after ``states``; ``steps`` of a
-    behaviour by formulas, where that goes further. ``resources`` is Z3's work for one question, in
-    its own measure."""
+    """The limits of the reachability check.
+
+    ``states`` limits the search of the whole instance. ``more`` limits the pruned search, which
+    moves to the native engine if the interpreter has not finished after ``states``. ``steps`` is
+    the depth of bounded model checking, used if it exceeds that of the searches. ``resources`` is
+    the limit for one query, in Z3's resource units.
+    """
 
     states: int = 20_000
     more: int = 1_000_000
@@ -61,11 +64,12 @@ class Effort:
 
 @dataclass(frozen=True, slots=True)
 class Reach:
-    """What is known of one state.
+    """What is known about the reachability of one state.
 
-    ``way`` leads there, and no other in fewer steps; else no behaviour of at most ``steps`` steps
-    does, and none at all if ``never``. ``states`` were looked at; ``apart``, only such as can lead
-    there were. ``formulas`` says that formulas went further than they.
+    ``way`` is a shortest path to it. If there is none, no behaviour of at most ``steps`` steps
+    reaches it, and if ``never``, none at all does. ``states`` is the number of states searched.
+    ``apart`` is true if the search was pruned, and ``formulas`` if bounded model checking went
+    deeper than the search.
     """
 
     way: Behaviour | None
@@ -78,12 +82,12 @@ class Reach:
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """What exploring an instance shows.
+    """The result of the breadth-first search of an instance.
 
-    ``complete``: all states were seen; otherwise all within ``steps`` steps. ``broken`` is a claim
-    of the proof that is false there, with the way. ``candidates`` says of each candidate after how
-    many steps it is false first, or None if it was not. ``mistake`` has ended the exploration: a
-    step of the protocol, or a claim, reads what is not there.
+    If ``complete``, all states were visited; otherwise all within ``steps`` steps. ``broken`` is a
+    counterexample to a property of the proof. ``candidates`` maps each candidate to the number of
+    steps after which it is first false, or to None. ``mistake`` is the run-time error, in an action
+    or a property, that ended the search.
     """
 
     states: int
@@ -96,31 +100,31 @@ class Seen:
 
 @dataclass(frozen=True, slots=True)
 class Explored:
-    """What was seen in general, and of each state asked about, in their order."""
+    """The result of the search, and the reachability of each requested state, in order."""
 
     seen: Seen
     reach: tuple[Reach, ...]
 
 
 class Reaching:
-    """Looks for states in one instance of a proof."""
+    """Searches for given states in one instance of a proof."""
 
     def __init__(self, conditions: Conditions, model: Model, effort: Effort) -> None:
         self.conditions = conditions
         self.effort = effort
         instance = instance_of(conditions.proof, model)
-        # Restarts are an action of the specification by now, and not a matter of the model.
+        # Restarts are already an action of the specification, so the model must not add them.
         self.model = named(replace(instance, lengths=None, integers=None, restarts=0))
         self.spec = replace(conditions.spec, refinements=())
         self.codec = Interpreter(replace(self.spec, properties=()), self.model).codec
         self.named = with_names(self.spec, self.codec)
         self.kept = tuple(p for p in self.spec.properties if p.kind is n.PropertyKind.CONSTRAINT)
 
-    # -------------------------------------------------------------------------- the instance
+    # ------------------------------------------------------------------ breadth-first search
     def explored(self, claims: Sequence[str], states: Sequence[State]) -> Explored:
-        """What can be told of these claims and states.
+        """Check the named properties, and the reachability of ``states``.
 
-        **Errors** Mistake when a step far away makes a mistake at run time.
+        **Errors** The run-time error of a step that only the pruned search reaches.
         """
         wanted = {*claims, *(p.name for p in self.conditions.candidates)}
         mine = tuple(p for p in self.spec.properties if p.name in wanted)
@@ -149,13 +153,13 @@ class Reaching:
         return Explored(seen, tuple(made))
 
     def _mistaken(self, system: Interpreter, mistake: MistakeFound, states: int) -> Explored:
-        """Nothing can be told but that."""
+        """Build the report for a search that a run-time error ended."""
         way = None if mistake.path is None else behaviour_of(system, mistake.path)
         seen = Seen(0, 0, False, None, {}, Mistake(mistake.error, way))
         return Explored(seen, (Reach(None, 0),) * states)
 
     def excluded_by(self, state: State) -> tuple[str, ...]:
-        """The candidates that are false of a state."""
+        """Return the candidates that are false in a state."""
         candidates = self.conditions.candidates
         if not candidates:
             return ()
@@ -167,7 +171,7 @@ class Reaching:
         return Interpreter(replace(self.named, properties=properties), self.model)
 
     def _elsewhere(self, name: str, state: State) -> n.Property:
-        """That no state is this one."""
+        """Build the invariant that every state differs from ``state``."""
         body = n.Return(n.Not(is_state(self.codec, state)))
         return n.Property(name, n.PropertyKind.INVARIANT, (body,))
 
@@ -197,16 +201,17 @@ class Reaching:
         claim = claim_of(self.model, universe, finding.kind, finding.name, behaviour)
         return Counterexample(claim, behaviour)
 
-    # ---------------------------------------------------------------------- what leads there
+    # ------------------------------------------------------------------------- pruned search
     def _apart(self, state: State, seen: Seen) -> Reach:
-        """Look where nothing has been added that the state lacks, and then by formulas."""
+        """Search only states whose grow-only sets are subsets of the target's; then try bounded
+        model checking."""
         fewer = tuple(self._fewer(state))
         there = self._elsewhere("the_state", state)
         system = self._system((*self.kept, *fewer, there))
         limits = Limits(states=self.effort.more)
         found = self._breadth_first(system, min(self.effort.states, self.effort.more))
         if not (found.findings or found.complete) and self.effort.more > self.effort.states:
-            with suppress(Unsupported):  # then the interpreter has seen what it has
+            with suppress(Unsupported):  # the interpreter's result then stands
                 from ..native.search.search import native  # noqa: PLC0415  # brings the compiler
 
                 found = native(system, Claims(system), limits)
@@ -219,7 +224,7 @@ class Reaching:
         return self._by_formulas(system, state, open_)
 
     def _fewer(self, state: State) -> Iterator[n.Property]:
-        """Of each set that only grows: that it has no more than in this state."""
+        """Yield state constraints that keep each grow-only set within its value in ``state``."""
         grow = growing(self.spec)
         for f, v in zip(self.spec.fields, state, strict=True):
             if f.name in grow and isinstance(f.sort, SetSort):
@@ -229,7 +234,7 @@ class Reaching:
                 )
 
     def _by_formulas(self, system: Interpreter, state: State, so_far: Reach) -> Reach:
-        """Behaviours longer than those that have been seen, as one question for each length."""
+        """Use bounded model checking on behaviours longer than those already searched."""
         if self.effort.steps <= so_far.steps:
             return so_far
         z3 = self.effort.solver is Name.Z3
@@ -249,7 +254,7 @@ class Reaching:
             return so_far
         return replace(so_far, steps=made.steps, formulas=True)
 
-    # ------------------------------------------------------------------------------ the way
+    # ------------------------------------------------------------------------------- replay
     def _reached(
         self,
         system: Interpreter,
@@ -259,7 +264,7 @@ class Reaching:
         *,
         apart: bool = False,
     ) -> Reach:
-        """A way that leads to a state. **Errors** InternalError if Python does not go there."""
+        """Replay a path to a state. **Errors** InternalError if plain Python does not follow it."""
         assert path is not None
         behaviour = behaviour_of(system, path)
         restarts = sum(step.action == "restart" for step in behaviour.steps)
@@ -267,14 +272,14 @@ class Reaching:
         there = self.codec.encode_state(system.decode(path.last)) == state
         if not (there and replay(model, behaviour).real):
             raise InternalError(
-                "engines disagree: in plain Python the way to the state of a counterexample to "
-                "induction is none"
+                "engines disagree: plain Python cannot replay the path to the first state of a "
+                "counterexample to induction"
             )
         return Reach(behaviour, len(behaviour.steps), states=states, apart=apart)
 
 
 def _steps(found: Exploration) -> int:
-    """All behaviours of so many steps have been looked at."""
+    """Return the length up to which all behaviours were searched."""
     if found.complete:
         return max(found.depth - 1, 0)
     return max(found.depth - 2, 0)

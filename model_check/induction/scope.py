@@ -1,4 +1,4 @@
-"""For what a proof speaks, what it takes for granted, and what it leaves out."""
+"""The scope of a proof: the instances that it covers, its assumptions, and what it omits."""
 
 from __future__ import annotations
 
@@ -26,37 +26,37 @@ from .question import Lowering, Question
 __all__ = ["Scope", "relies_on_stuttering", "scope_of"]
 
 TRIED = 10
-"""Up to so many elements of a sort it is tried whether an assumption can be true."""
+"""Assumptions are tested on sorts of up to this many elements."""
 
 RESOURCES = 300_000
-"""Work of the solver for one size, in its own measure."""
+"""The solver's limit for one size, in Z3's resource units."""
 
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """How wide a proof is.
+    """The instances, networks and properties that a proof covers.
 
-    ``limits`` has the largest size of a sort of which an assumption was found true, where it is
-    false of all larger ones tried. ``absences`` are the places that may gain from a message that is
-    not there: then the proof speaks only for networks that keep every message. ``left_out`` names
-    the claims of the protocol that are no part of the proof, with what kind each is.
+    ``limits`` maps a sort to the largest size that satisfies the assumptions, if all larger sizes
+    tried violate them. ``absences`` are the source locations that may depend on the absence of a
+    message; if there are any, the proof covers only networks that keep every message. ``left_out``
+    maps the protocol's properties that are not proved to their kinds.
     """
 
     assumptions: tuple[str, ...]
     limits: dict[str, int]
     crashes: bool | None
-    """Whether nodes may crash; None if nothing in the protocol speaks of it."""
+    """Whether nodes may crash; None if the protocol does not model crashes."""
     absences: tuple[str, ...]
     left_out: dict[str, str]
     network: str | None = None
-    """The one network that the proof is about, if that is no set."""
+    """The only network that the proof covers, unless that is the set network."""
     fixed: dict[str, int] = field(default_factory=dict)
-    """The sizes of the sets that the protocol writes out, as ``restrict`` declares them."""
+    """The sizes of the sets that the protocol enumerates, as declared with ``restrict``."""
     restrictions: tuple[str, ...] = ()
-    """The conditions under which the protocol stands for its original, likewise."""
+    """The conditions under which the protocol represents its original, from ``restrict``."""
 
     def __str__(self) -> str:
-        """``every size if quorums meet, without crashes``."""
+        """For example, ``every size if quorums intersect, without crashes``."""
         sizes = [f"at most {most} of {sort}" for sort, most in self.limits.items()]
         sizes += [f"the {size} of {name}" for name, size in self.fixed.items()]
         said = " and ".join(sizes) or "every size"
@@ -72,25 +72,25 @@ class Scope:
 
     @property
     def restricted(self) -> bool:
-        """Whether the protocol declares that it stands for some instances only."""
+        """Whether the protocol declares that it represents only some instances."""
         return bool(self.fixed or self.restrictions)
 
     def advice(self) -> Iterator[str]:
-        """How to make the proof wider, a line for each way."""
+        """Yield one line for each way to widen the scope of the proof."""
         if self.crashes is False:
             yield "some fields are durable or volatile; Proof(restarts=True) lets nodes crash"
         for place in self.absences:
-            yield f"{place} may gain when a message is gone"
+            yield f"{place} may depend on a message being gone"
         if self.absences:
-            yield "`ballotproof check --network bag:lossy` looks at networks that forget"
+            yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
 def scope_of(conditions: Conditions) -> Scope:
-    """What the conditions, once proved, come to."""
+    """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
     declared = tuple(p.name for p in conditions.assumptions)
-    # An extension may declare a field again, without what a crash does to it.
+    # An extension may redeclare a field without its durable or volatile annotation.
     marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())
     kept = any(x is not None for x in (*marks, *(f.persistence for f in spec.fields)))
     keeps = proof.network is None or isinstance(proof.network, SetNetwork)
@@ -105,7 +105,7 @@ def scope_of(conditions: Conditions) -> Scope:
     return Scope(
         fixed=fixed,
         restrictions=restrictions,
-        assumptions=(*(["quorums meet"] if quorums else []), *declared),
+        assumptions=(*(["quorums intersect"] if quorums else []), *declared),
         limits=_limits(conditions, declared) | _refuted_sizes(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
@@ -115,15 +115,18 @@ def scope_of(conditions: Conditions) -> Scope:
 
 
 def relies_on_stuttering(conditions: Conditions, scope: Scope) -> bool:
-    """Whether a proof covers networks that lose messages, for which its step invariants have to
-    hold of a step that changes nothing."""
+    """Return whether a proof covers lossy networks, which requires its step invariants to hold for
+    stuttering steps."""
     sends = any(f.network is not None for f in conditions.spec.fields)
     return sends and scope.network is None and not scope.absences
 
 
 def _against_standing_still(conditions: Conditions) -> Iterator[n.Property]:
-    """The step invariants that are not shown of a step that changes nothing. Other networks have
-    steps that lose or copy a message, for which the growing set stands still."""
+    """Yield the step invariants that cannot be proved for a stuttering step.
+
+    Other networks have steps that lose or duplicate a message. These map to stuttering steps of the
+    growing set.
+    """
     from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
 
     lowering = Lowering(conditions, Style())
@@ -152,17 +155,20 @@ def _left_out(conditions: Conditions) -> Iterator[tuple[str, str]]:
 
 
 def _true_only_without_loss(conditions: Conditions) -> Iterator[str]:
-    """The invariants of the protocol that are no goals, and that a lost message may make false.
-    They are proved as lemmas, of the growing set only."""
+    """Yield the protocol's invariants that are not goals and that message loss may violate.
+
+    They are proved as lemmas, for the set network only.
+    """
     for name in methods_of(conditions.proof.of, "invariant"):
         if name not in conditions.goals and absences(conditions.spec, (name,)):
             yield name
 
 
 def _limits(conditions: Conditions, assumptions: tuple[str, ...]) -> dict[str, int]:
-    """The sorts of which an assumption bears only so many elements.
+    """Return the sorts whose size an assumption limits, with the limits.
 
-    One that speaks of quorums or constants may be true of any size, if these are chosen to fit.
+    Assumptions about quorums or constants are skipped, since a suitable choice of those may satisfy
+    them at any size.
     """
     chosen = {p.name for p in conditions.assumptions if any(map(_chosen, everything_in(p.body)))}
     assumptions = tuple(name for name in assumptions if name not in chosen)
@@ -181,8 +187,10 @@ def _limits(conditions: Conditions, assumptions: tuple[str, ...]) -> dict[str, i
 
 
 def _refuted_sizes(conditions: Conditions) -> dict[str, int]:
-    """The same for any choice of quorums and constants: a solver shows that the assumptions
-    contradict so many different elements."""
+    """Return the size limits that hold for every choice of quorums and constants.
+
+    The solver shows that the assumptions contradict the existence of N distinct elements.
+    """
     said = [e for p in conditions.assumptions for e in everything_in(p.body)]
     if not any(map(_chosen, said)) or not any(map(_tells_apart, said)):
         return {}
@@ -199,7 +207,7 @@ def _refuted_sizes(conditions: Conditions) -> dict[str, int]:
         return reply.answer is Answer.UNSATISFIABLE
 
     found = {}
-    with suppress(Unsupported):  # an assumption without a formula is one that no condition used
+    with suppress(Unsupported):  # no obligation used an assumption that has no formula
         for sort in conditions.spec.sorts:
             if isinstance(sort, ElementSort):
                 most = next((k for k in range(1, TRIED) if refuted(sort, k + 1)), None)
@@ -209,21 +217,26 @@ def _refuted_sizes(conditions: Conditions) -> dict[str, int]:
 
 
 def _tells_apart(e: n.Expr) -> bool:
-    """Whether it is more than logic and membership in quorums. Under assumptions of these alone an
-    element can be given a twin in the same quorums, so that no sort has a bound."""
+    """Return whether an expression uses more than logic and quorum membership.
+
+    If the assumptions use only those, any element can be duplicated within the same quorums, so
+    they bound no sort.
+    """
     if isinstance(e, n.Fold):
         return e.op not in (n.Op.ALL, n.Op.ANY)
     return not isinstance(e, n.Var | n.All | n.Members | n.In | n.Not | n.And | n.Or | n.Implies)
 
 
 def _chosen(e: n.Expr) -> bool:
-    """Whether the value is chosen by whoever gives an instance."""
+    """Return whether an expression is a constant or a quorum system, which an instance chooses."""
     return isinstance(e, n.Constant) or (isinstance(e, n.All) and isinstance(e.of, SubsetSort))
 
 
 def _true(start: Model, sort: type[Sort], size: int, assumptions: tuple[str, ...]) -> bool:
-    """Whether the assumptions are true of the instance with another size of one sort; also where
-    that can't be told, as its quorums or constants fit one size only."""
+    """Return whether the assumptions hold after resizing one sort of an instance.
+
+    Also return True if that cannot be evaluated because the quorums or constants fit only one size.
+    """
     model = replace(start, sizes={**start.sizes, sort: size})
     try:
         laws = laws_of(model.protocol, model.universe())

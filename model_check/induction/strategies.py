@@ -1,9 +1,9 @@
-"""In which order a condition is tried: with which lemmas, in which style, for how much work.
+"""Proof strategies: which lemmas, encoding style and resource limit to try, and in which order.
 
-Too few lemmas, and nothing follows; too many, and the solver drowns in instances. So small sets
-come first, each for a little work; then the limits rise. What sufficed before comes first of all;
-then the reasons that the text of the claim gives; then what sufficed on a finite instance; then
-what can be guessed; and all invariants together at last.
+With too few lemmas an obligation does not follow; with too many, the solver is swamped by
+quantifier instances. So small sets of lemmas come first, with low limits that then rise. The order
+of the sets is: those of earlier proofs, those that the property's docstring cites, the unsat core
+on a finite instance, heuristic guesses, and finally all invariants.
 """
 
 from __future__ import annotations
@@ -30,13 +30,13 @@ __all__ = [
 ]
 
 FIRST = 200_000
-"""Z3's work for a first try: a tenth of a second or two."""
+"""The limit for a first attempt, in Z3's resource units: one or two tenths of a second."""
 
 
 @dataclass(frozen=True, slots=True)
 class Hint:
-    """Lemmas that may suffice, and where they are from; with the style in which they did, if they
-    are known to have sufficed."""
+    """A set of lemmas that may prove an obligation. ``name`` says where it comes from; ``style`` is
+    the encoding in which it succeeded before, if any."""
 
     name: str
     lemmas: tuple[str, ...]
@@ -46,7 +46,8 @@ class Hint:
 
 @dataclass(frozen=True, slots=True)
 class Strategy:
-    """``split`` asks one question for each way in which the tests of the action can turn out."""
+    """One way to try an obligation. ``split`` makes one query for each combination of outcomes of
+    the action's branch conditions."""
 
     name: str
     lemmas: tuple[str, ...]
@@ -56,17 +57,17 @@ class Strategy:
 
 
 def main_style(conditions: Conditions) -> Style:
-    """The style that does best on the whole."""
+    """Return the encoding style that works best overall."""
     return Style(order=conditions.proof.order, integers="looked up", named=True)
 
 
 def first_style(conditions: Conditions) -> Style:
-    """The main style with records sealed, if any can be: it is quicker, and proves less."""
+    """Return the main style with records sealed where possible, which is faster but proves less."""
     return replace(main_style(conditions), sealed=bool(conditions.seal.records))
 
 
 def other_styles(main: Style) -> dict[str, Style]:
-    """Others, each with what is said of it."""
+    """Return the fallback encoding styles, by the label that reports show for each."""
     other = "axioms" if main.order == "int" else "int"
     return {
         "at all places": replace(main, integers="places"),
@@ -80,8 +81,10 @@ def other_styles(main: Style) -> dict[str, Style]:
 def attempts(
     main: Style, hints: Iterable[Hint], limits: Sequence[int], *, styles: int | None = None
 ) -> Iterator[Strategy]:
-    """Each set of lemmas for a little work in the main style; then in others, by cases, and for
-    more work; ``styles`` says in how many others, by default in all. The same is not tried twice.
+    """Yield, for each limit, every distinct set of lemmas in the main style and then in others.
+
+    ``styles`` is the number of alternative styles to use. By default all are used, followed by case
+    splitting.
     """
     sets: dict[tuple[str, ...], str] = {}
     for h in hints:
@@ -98,9 +101,11 @@ def attempts(
 
 
 def light(main: Style, hints: Iterable[Hint], most: int) -> Iterator[Strategy]:
-    """The same lemmas with less said: with all closed that can be, then what is said of quorums;
-    without the laws of quorums, and with them. Where that suffices it is quick, and where it does
-    not the solver soon has nothing left to try."""
+    """Yield strategies that give the solver less: subformulas made opaque, or quorum axioms
+    omitted.
+
+    They succeed quickly if that suffices, and otherwise the solver soon runs out of instances.
+    """
     bare = replace(main, named=False, laws=False)
     for h in hints:
         if h.lemmas:
@@ -115,12 +120,12 @@ def light(main: Style, hints: Iterable[Hint], most: int) -> Iterator[Strategy]:
 
 
 def keeps(cell: Cell) -> bool:
-    """Whether a condition has its own claim as a hypothesis."""
+    """Return whether an obligation has its own property as a hypothesis."""
     return cell.part is Part.CONSECUTION or (cell.part is Part.DEFINED and cell.action is None)
 
 
 def guesses(conditions: Conditions, cell: Cell, own: tuple[str, ...]) -> Mapping[str, list[str]]:
-    """Sets of lemmas that the text of the specification suggests."""
+    """Return heuristic sets of lemmas: none, those over the same fields, and all."""
     fields = fields_of(cell)
     near = [x for x, p in conditions.by_name.items() if walk.fields_read(p.body) <= fields]
     return {
@@ -131,7 +136,7 @@ def guesses(conditions: Conditions, cell: Cell, own: tuple[str, ...]) -> Mapping
 
 
 def fields_of(cell: Cell) -> set[str]:
-    """The fields that the claim reads, and those that the action reads or writes."""
+    """Return the fields that the property reads, and those that the action reads or writes."""
     found: set[str] = set()
     if cell.action is not None:
         found |= walk.fields_read(cell.action.body) | walk.fields_written(cell.action.body)

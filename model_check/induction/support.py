@@ -1,12 +1,12 @@
-"""Which lemma supports which: the lemmas from which each condition of a proof follows, as a graph.
+"""The dependency graph of a proof's lemmas, and its rendering as text, DOT and SVG.
 
-An arrow leads from a lemma to a claim if some condition of the claim follows from the lemma and
-others, and carries the actions for which it does. Arrows in a circle are no circular argument: they
-speak of the state before a step and of the one after it. What a solver used is not always the
-least that would do (:mod:`.minimise` asks for that).
+An edge leads from a lemma to a property if some proof obligation of the property was proved with
+that lemma. It is labelled with the actions of those obligations. A cycle is not a circular
+argument, because an edge relates the pre-state of a step to its post-state. The lemmas that the
+solver used are not always a minimal set; :mod:`.minimise` computes one.
 
-**Order** First what rests on nothing else, then what rests on that. Where claims rest on each other
-in a circle, the first in the text of them is put first, and arrows back to it are drawn dashed.
+**Order** Properties are sorted topologically. Within a cycle, the first in the source comes first,
+and edges back to it are drawn dashed.
 """
 
 from __future__ import annotations
@@ -22,13 +22,16 @@ from .conditions import Conditions
 __all__ = ["DEFINED", "Support", "dot", "svg", "text"]
 
 DEFINED = "defined"
-"""Stands for the claims that an action reads nothing that is not there."""
+"""The node that stands for the definedness obligations."""
 
 
 class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
-    """The lemmas of one proof by condition. ``claims`` are lemmas as in the text, then the claims
-    of the protocol; ``conditions`` has those alone that follow from some other invariant than their
-    own, and of a claim that follows in any state no other condition."""
+    """The lemmas used by each obligation of one proof.
+
+    ``claims`` lists the lemmas in source order, then the protocol's properties. ``conditions`` has
+    only the obligations that use an invariant other than their own; for an implied invariant it has
+    only the implication.
+    """
 
     proof: str
     goals: tuple[str, ...]
@@ -39,7 +42,7 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
     def of(
         cls, proof: str, conditions: Conditions, lemmas: Mapping[str, Iterable[str] | None]
     ) -> Support:
-        """From the lemmas of each condition, with a prime or without; None where it is open."""
+        """Build the graph from each obligation's lemmas, primed or not; None means unproved."""
         made: dict[str, tuple[str, ...]] = {}
         for name, found in lemmas.items():
             claim = _claim(name)
@@ -59,8 +62,8 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
 
     @cached_property
     def arrows(self) -> dict[tuple[str, str], tuple[str, ...]]:
-        """By lemma and claim, the actions whose conditions follow from it; in the order of the
-        text."""
+        """For each pair of lemma and property, in source order, the actions whose obligations use
+        the lemma."""
         made: dict[tuple[str, str], list[str]] = {}
         for name, lemmas in self.conditions.items():
             row, _, _ = name.partition("/")
@@ -72,8 +75,8 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
 
     @cached_property
     def order(self) -> dict[str, int]:
-        """The place of each claim: the first in the text of those that rest on nothing but what
-        rests on them, then the same of the others."""
+        """The position of each property. The next is always the first in the source that depends
+        only on properties in its own strongly connected component."""
         left = dict.fromkeys(self.claims)
         made: dict[str, int] = {}
         while left:
@@ -84,7 +87,7 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         return made
 
     def _reached(self, among: Iterable[str]) -> dict[str, set[str]]:
-        """To which claims arrows lead, directly or not, past none but these."""
+        """Return the nodes reachable from each node, within the subgraph of ``among``."""
         next_: dict[str, list[str]] = {x: [] for x in among}
         for lemma, claim in self.arrows:
             if lemma in next_ and claim in next_:
@@ -102,13 +105,15 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         return made
 
     def forward(self, lemma: str, claim: str) -> bool:
-        """Whether an arrow goes with the order."""
+        """Return whether an edge agrees with the topological order."""
         return self.order[lemma] < self.order[claim]
 
     def layers(self) -> list[list[str]]:
-        """The claims, each in the layer after the last of the lemmas before it that it rests on,
-        and what rests on none in the layer before the first that rests on it; in a layer in the
-        order in which arrows cross least, as far as a few sweeps find it."""
+        """Assign the properties to layers for drawing (Sugiyama's method).
+
+        A property goes in the layer after the last of its earlier lemmas. One without lemmas goes
+        in the layer before its first user. Each layer is then ordered to reduce edge crossings.
+        """
         depth = dict.fromkeys(self.order, 0)
         forward = (arrow for arrow in self.arrows if self.forward(*arrow))
         arrows = sorted(forward, key=lambda a: self.order[a[1]])
@@ -126,7 +131,7 @@ class Support(msgspec.Struct, frozen=True, kw_only=True, dict=True):
 
 
 def _claim(condition: str) -> str:
-    """``accept/agreement`` is a condition of agreement, ``accept/defined`` of definedness."""
+    """Return the property in an obligation's name: ``agreement`` in ``accept/agreement``."""
     return condition.partition("/")[2]
 
 
@@ -134,7 +139,7 @@ SWEEPS = 8
 
 
 def _untangled(layers: list[list[str]], arrows: list[tuple[str, str]]) -> list[list[str]]:
-    """Each claim at the mean height of its neighbours, forwards and backwards in turn."""
+    """Order each layer by the barycentre heuristic, sweeping forwards and backwards in turn."""
     near: dict[str, list[str]] = {x: [] for layer in layers for x in layer}
     for lemma, claim in arrows:
         near[lemma].append(claim)
@@ -154,7 +159,7 @@ def _untangled(layers: list[list[str]], arrows: list[tuple[str, str]]) -> list[l
 
 # -------------------------------------------------------------------------------------- as text
 def text(s: Support) -> list[str]:
-    """Claim by claim: the lemmas that it rests on, each with its actions."""
+    """List each property with the lemmas that it depends on, and the actions that need them."""
     lines = [s.proof]
     arrows = s.arrows
     for claim in s.order:
@@ -172,7 +177,7 @@ def _for(rows: tuple[str, ...]) -> str:
 
 
 def dot(s: Support) -> list[str]:
-    """The language of Graphviz: an arrow from a lemma to each claim that it supports."""
+    """Render the graph for Graphviz, with an edge from each lemma to the properties that use it."""
     lines = [f'digraph "{s.proof}" {{', "  rankdir=LR;", "  node [shape=box];"]
     lines += [f"  {x}{' [style=bold]' if x in s.goals else ''};" for x in s.order]
     for (lemma, claim), rows in s.arrows.items():
@@ -183,15 +188,17 @@ def dot(s: Support) -> list[str]:
 
 # ----------------------------------------------------------------------------------- as a picture
 CHARACTER, HEIGHT, GAP, LANE, MARGIN = 7.3, 24, 14, 36, 10
-"""**Units** pixels: the width of a character of the font, the height of a box, the gap beside it,
-the space between two layers, and around the picture."""
+"""**Units** pixels: the width of a character, the height of a box, the gap between boxes, the space
+between layers, and the margin of the picture."""
 ROW = 900
-"""A layer that is wider goes on in the next row, so that the picture fits a page."""
+"""A wider layer wraps to the next row, so that the picture fits a page."""
 
 
 def svg(s: Support) -> list[str]:
-    """A drawing: layers from top to bottom, the claims of the protocol with thick borders. Colours
-    are those of the page around it. Pointing at an arrow tells its actions."""
+    """Draw the layers from top to bottom, with thick borders for the protocol's own properties.
+
+    The tooltip of an edge lists its actions.
+    """
     layers = s.layers()
     box = _boxes(layers)
     width = max((x + w for x, _, w in box.values()), default=0) + MARGIN
@@ -222,7 +229,7 @@ def svg(s: Support) -> list[str]:
 
 
 def _boxes(layers: list[list[str]]) -> dict[str, tuple[float, float, float]]:
-    """Left, top and width of each claim."""
+    """Return the left edge, top edge and width of each property's box."""
 
     def room(claims: list[str]) -> float:
         return sum(len(x) * CHARACTER + 12 + GAP for x in claims)
@@ -236,7 +243,7 @@ def _boxes(layers: list[list[str]]) -> dict[str, tuple[float, float, float]]:
     widest = max(map(room, rows), default=0)
     made: dict[str, tuple[float, float, float]] = {}
     for down, row in enumerate(rows):
-        # Rows lean left and right in turn, or long arrows would hide behind the boxes between.
+        # Rows shift left and right in turn, so that long edges do not hide behind the boxes.
         left = MARGIN + (widest - room(row)) * (0.5, 0.15, 0.85)[down % 3]
         for i, claim in enumerate(row):
             made[claim] = left + room(row[:i]), MARGIN + down * (HEIGHT + LANE), room([claim]) - GAP
@@ -244,7 +251,8 @@ def _boxes(layers: list[list[str]]) -> dict[str, tuple[float, float, float]]:
 
 
 def _curve(start: tuple[float, float, float], end: tuple[float, float, float]) -> str:
-    """From the bottom of one box to the top of another; backwards, the other way round."""
+    """Return the SVG path from the bottom of one box to the top of another; a back edge runs from
+    top to bottom."""
     x, y, w = start
     u, v, z = end
     x, u = x + w / 2, u + z / 2
@@ -255,7 +263,8 @@ def _curve(start: tuple[float, float, float], end: tuple[float, float, float]) -
 
 # -------------------------------------------------------------------------------------- in files
 def written(found: Iterable[Support], suffix: str) -> Iterator[str]:
-    """The lines of a file with this suffix, one of :data:`FORMS`; ``svg`` draws one proof."""
+    """Yield the lines of a file with this suffix: ``.json`` or a key of :data:`RENDERERS`. An SVG
+    file holds one proof."""
     found = list(found)
     if suffix == ".json":
         yield msgspec.json.format(msgspec.json.encode(found), indent=1).decode()
@@ -265,9 +274,9 @@ def written(found: Iterable[Support], suffix: str) -> Iterator[str]:
 
 
 def read(made: bytes) -> list[Support]:
-    """What a file in JSON says. **Errors** msgspec.MsgspecError."""
+    """Decode the graphs of a JSON file. **Errors** msgspec.MsgspecError."""
     return msgspec.json.decode(made, type=list[Support])
 
 
 FORMS = {".txt": text, ".dot": dot, ".svg": svg}
-"""By suffix, besides ``.json``, which holds all of it."""
+"""The renderer for each file suffix other than ``.json``, which stores the whole graph."""

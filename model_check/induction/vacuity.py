@@ -1,8 +1,8 @@
-"""Proofs that say nothing: a law that is false, an action that can never be taken.
+"""Vacuity checks for a proof on a finite instance.
 
-From what cannot be, anything follows. A dead action or a false axiom makes cells hold for no
-reason, so each instance is asked whether the assumptions of the protocol are true of it, whether
-some state has the whole invariant, and whether every action can be taken from one.
+A false assumption or an action that is never enabled makes proof obligations hold trivially. So
+each instance is checked for three things: the protocol's assumptions hold, some state satisfies the
+whole invariant, and every action is enabled in such a state.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ __all__ = ["Vacuity", "vacuity_of"]
 
 @dataclass(frozen=True, slots=True)
 class Vacuity:
-    """What an instance shows to be empty.
+    """The reasons why a proof is vacuous on an instance.
 
-    ``laws`` are assumptions that are false of it, ``contradiction`` says that no state has the
-    invariant, ``dead`` are actions that no state with the invariant enables, ``open`` those about
-    which the solver gave up. ``initial`` is False if there is no initial state.
+    ``laws`` are the false assumptions. ``contradiction`` is true if no state satisfies the
+    invariant. ``dead`` are the actions that no such state enables, and ``open`` those on which the
+    solver gave up. ``initial`` is false if there is no initial state.
     """
 
     laws: tuple[str, ...]
@@ -33,7 +33,7 @@ class Vacuity:
 
     @property
     def found(self) -> bool:
-        """Whether anything is vacuous. What is open counts: nobody has seen it happen."""
+        """Whether any check failed. An undecided action counts: it was never seen enabled."""
         return bool(self.laws or self.contradiction or self.dead or self.open or not self.initial)
 
     def text(self) -> list[str]:
@@ -50,7 +50,7 @@ class Vacuity:
 
 
 def vacuity_of(finite: Finite) -> Vacuity:
-    """Look for what makes a proof empty on an instance."""
+    """Run the vacuity checks on an instance."""
     laws = laws_of(finite.model.protocol, finite.codec.universe)
     hypotheses = list(finite.hypotheses.values())
     contradiction = finite.solver.ask(*hypotheses) is Answer.UNSATISFIABLE

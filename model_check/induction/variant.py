@@ -1,8 +1,8 @@
-"""Which conditions of a protocol's proof still hold for a variant of it.
+"""Reuse the proof of a protocol for a variant of it, and report which obligations still hold.
 
-The lemmas and ghosts of the proof are laid over the variant by inheritance. A condition speaks of
-one action and one claim. If the variant changes neither, and takes no hypothesis away, it is the
-condition that the shipped proof has shown; only the others are put to the solver.
+The proof's lemmas and ghost state are added to the variant by inheritance. An obligation concerns
+one action and one property. If the variant changes neither and removes no hypothesis, the shipped
+proof has already proved that obligation. Only the others go to the solver.
 """
 
 from __future__ import annotations
@@ -29,12 +29,13 @@ from .strategies import FIRST, Strategy
 __all__ = ["proof_of", "standing_of"]
 
 ROUNDS = ((slice(3), FIRST), (slice(3, 12), 3 * FIRST), (slice(None), 8 * FIRST))
-"""Which strategies each open condition gets, and how much work for each: one that is false must
-not use up the time of the others."""
+"""The strategies and the resource limit of each round, so that one false obligation cannot use up
+the time of the others."""
 
 
 def proof_of(protocol: type[Protocol]) -> Proof | None:
-    """A proof in the file of a protocol, or a shipped one: of it, or of it with ghosts."""
+    """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file or
+    among the shipped proofs."""
     own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
     proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped_proofs())]
     if exact := [proof for proof in proofs if proof.of is protocol]:
@@ -44,7 +45,7 @@ def proof_of(protocol: type[Protocol]) -> Proof | None:
             try:
                 conditions_of(replace(proof, of=protocol, goals=None))
             except (SpecError, Unsupported):
-                continue  # it adds more than ghosts
+                continue  # it adds more than ghost state
             return proof
     return None
 
@@ -52,7 +53,7 @@ def proof_of(protocol: type[Protocol]) -> Proof | None:
 def standing_of(
     base: type[Protocol], mine: type[Protocol], seconds: float, *, cache: bool = True
 ) -> Standing:
-    """How the proof of ``base`` stands for ``mine``, after about so much processor time."""
+    """Check the proof of ``base`` on its variant ``mine``, in about ``seconds`` of CPU time."""
     proof = proof_of(base)
     if proof is None:
         return Standing(reason=f"{base.__name__} has none.")
@@ -90,9 +91,9 @@ def standing_of(
 def _laid_over(
     lemmas: type[Protocol], base: type[Protocol], mine: type[Protocol]
 ) -> type[Protocol]:
-    """``class MineProof(Lemmas, Mine)``, with a text, since the front end reads that of each class.
+    """Create ``class MineProof(Lemmas, Mine)``, with source text for the front end to read.
 
-    **Errors** Unsupported if there can be no such class.
+    **Errors** Unsupported if no such class can exist.
     """
     if not issubclass(mine, base):
         raise Unsupported(f"it does not extend {base.__name__}")
@@ -127,7 +128,7 @@ def _untouched(before: Conditions, after: Conditions) -> list[str]:
 
 
 def _holds(action: str, name: str, results: dict[str, CellResult]) -> bool:
-    """Whether a condition is proved, and so is each that it assumes of the state after the step."""
+    """Return whether an obligation is proved, along with all that it assumes in the post-state."""
     result = results.get(name)
     if result is None:  # untouched
         return True
@@ -138,12 +139,12 @@ def _holds(action: str, name: str, results: dict[str, CellResult]) -> bool:
 
 
 class _Hurried(Prover):
-    """Asks little of every condition first, and nothing when the time is over."""
+    """A prover that first tries every obligation cheaply, and stops at a deadline."""
 
     until_s = 0.0
     ladder = slice(None)
     cut_short: set[str]
-    """The conditions that did not get all that comes before the last round."""
+    """The obligations that the deadline interrupted before the last round."""
 
     def in_rounds(self, cells: Sequence[Cell], until_s: float) -> dict[str, CellResult]:
         self.until_s, self.cut_short = until_s, set()

@@ -1,1 +1,1 @@
-"""What running systems did: histories of their clients, logs of their servers."""
+"""Check recordings of running systems: client histories, and server logs (trace validation)."""

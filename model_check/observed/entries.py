@@ -1,4 +1,5 @@
-"""The JSON objects of a file: one a line, over several, or in an array, with a comma too many."""
+"""A tolerant reader for files of JSON objects: one per line, spread over lines, or in an array,
+with or without trailing commas."""
 
 from __future__ import annotations
 
@@ -17,18 +18,18 @@ __all__ = ["Objects"]
 
 T = TypeVar("T")
 MOST_LINES = 100_000
-"""An object over more lines than this has lost its end."""
+"""An object that spans more lines than this is assumed to be unterminated."""
 STRING = re.compile(rb'"(?:[^"\\]|\\.)*"?')
-"""A string of JSON, which ends on its line; or what is there of one."""
+"""A JSON string, which ends on its line, or the start of an unterminated one."""
 
 
 @dataclass(slots=True)
 class Objects(Generic[T]):
-    """The JSON objects of a file, each with the line on which it begins.
+    """Iterates over the JSON objects of a file, each with the line on which it begins.
 
-    Each is made a ``kind``, by msgspec; ``what`` it is to be, errors say. A program that is killed
-    leaves the beginning of an object. If that is the last of a file, has no end of line, and is cut
-    off and not wrong, it is left out, and ``cut`` is its line once all others have been read.
+    msgspec decodes each as a ``kind``; error messages call it a ``what``. A killed program may
+    leave an incomplete object. If that is the last in the file, has no final newline, and is valid
+    as far as it goes, it is skipped, and ``cut`` is its line once the iteration has finished.
 
     **Errors** UsageError, with file and line.
     """
@@ -46,7 +47,7 @@ class Objects(Generic[T]):
             try:
                 found = decode(line)
             except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
-                pass  # there is more or less than one object here
+                pass  # the line is not exactly one object
             else:
                 yield number, found
                 continue
@@ -63,8 +64,8 @@ class Objects(Generic[T]):
     def _whole(
         self, number: int, line: bytes, text: bytes, lines: Iterator[tuple[int, bytes]]
     ) -> tuple[bytes, int]:
-        """The text with the lines that belong to it, and how many brackets it leaves open; nothing
-        if the file is cut off before it ends."""
+        """Extend the text by lines until its brackets are closed, and return it with the remaining
+        depth. The text is empty if the file is truncated."""
         parts, depth = [text], _depth(text)
         for _ in range(MOST_LINES):
             if depth <= 0:
@@ -82,8 +83,8 @@ class Objects(Generic[T]):
         return b"", 0
 
     def _several(self, number: int, text: bytes) -> list[T]:
-        """The objects of a text that has commas between them."""
-        several: Any = list[self.kind]  # type: ignore[name-defined]  # known when it runs
+        """Decode a text of objects that are separated by commas."""
+        several: Any = list[self.kind]  # type: ignore[name-defined]  # known at run time
         try:
             found: list[T] = msgspec.json.decode(b"[" + text + b"]", type=several)
             return found
@@ -92,7 +93,7 @@ class Objects(Generic[T]):
         try:
             msgspec.json.decode(text, type=self.kind)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
-            why = error  # it does not speak of a list that nobody wrote
+            why = error  # this message does not mention the list that we added
         raise self._wrong(number, text, why)
 
     def _wrong(self, number: int, text: bytes, why: object) -> UsageError:
@@ -103,12 +104,12 @@ class Objects(Generic[T]):
         begins = text[:30].decode(errors="ignore").splitlines()[0]
         where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
         return UsageError(
-            f"{self.path}:{number}: this is no {self.what}: {why}{_cause(text, why) or where}"
+            f"{self.path}:{number}: not a valid {self.what}: {why}{_cause(text, why) or where}"
         )
 
 
 def _cause(text: bytes, why: object) -> str:
-    """How a text probably came to be wrong, and what to do; empty if that cannot be told."""
+    """Return the probable cause of a decoding error and its remedy; empty if unknown."""
     lacks = re.search(r"missing required field `(\w+)`", str(why))
     if lacks and (spelt := re.search(rb'"(%s)"\s*:' % lacks[1].encode(), text, re.IGNORECASE)):
         return f"; write `{spelt[1].decode()}` in lower case" if not spelt[1].islower() else ""
@@ -117,16 +118,16 @@ def _cause(text: bytes, why: object) -> str:
     if text.endswith(b"\x1a"):
         return "; remove the Ctrl-Z (0x1A) with which DOS ends a file"
     if re.fullmatch(rb'(?:"?[A-Za-z_]+"?[,;\t])+"?[A-Za-z_]+"?', text):
-        return "; this looks like the head of a CSV table: write a JSON object for each row"
+        return "; this looks like the header of a CSV table: write a JSON object for each row"
     return ""
 
 
 SPACE = b", \t\r\n"
-"""What may stand around objects."""
+"""The characters allowed around objects."""
 
 
 def _depth(line: bytes) -> int:
-    """How many brackets more are opened than closed."""
+    """Return the number of opening brackets minus the number of closing ones."""
     bare = STRING.sub(b"", line)
     return sum(map(bare.count, (b"{", b"["))) - sum(map(bare.count, (b"}", b"]")))
 

@@ -18,7 +18,7 @@ def test_the_verdict_names_the_steps_that_were_judged(solver, monkeypatch):
     result = CliRunner().invoke(main, ["bound", model, "--memory", "1GiB", "--solver", solver])
     assert result.exit_code == 20
     steps = int(result.output.partition("out of memory (the formula of ")[2].split()[0])
-    assert "needs more than 1,024 MiB; give more --memory" in result.output
+    assert "needs more than 1,024 MiB; raise --memory" in result.output
     assert f"at most {steps - 1} step" in result.output
 
 

@@ -338,7 +338,7 @@ def test_what_cannot_judge_the_long_run_says_so() -> None:
     for arguments, code, said in (
         (("check", f"{LOCK}/weak", "--symmetry"), 65, "BP619"),
         (("simulate", f"{LOCK}/weak", "--property", "served"), 64, "a walk ends"),
-        (("bound", f"{LOCK}/weak", "--property", "served"), 64, "not among what bound can ask"),
+        (("bound", f"{LOCK}/weak", "--property", "served"), 64, "cannot be checked by `bound`"),
     ):
         result = run(*arguments)
         assert result.exit_code == code, result.output

@@ -97,7 +97,7 @@ class CertificateDirectory:
         try:
             yield
         except OSError as error:
-            raise UsageError(f"nothing can be written to {self.path}: {error.strerror}") from error
+            raise UsageError(f"cannot write to {self.path}: {error.strerror}") from error
 
 
 def _compact(value: Any) -> str:

@@ -93,7 +93,7 @@ class Vocabulary:
 
 
 class Translator:
-    """Translates the formulas of one style. ``meanings`` has what further names stand for."""
+    """Translates the formulas of one style. ``meanings`` holds the definitions of extra names."""
 
     def __init__(self, vocabulary: Vocabulary, lowering: Lowering) -> None:
         self.vocabulary, self.lowering = vocabulary, lowering
@@ -102,12 +102,12 @@ class Translator:
         self._done: dict[Term, int] = {}
 
     def cases(self, cell: Cell) -> list[Case]:
-        """The cases of a condition's action."""
+        """Return the cases of an obligation's action."""
         with self._parameters_of(cell.row):
             return [] if cell.action is None else self.lowering.cases(cell.action)
 
     def questions(self, cell: Cell, lemmas: Iterable[str]) -> list[Question]:
-        """The prover's questions for a condition."""
+        """Return the prover's queries for an obligation."""
         with self._parameters_of(cell.row):
             return self.lowering.questions(cell, lemmas)
 
@@ -128,13 +128,13 @@ class Translator:
         return found
 
     def at(self, term: Term, values: Mapping[Term, int]) -> int:
-        """A term with values for its free variables."""
+        """Translate a term, substituting values for its free variables."""
         variable = self.vocabulary.variable
         replaced = {variable(x): values[x] for x in term.free}
         return self.vocabulary.terms.substitute(self(term), replaced)
 
     def applied(self, f: Function, arguments: Sequence[int]) -> int:
-        """A function of this style, applied."""
+        """Translate the application of a function of this style."""
         if _is_hint(f):
             return TRUE
         definitions = self.lowering.definitions

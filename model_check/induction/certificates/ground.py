@@ -345,7 +345,7 @@ class _Search:
         return self.add(choice, ("meaning", equation, 0))
 
     def trimmed(self, last: int) -> list[Step]:
-        """The steps that the last one rests on, numbered again."""
+        """Return the steps that the last one depends on, renumbered."""
         needed = {last}
         for number in range(last, -1, -1):
             if number in needed and self.steps[number][0] == "resolve":

@@ -1,4 +1,4 @@
-"""Ask Z3 which instances of quantifiers refute a question. Nothing here is trusted.
+"""Ask Z3 which instances of quantifiers refute a query. Nothing here is trusted.
 
 Z3 gets the prover's formulas in a flat form. An existential quantifier is replaced by Skolem
 functions. Any other is replaced by an atom over its free variables, and a rule with the
@@ -54,7 +54,7 @@ class _Rule:
 
 
 class Instantiator:
-    """Finds instances for the questions of one style."""
+    """Finds quantifier instances for the queries of one encoding style."""
 
     def __init__(self, translate: Translator) -> None:
         self.translate = translate
@@ -69,7 +69,7 @@ class Instantiator:
     def instances(
         self, question: Question, style: Style, *, resources: int, seed: int, models: bool
     ) -> list[Instance] | None:
-        """The instances in Z3's refutation of a question; None if it finds no refutation."""
+        """Return the instances in Z3's refutation of a query; None if it finds no refutation."""
         formulas = self._problem(question, style)
         rules: dict[str, _Rule] = {}
         work = [x for f in formulas for x in _occurrences(f, True)]
@@ -164,7 +164,7 @@ class Instantiator:
 
     # --------------------------------------------------------------------- in the checker's terms
     def symbol(self, f: Function, arguments: Sequence[int]) -> int:
-        """A function of the flat form, applied."""
+        """Translate the application of a function of the flat form to a term of the checker."""
         if f.name in self._quantifiers:
             q = self._quantifiers[f.name]
             values = dict(zip(_free(q), arguments, strict=True))
@@ -204,7 +204,8 @@ class Instantiator:
         return [x for q in inside for x in self._witnesses(q, values)]
 
     def _witnesses(self, q: Term, values: Values) -> list[Instance]:
-        """The same for Skolem functions, whose terms are added to ``values``."""
+        """Return the witness instances of a skolemised quantifier, adding their terms to
+        ``values``."""
         origin = self._origins.get((q, False))
         found: list[Instance] = []
         for x in (() if origin is None else _merged(origin)[0]) or (q,):
@@ -220,7 +221,7 @@ class Instantiator:
 
 
 class _Reader:
-    """Reads the terms of one proof of Z3."""
+    """Translates the terms of one Z3 proof to terms of the checker."""
 
     def __init__(self, owner: Instantiator, functions: Mapping[str, Function]) -> None:
         self.owner, self.functions = owner, functions
@@ -284,7 +285,7 @@ class _Reader:
 
 @cache
 def _free(q: Term) -> tuple[Term, ...]:
-    """The free variables of a quantifier, in an order that its text decides."""
+    """Return the free variables of a quantifier, in order of first occurrence."""
     return tuple(x for x in t.subterms(q) if x in q.free) if q.free else ()
 
 

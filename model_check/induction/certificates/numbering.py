@@ -1,4 +1,4 @@
-"""Terms and steps as the rows of a certificate's files."""
+"""Number the terms and proof steps that are written to a certificate's files."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Numbering:
         return self.numbers[term]
 
     def refutation(self, steps: Iterable[Step]) -> dict[str, Any]:
-        """Steps as a certificate has them, with the terms that they need beyond these rows."""
+        """Encode proof steps for a certificate, with the terms that they need beyond these rows."""
         number = Numbering(self.terms, self)
         rows: list[list[Any]] = []
         for rule, *given in steps:

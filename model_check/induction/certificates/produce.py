@@ -1,4 +1,4 @@
-"""Produce the certificate of a proof that the prover has closed. Nothing here is trusted.
+"""Produce the certificate of a proof that the prover has completed. Nothing here is trusted.
 
 For each obligation, the prover's result says which lemmas sufficed and in which style. Z3 is asked
 again for the instances of quantifiers that it needs, and the ground prover derives a contradiction
@@ -33,9 +33,11 @@ Refutation = dict[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class Certificate:
-    """The contents of the two files of a proof. ``missing`` names the obligations, of the
-    ``obligations`` that there are, for which no refutation was found. ``lowering`` has the formulas
-    that the system was made of."""
+    """The contents of the two files of a proof.
+
+    ``obligations`` is the number of proof obligations, and ``missing`` names those for which no
+    refutation was found. ``lowering`` holds the formulas from which the system was built.
+    """
 
     lowering: Lowering
     system: Mapping[str, Any]
@@ -52,7 +54,7 @@ def produce(
     settings: Settings,
     report: Callable[[int, int, str], None] | None = None,
 ) -> Certificate:
-    """The certificate of a proof, from the results of all its conditions."""
+    """Produce the certificate of a proof from the results of all its obligations."""
     style = first_style(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)

@@ -25,8 +25,8 @@ __all__ = ["Statement"]
 
 
 class Statement:
-    """The system of one proof. ``data`` is the content of its file, and ``cells`` says which of the
-    prover's conditions each of the checker's obligations is.
+    """The transition system of one proof. ``data`` is the content of its file, and ``cells`` maps
+    each of the checker's obligations to the prover's.
 
     ``scope`` is what the verdict covers, in words. ``style`` decides how orders and records are
     encoded; ``stuttering`` names the step invariants that must hold of a step that changes nothing.
@@ -89,7 +89,7 @@ class Statement:
         return self.numbering(self._translate(formula))
 
     def _defined(self, cell: Cell) -> int:
-        """That evaluating an action or an invariant raises no error."""
+        """Return the term that says that evaluating an action or an invariant raises no error."""
         lowering = self.lowering
         laws = set(lowering.assumptions)
         return self._number(
@@ -115,7 +115,8 @@ class Statement:
         return {"defined": self._defined(definedness), "cases": cases}
 
     def _axioms(self) -> dict[str, int]:
-        """The assumptions of the protocol, and the laws of the symbols that the formulas use."""
+        """Encode the protocol's assumptions, and the axioms of the symbols that the formulas
+        use."""
         lowering = self.lowering
         signature = lowering.signature
         grouped: dict[str, list[t.Term]] = {
@@ -138,7 +139,7 @@ def _obligation(conditions: Conditions, cell: Cell) -> Obligation:
 
 
 def _described(f: Function) -> str:
-    """What the laws of a function say, in words."""
+    """Describe the axioms of a function in words."""
     sort, _, suffix = plain(f.name).rpartition(".")
     if f.name.startswith("%"):
         return {

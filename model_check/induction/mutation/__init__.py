@@ -1,1 +1,1 @@
-"""Mutants of a proof: what happens to it when one thing is taken out of the text or altered."""
+"""Mutation testing of proofs: drop or alter one thing, and check whether the proof notices."""

@@ -1,9 +1,8 @@
-"""All ways to alter a block or an expression in one place.
+"""Mutation operators: all ways to alter a block or an expression in one place.
 
-What is dropped is always one thing that the text says: a whole ``require``, one side of an ``and``
-or ``or``, the premise of an implication, the condition of a comprehension, an assignment. What is
-altered is a comparison: ``<`` becomes ``<=`` and the reverse. A helper is altered wherever it is
-called.
+A mutation drops one thing that the source says: a whole ``require``, an operand of ``and`` or
+``or``, the premise of an implication, the filter of a comprehension, or an assignment. Or it alters
+a comparison: ``<`` becomes ``<=``, and the reverse. A helper is mutated at all its call sites.
 """
 
 from __future__ import annotations
@@ -27,9 +26,11 @@ T = TypeVar("T", bound="n.Expr | tuple[n.Stmt, ...] | n.Stmt | n.Action")
 
 @dataclass(frozen=True, slots=True)
 class Spot:
-    """The place of the text that is altered, and how: where a helper is called twice, its text
-    comes twice, and one edit changes both. ``whole`` is what the thing was taken from, of the class
-    ``form``."""
+    """The source location and kind of a mutation.
+
+    A helper that is called twice is inlined twice, and one site identifies both copies. ``whole``
+    is the location of the enclosing node, and ``form`` the name of that node's class.
+    """
 
     kind: Kind
     part: Span
@@ -39,7 +40,8 @@ class Spot:
 
 @dataclass(frozen=True, slots=True)
 class Altered(Generic[T]):
-    """What came of something, and what was done to it; ``spot`` is None if a pass has made it."""
+    """A mutated piece of IR, with a description of the change. ``spot`` is None if a compiler pass
+    generated the original."""
 
     made: T
     kind: Kind
@@ -49,7 +51,7 @@ class Altered(Generic[T]):
 
 
 def of_block(body: tuple[n.Stmt, ...]) -> Iterator[Altered[tuple[n.Stmt, ...]]]:
-    """Every block with one statement dropped, or altered inside."""
+    """Yield every block that results from dropping or mutating one statement."""
     for i, s in enumerate(body):
         before, after = body[:i], body[i + 1 :]
         kind = _kind(s)
@@ -62,7 +64,7 @@ def of_block(body: tuple[n.Stmt, ...]) -> Iterator[Altered[tuple[n.Stmt, ...]]]:
 
 
 def _kind(s: n.Stmt) -> Kind | None:
-    """How it is called if a statement is dropped; None if it cannot be."""
+    """Return the kind of mutation that dropping a statement is; None if it cannot be dropped."""
     match s:
         case n.Require():
             return Kind.GUARD
@@ -73,7 +75,7 @@ def _kind(s: n.Stmt) -> Kind | None:
 
 
 def _sends(s: n.Assign) -> bool:
-    """Whether a record is added to a set of them, as messages are sent."""
+    """Return whether an assignment adds a record to a set, which is how messages are sent."""
     if not isinstance(s.value, n.With) or not isinstance(s.value.sort, SetSort):
         return False
     return isinstance(s.value.sort.of, RecordSort | UnionSort)
@@ -108,7 +110,7 @@ def _of_statement(s: n.Stmt) -> Iterator[Altered[n.Stmt]]:
 
 # ------------------------------------------------------------------------------- expressions
 def of_expression(e: n.Expr) -> Iterator[Altered[n.Expr]]:
-    """Every expression with one condition in it dropped, or one comparison altered."""
+    """Yield every expression that results from dropping a condition or altering a comparison."""
     yield from _here(e)
     for number, part in enumerate(_parts(e)):
         for a in of_expression(part):
@@ -117,7 +119,7 @@ def of_expression(e: n.Expr) -> Iterator[Altered[n.Expr]]:
 
 
 def _here(e: n.Expr) -> Iterator[Altered[n.Expr]]:
-    """What can be done to the outermost operator."""
+    """Yield the mutations of the outermost operator."""
     match e:
         case n.And() | n.Or() if len(e.parts) > 1:
             for i, part in enumerate(e.parts):
@@ -142,8 +144,11 @@ def _here(e: n.Expr) -> Iterator[Altered[n.Expr]]:
 
 
 def _dropped(made: n.Expr, part: n.Expr, whole: n.Expr) -> Altered[n.Expr]:
-    """An expression without one of its conditions. One that is a call of a helper has the place of
-    what the helper returns: it is named by what it stands in."""
+    """Describe an expression that lost one of its conditions.
+
+    An inlined helper call has the location of the helper's return value, so it is reported at the
+    enclosing expression instead.
+    """
     span = part.span if _contains(whole.span, part.span) else whole.span
     spot = _spot(Kind.CONDITION, part.span, whole)
     return Altered(made, Kind.CONDITION, show_expr(part), span, spot)
@@ -156,7 +161,7 @@ def _contains(outer: Span, inner: Span) -> bool:
 
 
 def _spot(kind: Kind, part: Span, whole: n.Expr | n.Stmt) -> Spot | None:
-    """A place of the text; None for what a pass has made."""
+    """Return the site of a mutation; None for code that a compiler pass generated."""
     if n.NOWHERE in (part, whole.span):
         return None
     return Spot(kind, part, whole.span, type(whole).__name__)
@@ -165,7 +170,7 @@ def _spot(kind: Kind, part: Span, whole: n.Expr | n.Stmt) -> Spot | None:
 def everywhere(
     alterations: Callable[[T], Iterator[Altered[T]]], original: T, spot: Spot | None
 ) -> T:
-    """What comes of something if one place of the text is altered, as often as it was copied."""
+    """Apply the mutation at one site to every inlined copy of that site."""
     made = original
     while spot is not None:
         found = next((a.made for a in alterations(made) if a.spot == spot), None)
@@ -176,18 +181,18 @@ def everywhere(
 
 
 def _tells_a_record(e: n.Expr) -> bool:
-    """Whether a condition says of which class a record is: what comes after it relies on that as
-    on a type."""
+    """Return whether a condition tests the class of a record. Later code relies on such a test for
+    its types, so it is never dropped."""
     return isinstance(e, n.IsRecord) or (isinstance(e, n.Not) and _tells_a_record(e.of))
 
 
 def _place(span: Span, outer: Span) -> Span:
-    """Where something is; where what it stands in is, if a pass has made it."""
+    """Return ``span``, or the enclosing span for code that a compiler pass generated."""
     return outer if span == n.NOWHERE else span
 
 
 def _parts(e: n.Expr) -> list[n.Expr]:
-    """The direct parts, in the order in which ``map_children`` meets them."""
+    """Return the direct subexpressions, in the order in which ``map_children`` visits them."""
     found: list[n.Expr] = []
 
     def note(part: n.Expr) -> n.Expr:
@@ -199,7 +204,7 @@ def _parts(e: n.Expr) -> list[n.Expr]:
 
 
 def _with_part(e: n.Expr, number: int, made: n.Expr) -> n.Expr:
-    """The expression with one of its direct parts replaced."""
+    """Return the expression with one direct subexpression replaced."""
     met = -1
 
     def put(part: n.Expr) -> n.Expr:
@@ -210,9 +215,9 @@ def _with_part(e: n.Expr, number: int, made: n.Expr) -> n.Expr:
     return map_children(put, e)
 
 
-# ------------------------------------------------------------------------------------ claims
+# -------------------------------------------------------------------------------- properties
 def of_claim(e: n.Expr) -> Iterator[Altered[n.Expr]]:
-    """A claim that says several things, each time without one of them."""
+    """Yield every weakening of a property that drops one conjunct."""
     match e:
         case n.And() if len(e.parts) > 1:
             for i, part in enumerate(e.parts):

@@ -1,8 +1,8 @@
-"""All ways to begin with another value in one field.
+"""Mutation operators for the initial state: give one field another initial value.
 
-A number becomes the next one, what is empty gets an element, and everything else becomes any value
-of its sort, the same at all keys of a map: an element, a member of an enumeration, a record of such
-values.
+A number is incremented, and an empty collection gains an element. Anything else becomes an
+arbitrary value of its sort (an element, an enumeration member, or a record of such values), the
+same for all keys of a map.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ __all__ = ["of_initial"]
 
 
 def of_initial(init: n.Action) -> Iterator[Altered[n.Action]]:
-    """The initial states with one field altered."""
+    """Yield every variant of ``init`` with one field's value altered."""
     for i, s in enumerate(init.body):
         if not isinstance(s, n.Assign):
             continue
@@ -45,7 +45,7 @@ def of_initial(init: n.Action) -> Iterator[Altered[n.Action]]:
 
 
 Made = tuple[n.Expr, tuple[n.Parameter, ...]]
-"""A value, and the choices that it leaves open."""
+"""An expression, with the new parameters of ``init`` that it refers to."""
 
 
 def _altered(e: n.Expr) -> Iterator[Made]:
@@ -71,7 +71,7 @@ def _altered(e: n.Expr) -> Iterator[Made]:
 
 
 def _any(sort: Sort, name: str) -> Iterator[Made]:
-    """Any value of a sort; for a union of records, any of each."""
+    """Yield an arbitrary value of a sort; for a union, one for each record type."""
     match sort:
         case BoolSort() | ElementSort() | EnumSort() | SubsetSort():
             yield n.Var(name, sort), (n.Parameter(name, sort),)

@@ -1,10 +1,10 @@
-"""What becomes of a mutant.
+"""Classify the mutants of a proof: killed, CTI only, still proved, dead or undecided.
 
-The questions come in the order of what an answer is worth, as far as that is cheap. Small instances
-are explored: a behaviour that breaks a claim settles the matter, and an action that can no longer
-happen makes all that is proved of it empty. Then the conditions that the mutation touches are
-proved anew; where a step from some state breaks one, reachable or not, larger instances are
-searched for a behaviour once more. What none of them answers is undecided, and said to be so.
+The most informative checks come first, as far as they are cheap. Small instances are searched: a
+behaviour that violates a property kills the mutant, and an action that can no longer happen makes
+its proof vacuous. Then the obligations that the mutation affects are proved again. If one has a
+counterexample to induction, reachable or not, larger instances are searched for a violation. A
+mutant that none of these checks decides is reported as undecided.
 """
 
 from __future__ import annotations
@@ -30,22 +30,22 @@ __all__ = ["Class", "Judge", "Judged"]
 
 
 class Class(Enum):
-    """What a mutant is."""
+    """The classification of a mutant."""
 
     KILLED = "killed"
-    """A behaviour breaks a claim."""
+    """A behaviour violates a property."""
     CTI = "CTI only"
-    """No behaviour was found; but from a state, reachable or not, a step breaks the invariant."""
+    """No violation was found, but there is a counterexample to induction."""
     PROVED = "still proved"
-    """For every size: what was dropped is not needed."""
+    """The mutant is proved for every size, so what was dropped is not needed."""
     DEAD = "dead"
-    """An action can no longer happen, or what must be reachable is not."""
+    """An action can no longer happen, or a state that must be reachable is not."""
     UNDECIDED = "undecided"
 
 
 class Judged(msgspec.Struct, frozen=True):
-    """The class of a mutant, and why. ``broken`` is a behaviour that breaks a claim; ``cell`` is
-    the condition that fails or is open."""
+    """The classification of a mutant, with its reason. ``broken`` is a behaviour that violates a
+    property; ``cell`` names the obligation that fails or is unproved."""
 
     outcome: Class
     reason: str
@@ -54,10 +54,10 @@ class Judged(msgspec.Struct, frozen=True):
 
 
 class Judge:
-    """Judges the mutants of one proof, which must hold. ``memory`` and ``results`` are how its
-    conditions were proved.
+    """Classifies the mutants of one valid proof. ``memory`` and ``results`` record how its
+    obligations were proved.
 
-    **Errors** Unsupported when no instance can be laid out.
+    **Errors** Unsupported when the proof has no instance that is not marked slow.
     """
 
     def __init__(
@@ -76,7 +76,7 @@ class Judge:
         self.search = Search(conditions.proof, effort)
         self.finite_models = [m for m in conditions.proof.instances if not m.slow]
         if not self.finite_models:
-            raise Unsupported("a proof without a quick instance: its mutants cannot be judged")
+            raise Unsupported("mutation testing needs an instance of the proof that is not slow")
         self._happened: dict[str, Seen | None] = {}
         self._choose(conditions)
         tiny = [made for made in map(smaller, self.finite_models) if made is not None]
@@ -85,8 +85,11 @@ class Judge:
         )
 
     def _choose(self, conditions: Conditions) -> None:
-        """Explore those instances of which every state is seen in the proof itself; where there is
-        none, a smaller one if there it is so and every action happens, else the first."""
+        """Choose the instances that the unmutated protocol can be searched exhaustively on.
+
+        If there is none, use a smaller instance that is exhaustive and takes every action. Failing
+        that, use the first instance.
+        """
         every = instances_of(conditions.proof)
         pairs = list(zip(every, self.search.small(self.whole, every), strict=False))
         broken = next((s.broken for _, s in pairs if s.broken is not None), None)
@@ -111,7 +114,7 @@ class Judge:
 
     # ---------------------------------------------------------------------------- one mutant
     def judge(self, mutant: Mutant) -> Judged:
-        """The class of a mutant."""
+        """Classify one mutant."""
         acts = mutant.kind.of_action or mutant.kind is Kind.LAW
         if not acts:
             return self.inductive(mutant, self.induction.stand(mutant), ())
@@ -135,31 +138,35 @@ class Judge:
         )
 
     def loosened(self, mutant: Mutant, models: Sequence[Model]) -> list[Model]:
-        """The instances with the law that a mutant drops made false, where that can be."""
+        """Return the instances, changed where possible to violate the mutant's dropped
+        assumption."""
         return [m for m in (loosened(x, mutant) for x in models) if m is not None]
 
     def deeper(self, mutant: Mutant) -> Broken | None:
-        """A behaviour that breaks a claim of the protocol, in larger instances; where ghosts alone
-        are changed there is none."""
+        """Search larger instances for a violation of a protocol property. A mutation of ghost state
+        alone cannot cause one."""
         ghosts = self.search.ghosts
         if without_ghosts(mutant.conditions, ghosts) == without_ghosts(self.whole, ghosts):
             return None
         return self.search.deep(mutant.conditions, self.loosened(mutant, self.larger))
 
     def killed(self, mutant: Mutant, found: Broken) -> Judged:
-        """A behaviour that breaks a claim."""
+        """Build the result for a behaviour that violates a property."""
         steps = count(found.steps, "step")
         after = f"after {steps}" if found.shortest else f"after {steps} (perhaps fewer)"
         lemma = found.claim and found.claim not in mutant.conditions.goals
         what = f"the lemma {found.claim}" if lemma else found.claim
-        said = f"{what} is false" if what else "it reads something that is not there"
+        said = f"{what} is false" if what else "it reads an undefined value"
         return Judged(Class.KILLED, f"{said} {after} in `{found.instance}`", found)
 
     def dead(self, mutant: Mutant, seen: Sequence[Seen]) -> Judged | None:
-        """What happened before, and happens no more: in an instance of which every state was seen,
-        before and now; or because no state with the invariant enables it."""
+        """Return a result if the mutant loses an action or a reachable state, else None.
+
+        The evidence is an instance that was searched exhaustively before and after the mutation, or
+        that no state satisfying the invariant enables the action.
+        """
         if mutant.kind is Kind.LAW:
-            return None  # more sets are quorums: whatever happened happens
+            return None  # with more quorums, every earlier behaviour remains
         for before, now in zip(self.before, seen, strict=True):
             if before.complete and now.complete:
                 for name in sorted(before.fired - now.fired):
@@ -176,8 +183,8 @@ class Judge:
         return self.lost(mutant, lost[0]) if lost else None
 
     def lost(self, mutant: Mutant, name: str) -> Judged | None:
-        """An action that was not seen to happen: by machine code, which sees more states. None if
-        it happens after all."""
+        """Use the larger native search on an action that was never taken. Return None if it is
+        taken after all."""
         for model in self.models:
             now = self.search.happening(mutant.conditions, model)
             if now is None:
@@ -192,14 +199,14 @@ class Judge:
         return Judged(Class.UNDECIDED, reason)
 
     def happened(self, model: Model) -> Seen | None:
-        """What happens in an instance of the protocol as it is."""
+        """Return which actions the unmutated protocol takes in an instance."""
         if model.name not in self._happened:
             self._happened[model.name] = self.search.happening(self.whole, model)
         return self._happened[model.name]
 
     # ----------------------------------------------------------------------------- induction
     def inductive(self, mutant: Mutant, stand: Stand, seen: Sequence[Seen]) -> Judged:
-        """By a state and a step of an instance, or by a proof for every size."""
+        """Classify a mutant by a counterexample to induction, or by its proof for every size."""
         if stand.follows:
             said = " and ".join(stand.follows)
             return Judged(Class.PROVED, f"a step of the proof only: it follows from {said}")
@@ -210,38 +217,40 @@ class Judge:
             return Judged(Class.CTI, reason, cell=stand.cell)
         reason = f"{stand.cell} holds in the instance, and is not proved for every size"
         if not stand.looked:
-            reason = f"no instance without this law; {stand.cell} is not proved for every size"
+            reason = (
+                f"no instance without this assumption; {stand.cell} is not proved for every size"
+            )
         if stand.too_much:
-            reason = f"{stand.cell} was too much work in the instance, and for every size"
+            reason = f"{stand.cell} exceeded the resource limit in the instance and for every size"
         return Judged(Class.UNDECIDED, reason, cell=stand.cell)
 
     def remark(self, mutant: Mutant) -> str:
-        """What it means that a mutant is proved."""
+        """Explain what it means that a mutant is still proved."""
         match mutant.kind:
             case Kind.GUARD:
                 return "redundant: safe for every size without it"
-            case Kind.CONDITION:  # of an `or`, one side less forbids more
+            case Kind.CONDITION:  # dropping an operand of `or` strengthens the guard
                 return "safe for every size without it"
             case Kind.INITIAL:
-                return "no claim needs it: safe for every size from there too"
+                return "no property needs it: safe for every size from there too"
             case Kind.COMPARISON:
                 return "safe for every size either way"
             case Kind.UPDATE | Kind.SEND:
-                return "no claim needs it: safe for every size without it"
+                return "no property needs it: safe for every size without it"
             case Kind.INVARIANT if mutant.place not in self.goals:
-                return "redundant: nothing rests on it"
+                return "redundant: nothing depends on it"
             case Kind.INVARIANT:
-                return "a claim of the protocol on which nothing else rests"
+                return "a property of the protocol that nothing else depends on"
             case Kind.CONJUNCT:
-                return "nothing rests on it"
+                return "nothing depends on it"
             case Kind.LAW:
                 return "not needed: safe for every size without it"
 
 
 def _extent(seen: Sequence[Seen]) -> str:
-    """How far it was looked for a behaviour."""
+    """Say how many states were searched without finding a violation."""
     if not seen:
         return ""
     states = sum(s.states for s in seen)
     every = all(s.complete for s in seen)
-    return f"; no behaviour breaks a claim in {states:,} states{', all there are' * every}"
+    return f"; no violation in {'all ' * every}{states:,} states"

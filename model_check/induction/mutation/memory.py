@@ -1,7 +1,7 @@
-"""Mutants judged before, by their text: an edit of one action leaves most of them as they were.
+"""The cache of mutant classifications. An edit of one action leaves most entries valid.
 
-The name of an entry is a digest of all that the judgement is made from: the protocol and the claims
-as they stand in the mutant, the instances, the limits, the solver, and this program.
+The key of an entry is a digest of all inputs of the classification: the mutated protocol and
+properties, the instances, the limits, the solver and ballotproof's own source.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ __all__ = ["Remembered"]
 
 
 class Remembered:
-    """Judges a mutant, or remembers how it was judged."""
+    """Classifies mutants, reusing cached results."""
 
     def __init__(self, judge: Judge, settings: Settings, *, enabled: bool = True) -> None:
         self._judge = judge
@@ -34,7 +34,7 @@ class Remembered:
         ]
 
     def judge(self, mutant: Mutant) -> Judged:
-        """The class of a mutant."""
+        """Return the cached classification of a mutant, computing it if necessary."""
         c = mutant.conditions
         claims = (c.invariants, c.steps, c.assumptions, c.goals, sorted(c.proof.lemmas.items()))
         name = key([*self._common, mutant.kind.value, mutant.place, repr(c.spec), repr(claims)])

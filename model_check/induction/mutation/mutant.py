@@ -14,7 +14,7 @@ __all__ = ["Kind", "Mutant"]
 
 
 class Kind(Enum):
-    """What was done."""
+    """The kind of a mutation. The values appear in JSON output."""
 
     INITIAL = "initial value altered"
     GUARD = "guard dropped"
@@ -28,16 +28,17 @@ class Kind(Enum):
 
     @property
     def of_action(self) -> bool:
-        """Whether it changes what the protocol does; else what is claimed, or assumed."""
+        """Whether the mutation changes the protocol's steps, not its properties or assumptions."""
         return self not in (Kind.INVARIANT, Kind.CONJUNCT, Kind.LAW)
 
 
 @dataclass(frozen=True)
 class Mutant:
-    """``place`` is the action, invariant or law; ``what`` the thing that was dropped or altered.
+    """A proof with one mutation applied.
 
-    ``actions`` and ``claims`` are those that the change makes different: several, if it is one of a
-    helper. ``loose`` are the sorts of subsets of which nothing is assumed any more.
+    ``place`` names the action, invariant or assumption, and ``what`` describes the change.
+    ``actions`` and ``claims`` name the actions and properties that differ; a mutated helper can
+    affect several. ``loose`` are the subset sorts about which nothing is assumed any more.
     """
 
     kind: Kind
@@ -51,17 +52,17 @@ class Mutant:
 
     @property
     def where(self) -> str:
-        """``file:line``."""
+        """The location of the mutation, as ``file:line``."""
         return f"{shown_path(self.span.file)}:{self.span.line}"
 
     @property
     def source(self) -> str:
-        """The line of the text, without its indentation; empty if there is none."""
+        """The mutated source line without its indentation; empty if there is none."""
         return linecache.getline(self.span.file, self.span.line).strip()
 
     @property
     def cells(self) -> tuple[Cell, ...]:
-        """The conditions that differ from those of the proof."""
+        """The obligations that differ from those of the original proof."""
         every = self.conditions.cells
         if self.claims or not self.kind.of_action:
             return every

@@ -1,7 +1,8 @@
-"""All mutants of a proof, in the order of the text: the initial state, actions, invariants, laws.
+"""Generate all mutants of a proof, in source order: initial state, actions, invariants,
+assumptions.
 
-Actions that the text does not contain are left as they are. Two changes that come to the same are
-one mutant, and what mypy would refuse is none (:mod:`.narrowing`).
+Actions that the front end generates are not mutated. Two mutations with the same result count as
+one mutant, and mutants that mypy would reject are skipped (:mod:`.type_narrowing`).
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ __all__ = ["mutants_of"]
 
 
 def mutants_of(conditions: Conditions) -> Iterator[Mutant]:
-    """Every mutant once."""
+    """Yield every mutant once."""
     plain = replace(conditions, spec=replace(conditions.spec, refinements=()))
     for a in of_initial(plain.spec.init):
         spec = replace(plain.spec, init=a.made)
@@ -40,7 +41,7 @@ def mutants_of(conditions: Conditions) -> Iterator[Mutant]:
 
 
 def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
-    """A change of a helper is one of all that call it, actions and claims."""
+    """Yield the mutants of actions. A mutated helper changes every action and property using it."""
     spec = conditions.spec
     written = [a for a in spec.actions if a.added is None]
     every = {a.name: list(of_block(a.body)) for a in written}
@@ -84,7 +85,7 @@ def _altered(
     bodies: Mapping[str, tuple[n.Stmt, ...] | None],
     claims: Mapping[str, n.Expr | None],
 ) -> Conditions | None:
-    """With other bodies of actions and other claims; None if one of them would be refused."""
+    """Replace action bodies and properties; return None if one of the replacements is ill-typed."""
 
     def action(x: n.Action) -> n.Action:
         body = bodies.get(x.name)
@@ -127,7 +128,7 @@ def _of_invariant(conditions: Conditions, p: n.Property) -> Iterator[Mutant]:
 
 
 def _with(conditions: Conditions, p: n.Property, made: n.Property | None) -> Conditions:
-    """The same with another invariant in the place of one, or without it."""
+    """Replace the invariant ``p`` by ``made``, or remove it if ``made`` is None."""
 
     def changed(properties: tuple[n.Property, ...]) -> tuple[n.Property, ...]:
         if made is None:
@@ -143,9 +144,9 @@ def _with(conditions: Conditions, p: n.Property, made: n.Property | None) -> Con
     )
 
 
-# -------------------------------------------------------------------------------------- laws
+# ------------------------------------------------------------------------------- assumptions
 def _of_laws(conditions: Conditions) -> Iterator[Mutant]:
-    """Sorts of quorums of which any two need not meet, and assumptions that are not made."""
+    """Yield the mutants that drop quorum intersection for one sort, or drop one assumption."""
     classes = {c.__name__: c for c in sorts_of(conditions.proof.protocol)}
     subsets = {name: c for name, c in classes.items() if issubclass(c, SubsetOf)}
     for sort in conditions.spec.sorts:
@@ -160,10 +161,12 @@ def _of_laws(conditions: Conditions) -> Iterator[Mutant]:
                 conditions.goals,
             )
             name = f"{sort.name}_intersect"
-            what = f"any two of {sort.name} meet"
+            what = f"any two of {sort.name} intersect"
             span, loose_sorts = _declared(classes[sort.name]), (subsets[sort.name],)
             yield Mutant(Kind.LAW, name, what, span, made, loose=loose_sorts)
-    free = tuple(c for c in subsets.values() if not issubclass(c, QuorumOf))  # these meet by a law
+    free = tuple(
+        c for c in subsets.values() if not issubclass(c, QuorumOf)
+    )  # QuorumOf always intersects
     for p in conditions.assumptions:
         rest = tuple(x for x in conditions.assumptions if x.name != p.name)
         properties = tuple(x for x in conditions.spec.properties if x.name != p.name)
@@ -173,8 +176,8 @@ def _of_laws(conditions: Conditions) -> Iterator[Mutant]:
 
 
 def _declared(cls: type) -> Span:
-    """Where a class begins."""
-    import inspect  # noqa: PLC0415  # for the one or two classes that a law is about
+    """Return the location of the first line of a class."""
+    import inspect  # noqa: PLC0415  # needed only for the one or two quorum sorts
 
     try:
         file = inspect.getsourcefile(cls) or "<unknown>"
@@ -185,7 +188,7 @@ def _declared(cls: type) -> Span:
 
 
 def _resorted(x: Any, old: SubsetSort, new: SubsetSort) -> Any:
-    """The same data with one sort in the place of another, wherever it is mentioned."""
+    """Replace one sort by another throughout a piece of IR."""
     if x == old:
         return new
     if isinstance(x, tuple):

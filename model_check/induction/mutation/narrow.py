@@ -1,9 +1,9 @@
-"""Fewer behaviours to look through for one that breaks a claim of the protocol.
+"""State-space reductions for finding a violation of a protocol's property in a mutant.
 
-Ghosts are no part of a protocol, and its claims do not speak of them: without them there are fewer
-states. And of a network that only grows, most sets of messages differ in what nobody will receive
-any more; if it forgets every message when the next one is sent, far fewer are left. Each behaviour
-of that is one of the protocol, once what was forgotten is put back (:func:`in_full`).
+The protocol's properties do not mention ghost state, so erasing it gives fewer states. In a network
+that only grows, most sets of messages differ only in messages that will never be received again. A
+network that keeps only the last message therefore has far fewer states. Each of its behaviours is a
+behaviour of the protocol once the dropped messages are restored (:func:`replay_in_full_system`).
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ KEPT = (n.PropertyKind.REACHABLE, n.PropertyKind.CONSTRAINT)
 
 
 def without_ghosts(conditions: Conditions, ghosts: frozenset[str]) -> n.Spec:
-    """The protocol with its own claims, and nothing that the proof adds; as it is if that cannot be
-    told apart."""
+    """Return the protocol with its own properties and without the proof's ghost state. The ghost
+    state stays if something still reads it."""
     spec = conditions.spec
     claimed = set(conditions.goals)
     properties = tuple(p for p in spec.properties if p.name in claimed or p.kind in KEPT)
@@ -45,8 +45,7 @@ def without_ghosts(conditions: Conditions, ghosts: frozenset[str]) -> n.Spec:
 
 
 def forgetful(spec: n.Spec) -> n.Spec | None:
-    """The same with a network that holds the last message alone; None if there is no network that
-    only grows."""
+    """Make each set network hold only the last message sent; return None if there is none."""
     networks = {f.name for f in spec.fields if f.network is n.Network.SET}
     if not networks:
         return None
@@ -63,8 +62,7 @@ def forgetful(spec: n.Spec) -> n.Spec | None:
 
 
 def in_full(system: Interpreter, path: Path) -> Path | None:
-    """The steps of a behaviour, by action and arguments, taken in another system; None where one
-    cannot be."""
+    """Replay a path in another system, by action and arguments; None if a step is not enabled."""
     initial = system.initial()
     if len(initial) != 1:
         return None

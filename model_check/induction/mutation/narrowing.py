@@ -1,9 +1,9 @@
-"""What a text reads without having shown that it is there.
+"""Flow-sensitive type narrowing, used to discard the mutants that mypy would reject.
 
-mypy lets an optional value be used only where a test before it has shown that it is not None, and a
-field of one class of a union only where the class is known; nobody checks a text that it refuses.
-So a mutant that loses the test says nothing of the protocol. Only a comparison for equality can do
-without: then it is one of values that may be None, as the front end reads it.
+mypy allows an optional value to be used only after a test has excluded None, and a field of a union
+member only where the class is known. Nobody checks a specification that mypy rejects, so a mutant
+that loses such a test reveals nothing about the protocol. Equality is the exception: without the
+test, the front end reads it as a comparison of optional values.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from ...ir.walk import (
 __all__ = ["accepted", "unshown"]
 
 Facts = frozenset[tuple[n.IsNone | n.IsRecord, bool]]
-"""Tests of which it is known how they end."""
+"""The type tests whose outcomes are known, with those outcomes."""
 
 NOTHING: Facts = frozenset()
 
@@ -45,8 +45,11 @@ def accepted(
 def accepted(
     made: n.Expr | tuple[n.Stmt, ...], original: n.Expr | tuple[n.Stmt, ...]
 ) -> n.Expr | tuple[n.Stmt, ...] | None:
-    """What the front end would make of an altered text, a claim or the body of an action: the same,
-    or with values compared that may be None. None if mypy would refuse it."""
+    """Return a mutated property or action body as the front end would read it; None if mypy would
+    reject it.
+
+    The result is ``made`` itself, or ``made`` with some equalities comparing optional values.
+    """
     most = len(unshown(original))
     first = unshown(made)
     if len(first) <= most:
@@ -76,9 +79,10 @@ def _optional(e: n.Expr, sort: Sort) -> n.Expr:
 
 
 def unshown(root: n.Expr | tuple[n.Stmt, ...]) -> list[n.Expr]:
-    """The expressions that use a value as what no test before them has shown it to be.
+    """Return the expressions that narrow a value's type without a preceding test.
 
-    What is shown in ways that are not followed here is among them, so two texts are to be compared.
+    The analysis is incomplete and also reports some safe uses, so callers compare the result for a
+    mutant with that for its original.
     """
     reading = _Reading()
     if isinstance(root, tuple):
@@ -90,7 +94,7 @@ def unshown(root: n.Expr | tuple[n.Stmt, ...]) -> list[n.Expr]:
 
 @dataclass
 class _Reading:
-    """Goes through a text in order of evaluation, with what is known there."""
+    """Walks IR in evaluation order, tracking the known outcomes of type tests."""
 
     found: list[n.Expr] = field(default_factory=list)
 
@@ -101,7 +105,7 @@ class _Reading:
         return known
 
     def statement(self, s: n.Stmt, known: Facts) -> Facts:
-        """What is known after a statement."""
+        """Visit a statement, and return the facts that hold after it."""
         for e in expressions_of(s):
             self.expression(e, known)
         match s:
@@ -160,7 +164,7 @@ class _Reading:
 
 # ------------------------------------------------------------------------------------- facts
 def true_of(e: n.Expr, *, truth: bool) -> Facts:
-    """What is known when a condition has ended so."""
+    """Return the facts that hold when a condition has evaluated to ``truth``."""
     match e:
         case n.IsNone() | n.IsRecord():
             return frozenset({(e, truth)})
@@ -182,7 +186,7 @@ def true_of(e: n.Expr, *, truth: bool) -> Facts:
 
 
 def _in_each(parts: tuple[n.Expr, ...], *, truth: bool) -> Facts:
-    """What is known when one part has ended so, and those before it have not."""
+    """Return the facts that hold whichever operand was the first to evaluate to ``truth``."""
     ways = []
     before = NOTHING
     for part in parts:
@@ -192,7 +196,7 @@ def _in_each(parts: tuple[n.Expr, ...], *, truth: bool) -> Facts:
 
 
 def _shown(e: n.Expr, known: Facts) -> bool:
-    """Whether an expression uses a value as no more than it is known to be."""
+    """Return whether the known facts justify the type at which an expression uses a value."""
     match e:
         case n.Unwrap():
             return isinstance(e.of, n.Some) or (n.IsNone(e.of), False) in known
@@ -206,8 +210,7 @@ def _shown(e: n.Expr, known: Facts) -> bool:
 
 
 def _assigned(known: Facts, name: str, place: n.Expr, value: n.Expr) -> Facts:
-    """What is known when a field or local has a new value: no more of the old one, and of the new
-    one what is known of the value."""
+    """Forget the facts about an assigned field or local, and copy those about its new value."""
     kept = {f for f in known if not _mentions(f, name)}
     if isinstance(value, n.Some):
         kept.add((n.IsNone(place), False))
@@ -220,7 +223,7 @@ def _of(test: n.IsNone | n.IsRecord, place: n.Expr) -> n.IsNone | n.IsRecord:
 
 
 def _without(known: Facts, body: tuple[n.Stmt, ...]) -> Facts:
-    """What is still known where a block may have been executed."""
+    """Return the facts that still hold after a block may have run."""
     names = {s.field for s in statements_in(body) if isinstance(s, n.Assign)}
     names |= {s.name for s in statements_in(body) if isinstance(s, n.Let)}
     return frozenset(f for f in known if not any(_mentions(f, name) for name in names))

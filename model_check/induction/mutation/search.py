@@ -1,10 +1,10 @@
-"""Looking for a behaviour of a mutant that breaks a claim, in finite instances.
+"""Search finite instances for a behaviour of a mutant that violates a property.
 
-Breadth first, so that what is found is the shortest. The claims of the protocol come first, without
-the ghosts of the proof: that a lemma is false of a mutant need not mean that the mutant is wrong.
-Small instances are explored by the interpreter. Where that shows nothing, the native engine looks
-deeper: at all behaviours, or at those of a network that forgets (:mod:`.narrow`); what is found
-there is taken again as a behaviour of the mutant, and shortened.
+The search is breadth-first, so counterexamples are shortest. The protocol's own properties are
+checked first, without the proof's ghost state, because a mutant that violates only a lemma may
+still be correct. The interpreter searches small instances. If it finds nothing, the native engine
+searches deeper, with the full network or a reduced one (:mod:`.reductions`). A counterexample of
+the reduced system is replayed in the mutant and shortened.
 """
 
 from __future__ import annotations
@@ -43,18 +43,18 @@ __all__ = ["Broken", "Effort", "Search", "Seen", "instances_of", "loosened", "sm
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effort:
-    """How far to look: ``states`` of each small instance by the interpreter, ``deep`` by the native
-    engine where that shows nothing."""
+    """The state limits per instance: ``states`` for the interpreter, and ``deep`` for the native
+    engine, which runs if the interpreter finds nothing."""
 
     states: int = 5_000
     deep: int = 300_000
 
 
 class Broken(msgspec.Struct, frozen=True, kw_only=True):
-    """A claim that a behaviour breaks; empty if it reads something that is not there.
+    """A behaviour that violates the property ``claim``, which is empty for a run-time error.
 
-    ``steps`` is the length of the shortest such behaviour if ``shortest``, else of one. ``text``
-    are the lines in which it is told, ``trace`` the same as ITF.
+    ``steps`` is its length, which is minimal if ``shortest``. ``text`` is the formatted
+    counterexample, and ``trace`` the same as an ITF document.
     """
 
     claim: str
@@ -67,8 +67,8 @@ class Broken(msgspec.Struct, frozen=True, kw_only=True):
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """What an instance showed: ``fired`` are the actions taken, ``reached`` the claims that a state
-    can be reached which one satisfied."""
+    """The result of searching one instance. ``fired`` are the actions taken, and ``reached`` the
+    reachability properties that some state satisfied."""
 
     instance: str
     states: int
@@ -79,16 +79,16 @@ class Seen:
 
 
 MISTAKES = (IndexError, KeyError, ValueError, TypeError, AttributeError)
-"""What generated code raises when it reads something that is not there."""
+"""The exceptions that generated code raises when it reads an undefined value."""
 
 
 class _Mistaken(SpecError):
-    """A mutant reads something that is not there."""
+    """A mutant reads an undefined value."""
 
 
 class _Changed(Interpreter):
-    """The interpreter of a text that nobody wrote: no plain Python does the same, so a mistake is
-    not explained by running that."""
+    """An interpreter for mutated IR. A mutant has no Python source, so a run-time error cannot be
+    explained by running plain Python."""
 
     def _mistake(self, error: Exception, run: object) -> NoReturn:
         if isinstance(error, SpecError) or not isinstance(error, MISTAKES):
@@ -98,9 +98,11 @@ class _Changed(Interpreter):
 
 # --------------------------------------------------------------------------------- instances
 def instances_of(proof: Proof, *, slow: bool = False) -> list[Model]:
-    """Where to look: the quick models of the protocol itself in the order of the text, then the
-    instances of the proof; or the slow ones of both. Each once, with the network and restarts of
-    the proof."""
+    """Return the instances to search: the protocol's own models in source order, then the proof's.
+
+    ``slow`` selects the slow or the other models. Each appears once, with the proof's network and
+    restarts.
+    """
     module = sys.modules.get(proof.of.__module__)
     models = getattr(module, "MODELS", ())
     own = [m for m in models if isinstance(m, Model) and m.protocol is proof.of and m.slow == slow]
@@ -113,8 +115,8 @@ def instances_of(proof: Proof, *, slow: bool = False) -> list[Model]:
 
 
 def smaller(model: Model, most: int = 2) -> Model | None:
-    """The instance with at most so many elements of each sort; None if there is no such one, or it
-    is the same, or a law is false of it."""
+    """Limit each sort to ``most`` elements; return None if the result is invalid, is unchanged or
+    violates an assumption."""
     sizes = {sort: min(size, most) for sort, size in model.sizes.items()}
     if sizes == dict(model.sizes):
         return None
@@ -122,23 +124,26 @@ def smaller(model: Model, most: int = 2) -> Model | None:
     made = replace(model, name=name, sizes=sizes)
     try:
         laws = laws_of(made.protocol, made.universe())
-    except SpecError:  # quorums or constants that speak of elements which it does not have
+    except SpecError:  # quorums or constants refer to elements that were removed
         return None
     return made if all(laws.values()) else None
 
 
 def _as_proved(proof: Proof, model: Model) -> Model:
-    """The instance as the proof is about it, without bounds that only engines need."""
+    """Adapt a model to a proof, and remove the bounds that only encodings need."""
     made = replace(instance_of(proof, model), lengths=None, integers=None, fairness=())
     if model.protocol is proof.protocol or (model.network, model.restarts) == (None, made.restarts):
         return made
     sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
-    return replace(made, name=sizes)  # its own name speaks of another network, or of restarts
+    return replace(made, name=sizes)  # its own name refers to another network or to restarts
 
 
 def loosened(model: Model, mutant: Mutant) -> Model | None:
-    """The instance in which the law that was dropped is false, as far as subsets can make it so;
-    the same if the mutant drops none; None if another law is then false as well."""
+    """Allow any subset as a quorum, so that the assumption that the mutant drops is false.
+
+    Return the model unchanged if the mutant relaxes no subset sort, and None unless exactly the
+    dropped assumption becomes false.
+    """
     if not mutant.loose:
         return model
     quorums = {**model.quorums, **dict.fromkeys(mutant.loose, any_set)}
@@ -151,7 +156,7 @@ def loosened(model: Model, mutant: Mutant) -> Model | None:
 
 # ------------------------------------------------------------------------------------ search
 class Search:
-    """Looks for behaviours of the mutants of one proof."""
+    """Searches the mutants of one proof for violations."""
 
     def __init__(self, proof: Proof, effort: Effort) -> None:
         self.proof = proof
@@ -164,7 +169,7 @@ class Search:
         return ghost_fields(specification(proof, proof.of), specification(proof, proof.protocol))
 
     def small(self, conditions: Conditions, models: Sequence[Model]) -> list[Seen]:
-        """What each instance shows, until one breaks a claim; with that one alone at the end."""
+        """Search each instance in the interpreter, stopping after the first with a violation."""
         found: list[Seen] = []
         for model in models:
             found.append(self._small(conditions, model))
@@ -185,7 +190,7 @@ class Search:
         return replace(first, broken=self._look(spec, model).breadth_first().broken)
 
     def deep(self, conditions: Conditions, models: Sequence[Model]) -> Broken | None:
-        """A behaviour that breaks a claim of the protocol, by the native engine."""
+        """Search for a violation of a protocol property with the native engine."""
         spec = without_ghosts(conditions, self.ghosts)
         narrow = forgetful(spec)
         looks = [self._look(spec, m) for m in models]
@@ -204,12 +209,12 @@ class Search:
         return None
 
     def happening(self, conditions: Conditions, model: Model) -> Seen | None:
-        """What happens in an instance, by the native engine, whatever claims say; None where that
+        """Find the actions taken in an instance, ignoring properties; None if the native engine
         cannot run it."""
         return self._look(without_ghosts(conditions, self.ghosts), model).happening()
 
     def _look(self, spec: n.Spec, model: Model) -> _Look:
-        """In a mutant, or in what is left of it without ghosts."""
+        """Prepare the search of a mutant, with or without its ghost state, in one instance."""
         fields = {f.name for f in spec.fields}
         protocol = self.proof.protocol if self.ghosts & fields else self.proof.of
         return _Look(spec, replace(model, protocol=protocol), self.effort)
@@ -221,7 +226,7 @@ def _cuts_off(p: n.Property) -> bool:
 
 @dataclass(frozen=True)
 class _Look:
-    """One search for what breaks the claims of a specification, in one instance."""
+    """The search for property violations of one specification in one instance."""
 
     spec: n.Spec
     model: Model
@@ -232,7 +237,7 @@ class _Look:
         return _Changed(self.spec, self.model)
 
     def breadth_first(self) -> Seen:
-        """By the interpreter."""
+        """Search breadth-first in the interpreter."""
         system = self.system
         name = self.model.name
         try:
@@ -251,20 +256,26 @@ class _Look:
         )
 
     def natively(self) -> Finding | Path | None:
-        """By machine code: a broken claim, or where a mistake is made; None if there is none, or
-        the native engine cannot run it, or stops where the interpreter finds no fault: a mutant may
-        read what is not there in a part that does not matter."""
+        """Return a violation, or the path to a run-time error, found by the native engine.
+
+        Return None if there is neither, if the native engine cannot run the mutant, or if it stops
+        where the interpreter finds no error: a mutant may read an undefined value that has no
+        effect.
+        """
         system = self.system
         try:
             made = self.explored((*system.invariants, *system.step_invariants))
-        except (Unsupported, InternalError):  # the interpreter, which decides, finds no fault
+        except (
+            Unsupported,
+            InternalError,
+        ):  # the interpreter, which is the reference, finds no error
             return None
         except MistakeFound as mistake:
             return mistake.path
         return next((f for f in made.findings if f.path is not None), None)
 
     def happening(self) -> Seen | None:
-        """By machine code: which actions are taken; None where it cannot run."""
+        """Find the actions taken, with the native engine; None if it cannot run the mutant."""
         try:
             made = self.explored(())
         except (Unsupported, InternalError, MistakeFound):
@@ -273,7 +284,7 @@ class _Look:
         return Seen(self.model.name, made.states, made.stopped is None, fired, frozenset())
 
     def explored(self, claims: Sequence[str]) -> Exploration:
-        """By machine code, as deep as is asked for, until one of the claims is false."""
+        """Search natively up to the state limit, or until one of the properties is violated."""
         from ...native.search.search import native  # noqa: PLC0415  # brings the compiler
 
         system = self.system
@@ -281,7 +292,7 @@ class _Look:
         return native(system, Claims(system, claims), limits, symmetry=system.symmetry())
 
     def remembering(self, path: Path | None) -> Broken | None:
-        """The claim that the steps of a narrower system break in this one, if they do."""
+        """Replay a path of the reduced system in this one, and return its violation, if any."""
         system = self.system
         try:
             whole = None if path is None else in_full(system, path)
@@ -303,9 +314,9 @@ class _Look:
         except SpecError:
             return None
 
-    # --------------------------------------------------------------------------- what is told
+    # -------------------------------------------------------------------------------- reports
     def broken(self, finding: Finding, *, shortest: bool) -> Broken:
-        """A claim that is false at the end of a behaviour."""
+        """Describe a behaviour that ends in a property violation."""
         assert finding.path is not None
         behaviour = behaviour_of(self.system, finding.path)
         universe = self.model.universe()
@@ -313,12 +324,12 @@ class _Look:
         return self.told(Counterexample(claim, behaviour), shortest=shortest)
 
     def mistaken(self, path: Path | None) -> Broken:
-        """The step that reads what is not there comes after the last of the path."""
+        """Describe a run-time error in the step that follows the path."""
         if path is None:
             return Broken(claim="", steps=0, shortest=True, instance=self.model.name)
         behaviour = behaviour_of(self.system, path)
         made = self.told(Counterexample(Claim(Kind.INVARIANT, ""), behaviour), shortest=True)
-        text = (*behaviour.text(), "", "the next step reads something that is not there")
+        text = (*behaviour.text(), "", "the next step reads an undefined value")
         return msgspec.structs.replace(made, steps=made.steps + 1, text=text)
 
     def told(self, counterexample: Counterexample, *, shortest: bool) -> Broken:

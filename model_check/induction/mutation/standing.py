@@ -1,8 +1,9 @@
-"""How the invariant of a mutant stands: kept by all its steps, broken by one, or neither is known.
+"""Check whether the invariant of a mutant is still inductive.
 
-A mutant differs from its proof in one place, and what does not touch that place is proved already.
-What is left is asked again from the lemmas that sufficed before; then instances are asked for a
-step that breaks it, the smallest first; and the rest of what a proof tries comes last.
+A mutant differs from its proof in one place, and the obligations that do not involve that place are
+already proved. The others are first tried with the lemmas that sufficed before. Then finite
+instances, smallest first, are checked for a counterexample to induction. The prover's remaining
+strategies come last.
 """
 
 from __future__ import annotations
@@ -25,14 +26,18 @@ from .search import loosened
 __all__ = ["Induction", "Stand"]
 
 VARIATIONS = 40
-"""So many actions are encoded for one solver; then another one begins, with less to carry."""
+"""After this many encoded actions, a new solver is started, with fewer clauses to carry."""
 
 
 @dataclass(frozen=True, slots=True)
 class Stand:
-    """``cell`` is the condition that fails in ``instance``, or is open if there is none; without a
-    cell the mutant is proved. ``too_much``: the instance could not tell. ``follows``: what was
-    dropped is true wherever these claims are, for every size."""
+    """Whether a mutant's invariant is inductive.
+
+    ``cell`` names the obligation that fails on ``instance``, or is unproved if ``instance`` is
+    None. If ``cell`` is None, the mutant is proved. ``too_much`` is true if the solver gave up on
+    an instance, and ``looked`` if an instance was checked. ``follows`` names the invariants that
+    imply the dropped one, for every size.
+    """
 
     cell: str | None = None
     instance: str | None = None
@@ -42,7 +47,7 @@ class Stand:
 
 
 class _Again(Prover):
-    """Tries what sufficed before, or the text gives as a reason, and no more."""
+    """A prover that tries only cached lemma sets and those that the source names."""
 
     def strategies(self, cell: Cell, among: Sequence[str] | None = None) -> Iterator[Strategy]:
         main = main_style(self.conditions)
@@ -54,11 +59,11 @@ class _Again(Prover):
 
 
 class _Open(Exception):
-    """A condition is not proved: the others need not be asked for."""
+    """Stops the prover at the first obligation that is not proved."""
 
 
 def _wider(model: Model) -> Model | None:
-    """The instance with one number more, below; None where numbers are not bounded."""
+    """Lower an instance's least integer by one; return None if its integers are unbounded."""
     if model.integers is None:
         return None
     low, high = model.integers
@@ -67,8 +72,8 @@ def _wider(model: Model) -> Model | None:
 
 
 class Induction:
-    """The mutants of one proof. ``results`` are those of its conditions, if they are known, and
-    ``memory`` how they were proved."""
+    """Checks the mutants of one proof for inductiveness. ``results`` are those of the original
+    obligations, if known, and ``memory`` records how they were proved."""
 
     def __init__(
         self,
@@ -90,8 +95,8 @@ class Induction:
 
     # ------------------------------------------------------------------------- finite instances
     def finite(self, mutant: Mutant, model: Model) -> Finite | None:
-        """The mutant in an instance, with what it has in common with others encoded once; None
-        where the instance bounds too little, or is too large."""
+        """Encode a mutant on an instance, sharing what it has in common with other mutants; return
+        None if the instance is unbounded or too large."""
         if mutant.kind is Kind.LAW:
             loose = loosened(model, mutant)
             return None if loose is None else laid_out(mutant.conditions, loose, self.solver)
@@ -107,7 +112,8 @@ class Induction:
         return base.varied(mutant.conditions)
 
     def never_enabled(self, mutant: Mutant, name: str) -> bool:
-        """Whether no state with the invariant enables an action, in any instance."""
+        """Return whether no state that satisfies the invariant enables an action, in any
+        instance."""
         for model in self.models:
             finite = self.finite(mutant, model)
             if finite is None:
@@ -117,9 +123,9 @@ class Induction:
                 return False
         return True
 
-    # -------------------------------------------------------------------------------- questions
+    # ---------------------------------------------------------------------------------- queries
     def stand(self, mutant: Mutant) -> Stand:
-        """How a mutant stands."""
+        """Prove a mutant, or find an obligation that fails or remains unproved."""
         memory = dict(self.memory)
         follows = self.follows(mutant, memory)
         if follows:
@@ -149,9 +155,11 @@ class Induction:
         return Stand(left, None, unknown is not None, looked)
 
     def follows(self, mutant: Mutant, memory: Memory) -> tuple[str, ...]:
-        """Of a claim that is dropped, or a part of it: those from which the proof shows it in any
-        state. With them the invariant is the same without it, and as inductive. Empty if it is not
-        shown so, or what is left of it may read what is not there."""
+        """Return the invariants that imply a dropped invariant or conjunct in every state.
+
+        The conjunction of all invariants is then unchanged, and so still inductive. The result is
+        empty if the proof has no such implication, or if the weakened invariant may be undefined.
+        """
         if mutant.kind not in (Kind.INVARIANT, Kind.CONJUNCT) or mutant.place not in self.implied:
             return ()
         left = [c for c in mutant.cells if c.part is Part.DEFINED and c.claim == mutant.place]
@@ -161,8 +169,8 @@ class Induction:
         return self.implied[mutant.place]
 
     def harder(self, mutant: Mutant) -> Iterator[Finite]:
-        """Instances in which more can fail, with a limit of work: with a number below those that
-        values have, and the slow ones."""
+        """Yield instances in which more can fail, with a resource limit: those with one more
+        integer at the low end, and the slow ones."""
         if mutant.kind is Kind.LAW:
             return
         for model in self.last:
@@ -171,8 +179,8 @@ class Induction:
                 yield finite
 
     def suspects(self, mutant: Mutant, memory: Memory) -> list[Cell]:
-        """The conditions that are not proved as they were, easy ones last; ``memory`` learns of
-        those that are."""
+        """Return the affected obligations that the earlier lemmas no longer prove. New proofs of
+        the others are added to ``memory``."""
         prover = _Again(mutant.conditions, self.settings, memory)
         self._rely(prover, mutant)
         found = []
@@ -187,8 +195,8 @@ class Induction:
         return found
 
     def touched(self, mutant: Mutant) -> Sequence[Cell]:
-        """The conditions that can differ from those of the proof: all of an action that is changed;
-        of a claim, those that claim it and those that rest on it."""
+        """Return the obligations that can differ from the original proof's: all of a mutated
+        action, and those that have a mutated property as their goal or as a lemma."""
         cells = mutant.cells
         if not mutant.claims or not self.results:
             return cells
@@ -209,7 +217,7 @@ class Induction:
 
     @property
     def implied(self) -> dict[str, tuple[str, ...]]:
-        """The claims of the proof that follow from others, with those."""
+        """The invariants of the proof that follow from others, each with its premises."""
         return {
             c.claim: self.results[c.name].lemmas
             for c in self.whole.cells
@@ -219,7 +227,8 @@ class Induction:
         }
 
     def _rely(self, prover: Prover, mutant: Mutant) -> None:
-        """What follows from others in the proof does so in the mutant, if neither is changed."""
+        """Carry over the implications whose premises and conclusion the mutation does not
+        change."""
         if mutant.kind is Kind.LAW:
             return
         for claim, lemmas in self.implied.items():
@@ -227,7 +236,7 @@ class Induction:
                 prover.rely(claim, lemmas)
 
     def unproved(self, mutant: Mutant, memory: Memory) -> str | None:
-        """The first condition that is not proved for every size; None if all are."""
+        """Return the name of the first obligation not proved for every size; None if all are."""
         conditions = mutant.conditions
 
         def note(result: CellResult) -> None:

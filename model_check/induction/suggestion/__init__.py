@@ -1,1 +1,2 @@
-"""Lemmas that a proof may lack, proposed from the sorts and fields of its protocol."""
+"""Invariant inference: suggest the lemmas that a proof lacks, from its protocol's sorts and
+fields."""

@@ -1,14 +1,13 @@
-"""Finding the lemmas that are missing: what excludes the states from which induction fails.
+"""Infer missing lemmas with the Houdini algorithm, guided by counterexamples to induction (CTIs).
 
-A condition that fails in a finite instance gives a state and a step (a CTI). A lemma that is
-missing is false of that state, and true of all that can be reached. So of the candidates that are
-true of every state met, those count that exclude a CTI; of these the largest set is kept that is
-inductive on the instance together with the invariants (Houdini). What is dropped on the way gives
-CTIs of its own, which other candidates exclude; so it goes on, some rounds. Then the fewest that
-close all conditions of the instance are chosen, and proved for every size.
+An obligation that fails on a finite instance gives a CTI. A missing lemma is false in the CTI's
+first state and true in all reachable states. So the useful candidates are those that hold in every
+sampled reachable state and exclude a CTI. Houdini keeps the largest subset of them that is
+inductive on the instance together with the invariants. The dropped candidates have CTIs of their
+own, which other candidates may exclude, so this repeats for several rounds. Finally a minimal set
+that makes the instance inductive is chosen and proved for every size.
 
-**Source** C. Flanagan, K. R. M. Leino, "Houdini, an Annotation Assistant for ESC/Java" (FME 2001),
-for the largest inductive set of candidates.
+**Source** C. Flanagan, K. R. M. Leino, "Houdini, an Annotation Assistant for ESC/Java" (FME 2001).
 """
 
 from __future__ import annotations
@@ -39,15 +38,15 @@ from .text import Candidate, extended
 __all__ = ["Effort", "Suggested", "Suggester"]
 
 MORE = 24
-"""So many candidates are tried together for every size, the simplest."""
+"""At most this many candidates, the simplest, are tried together for every size."""
 
 Say = Callable[[str], None]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effort:
-    """How far to look: ``states`` of each instance, ``rounds`` of counterexamples, and for each of
-    them so many candidates (``each``)."""
+    """The limits of inference: ``states`` sampled per instance, ``rounds`` of counterexamples, and
+    the number of candidates chosen for ``each`` counterexample."""
 
     states: int = 1_000
     rounds: int = 6
@@ -56,13 +55,13 @@ class Effort:
 
 @dataclass
 class Suggested:
-    """What was found.
+    """The result of lemma inference.
 
-    ``failing`` are the conditions that fail in the instance as the proof stands, ``left`` those
-    that fail still. ``closing`` are lemmas without any of which a condition fails, which ``needed``
-    names; ``proved`` says
-    of each candidate whether it holds for every size, and ``open`` which conditions of the proof,
-    with them, are not proved. ``others`` are invariants that close nothing.
+    ``failing`` names the obligations that fail on the instance in the original proof, and ``left``
+    those that still fail. ``closing`` is a minimal set of lemmas that makes the instance inductive;
+    ``needed`` names, for each, an obligation that fails without it. ``proved`` says whether each
+    candidate holds for every size. ``others`` are inductive candidates that do not complete the
+    proof.
     """
 
     failing: list[str]
@@ -83,7 +82,7 @@ class Suggested:
 
 @dataclass
 class _Pooled:
-    """A candidate in the pool, with the table and the literals that it is made of."""
+    """A candidate in the pool, with the index of its truth table and of its literals in it."""
 
     candidate: Candidate
     table: int
@@ -92,14 +91,14 @@ class _Pooled:
 
 
 class Suggester:
-    """Looks for lemmas of one proof. **Errors** UsageError when it names no instance."""
+    """Infers lemmas for one proof. **Errors** UsageError when the proof has no instance."""
 
     def __init__(
         self, proof: Proof, effort: Effort, settings: Settings, say: Say = lambda _: None
     ) -> None:
         if not proof.instances:
             raise UsageError(
-                f"the proof {proof.name!r} names no instance to look for states in; "
+                f"the proof {proof.name!r} has no instance to sample states from; "
                 "add `instances=[Model(...)]` to it"
             )
         self.proof = proof
@@ -139,7 +138,7 @@ class Suggester:
         return Finite(conditions, self.model, solver=self.solver)
 
     def failing(self, finite: Finite, names: Sequence[str]) -> list[Cell]:
-        """The conditions of what the proof has that fail when these are assumed."""
+        """Return the obligations of the original proof that fail under the hypotheses ``names``."""
         claims = {*self.existing, *(p.name for p in self.conditions.steps), ""}
         return [
             c
@@ -150,8 +149,8 @@ class Suggester:
         ]
 
     def states(self) -> list[Met]:
-        """States of the instance of the proof, of a smaller one, all of which can perhaps be seen,
-        and of the first quick model of the protocol."""
+        """Sample states of the proof's instance, of a smaller one that may be searched
+        exhaustively, and of the protocol's first model that is not slow."""
         models = instances_of(self.proof) or [self.model]
         chosen = {m.name: m for m in (*models[:1], *models[-1:])}
         least = smaller(models[-1])
@@ -160,7 +159,7 @@ class Suggester:
         return [states_of(self.conditions, m, self.effort.states) for m in chosen.values()]
 
     def pooled(self) -> list[_Pooled]:
-        """All candidates that are true of every state met, simple ones first."""
+        """Return all candidates that hold in every sampled state, simplest first."""
         made = []
         for number, table in enumerate(self.tables.tables):
             places = {x.text: i for i, x in enumerate(table.literals)}
@@ -173,14 +172,14 @@ class Suggester:
     def rounds(
         self, finite: Finite, failing: Sequence[Cell]
     ) -> tuple[dict[str, Candidate], Finite]:
-        """Candidates that are inductive together with the invariants, and exclude what they can."""
+        """Find candidates that exclude CTIs and are inductive together with the invariants."""
         chosen: dict[str, Candidate] = {}
         alive: dict[str, Candidate] = {}
         self.seen = 0
         cells: Sequence[Cell] = failing
         names = list(self.existing)
         for number in range(self.effort.rounds):
-            self.say(f"round {number + 1}: {len(cells)} conditions fail")
+            self.say(f"round {number + 1}: {len(cells)} proof obligations fail")
             fresh = [r for c in cells if (r := self.rows_of(finite, c, names)) is not None]
             new = self.choose(fresh, chosen)
             if not new:
@@ -197,8 +196,8 @@ class Suggester:
         return alive, finite
 
     def rows_of(self, finite: Finite, cell: Cell, names: Sequence[str]) -> list[list[Row]] | None:
-        """What is true of the state of a counterexample to a condition, made small; None if there
-        is none, or it is an initial state."""
+        """Evaluate all literals in the first state of an obligation's shrunk CTI; return None if
+        there is no CTI, or if it is an initial state."""
         whole = finite.hypotheses
         finite.hypotheses = {x: whole[x] for x in names}
         try:
@@ -213,7 +212,7 @@ class Suggester:
         return self.tables.rows(execution, finite.codec.decode_state(found.before))
 
     def why_lost(self, finite: Finite, names: Sequence[str], lost: Iterable[str]) -> list[Cell]:
-        """A failing condition of each candidate that was dropped, for some of them."""
+        """Return one failing obligation for each dropped candidate, up to a limit."""
         found = []
         for name in lost:
             for c in finite.conditions.cells:
@@ -228,7 +227,7 @@ class Suggester:
     def choose(
         self, states: Sequence[list[list[Row]]], chosen: Mapping[str, Candidate]
     ) -> dict[str, Candidate]:
-        """For each state some candidates that exclude it: what excludes many, and is simple."""
+        """Choose candidates that exclude each state, preferring general ones and simple ones."""
         fresh = range(self.seen, self.seen + len(states))
         self.seen += len(states)
         for number, state in zip(fresh, states, strict=True):
@@ -262,8 +261,10 @@ class Suggester:
         return name
 
     def houdini(self, finite: Finite, chosen: Mapping[str, Candidate]) -> dict[str, Candidate]:
-        """The largest set of candidates that holds initially and is kept by every action, if the
-        invariants hold. **Cost** one question for each action and each time that some are lost."""
+        """Return the largest set of candidates that is inductive relative to the invariants.
+
+        **Cost** one query per action, repeated each time that candidates are dropped.
+        """
         alive = dict(chosen)
         for cell in finite.conditions.cells:
             if cell.claim in alive and cell.part in (Part.INITIATION, Part.DEFINED):
@@ -286,7 +287,8 @@ class Suggester:
     def lost(
         self, finite: Finite, cells: Sequence[Cell], alive: Mapping[str, Candidate]
     ) -> list[str]:
-        """Candidates that one step of an action breaks, from a state with all that are alive."""
+        """Return candidates that a step of one action violates, from a state satisfying
+        ``alive``."""
         bad = {c.claim: finite.broken(c) for c in cells if c.claim in alive}
         possible = {x: parts for x, parts in bad.items() if FALSE not in parts}
         if not possible:
@@ -299,9 +301,10 @@ class Suggester:
             return []
         return [x for x, parts in possible.items() if finite.solver.true(parts[-1])]
 
-    # ------------------------------------------------------------------------------ what is kept
+    # --------------------------------------------------------------------------- final selection
     def decide(self, made: Suggested, alive: Mapping[str, Candidate], finite: Finite) -> None:
-        """The fewest candidates that close the instance; then every size."""
+        """Select a minimal set of candidates on the instance, and try to prove it for every
+        size."""
         needed = self.supporting(finite, alive)
         if not made.left:
             needed = made.closing = self.fewest(needed, made)
@@ -315,8 +318,10 @@ class Suggester:
             made.others = {x: c for x, c in needed.items() if x not in made.closing}
 
     def more(self, made: Suggested, alive: Mapping[str, Candidate]) -> None:
-        """What closes the instance may be too little for larger ones: the same with all that is
-        inductive, of which as few are kept as are needed."""
+        """Try the proof for every size with more of the inductive candidates, and minimise again.
+
+        The lemmas that suffice on the instance may be too weak for larger instances.
+        """
         simple = [(x, c) for x, c in alive.items() if x in made.closing or not c.of_quorums]
         order = dict(sorted(simple, key=lambda x: (x[0] not in made.closing, x[1].weight))[:MORE])
         self.say(f"every size, with {count(len(order), 'candidate')}")
@@ -331,7 +336,7 @@ class Suggester:
         made.proved = dict.fromkeys(made.closing, True)
 
     def supporting(self, finite: Finite, alive: Mapping[str, Candidate]) -> dict[str, Candidate]:
-        """The candidates that the invariants rest on in the instance, and those that these do."""
+        """Return the candidates that the invariants depend on in the instance, transitively."""
         names = [*self.existing, *alive]
         by_claim: dict[str, list[Cell]] = {}
         for cell in finite.conditions.cells:
@@ -350,7 +355,7 @@ class Suggester:
         return {x: c for x, c in alive.items() if x in found}
 
     def fewest(self, needed: Mapping[str, Candidate], made: Suggested) -> dict[str, Candidate]:
-        """As few of them as close the instance; what is not simple is left out first."""
+        """Return a minimal subset that suffices on the instance, dropping complex ones first."""
         order = dict(sorted(needed.items(), key=lambda x: x[1].weight))
         conditions = conditions_of(extended(self.proof, order))
         least = self.minimiser(conditions, bounded=True).run()
@@ -363,7 +368,7 @@ class Suggester:
         return Minimiser(conditions, self.settings, {}, cores, kept, bounded)
 
     def every_size(self, made: Suggested, chosen: Mapping[str, Candidate]) -> None:
-        """Prove the proof with these lemmas; which of them hold whatever the size is."""
+        """Run the prover with these lemmas, and record which of them hold for every size."""
         conditions = conditions_of(extended(self.proof, chosen))
         memory: Memory = {}
         cores = OnDemand(conditions, cache=False)
@@ -375,9 +380,11 @@ class Suggester:
 
 
 def certain_of(conditions: Conditions, results: Mapping[str, CellResult]) -> set[str]:
-    """The invariants all of whose conditions are proved from invariants of which the same is true:
-    those hold in every reachable state, whatever the size, if actions read nothing that is not
-    there."""
+    """Return the largest set of invariants whose obligations are all proved from that set.
+
+    These hold in every reachable state of every instance, provided that no action reads an
+    undefined value.
+    """
     found = set(conditions.by_name)
     while True:
         lost = set()

@@ -1,10 +1,10 @@
-"""Which literals are true where: of states that were met, and of those that must be excluded.
+"""Truth tables of literals over sampled states, from which candidate clauses are mined.
 
-All that a scope can be bound to, in all states, is one table: a row for each combination of values
-of its literals that occurs. A column is an int with a bit for each row. Literals of which one is
-true in every row are a candidate: their columns together have all bits.
+Each scope has one table, with a row for each combination of literal values that occurs for some
+binding in some state. A column is an int with one bit per row. A set of literals is a candidate if
+one of them is true in every row, that is, if the union of their columns has all bits set.
 
-**Cost** Python runs each literal once for each binding in each state; the rest is arithmetic.
+**Cost** Python evaluates each literal once per binding and state; the rest is bit arithmetic.
 """
 
 from __future__ import annotations
@@ -24,17 +24,17 @@ from .vocabulary import QUORUM, Literal, Scope, literals_of, scopes_of
 __all__ = ["Table", "Tables"]
 
 LITERALS = 220
-"""So many literals of a scope are compared with each other, the simplest of them."""
+"""Clauses of two literals are built from this many of a scope's simplest literals."""
 
 SIMPLE = 60
-"""So many literals of a scope are taken three at a time."""
+"""Clauses of three literals are built from this many signed literals."""
 
 Row = tuple[bool, ...]
 
 
 @dataclass
 class Table:
-    """One scope: its literals, and the rows met, in the order in which they were."""
+    """The literals of one scope, and their distinct rows of values in order of appearance."""
 
     scope: Scope
     literals: Sequence[Literal]
@@ -42,7 +42,8 @@ class Table:
     rows: dict[Row, None] = field(default_factory=dict)
 
     def columns(self, rows: Iterable[Row]) -> list[tuple[int, int]]:
-        """For each literal, the rows in which it is true, and those in which it is false."""
+        """Return for each literal the bit sets of the rows where it is true and where it is
+        false."""
         rows = list(rows)
         full = (1 << len(rows)) - 1
         made = []
@@ -52,8 +53,8 @@ class Table:
         return made
 
     def candidates(self) -> Iterator[Candidate]:
-        """All that is true of every row, of one or two literals, or of three simple ones; nothing
-        that says less than another."""
+        """Yield the clauses that hold in every row and are not subsumed: those of one or two
+        literals, and those of three simple ones."""
         if not self.rows:
             return
         full = (1 << len(self.rows)) - 1
@@ -85,7 +86,7 @@ class Table:
 
 
 class Tables:
-    """The tables of all scopes of a protocol."""
+    """The truth tables of all scopes of a protocol."""
 
     def __init__(self, base: type[Protocol], spec: n.Spec) -> None:
         self.tables: list[Table] = []
@@ -109,13 +110,13 @@ class Tables:
         self._functions: Mapping[str, Callable[[Any], list[Row]]] = vars(self.cls)
 
     def rows(self, execution: Execution, state: Snapshot) -> list[list[Row]]:
-        """The rows of each table in a state, for each binding one."""
+        """Evaluate the literals in a state, giving each table one row per binding."""
         with execution.universe:
             thawed = execution.thaw(state)
             object.__setattr__(thawed, "__class__", self.cls)  # the same fields, more methods
             return [self._functions[t.method](thawed) for t in self.tables]
 
     def add(self, execution: Execution, state: Snapshot) -> None:
-        """A state that can be reached."""
+        """Add the rows of a reachable state."""
         for table, rows in zip(self.tables, self.rows(execution, state), strict=True):
             table.rows.update(dict.fromkeys(rows))

@@ -1,4 +1,7 @@
-"""Candidates as text: classes made of it, run by Python and read by the front end as any other."""
+"""Candidate lemmas as Python source, and the generated subclasses that contain them.
+
+Python runs these classes, and the front end reads them, like any other specification.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +26,10 @@ WIDTH = 100
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """In a scope, at least one of these literals is true: some as they are, some negated.
+    """A candidate lemma: a clause of literals, universally quantified over a scope.
 
-    ``literals`` are in the order in which they are said; the last is the conclusion.
+    Each literal comes with its polarity. ``literals`` are in source order; the last is the
+    conclusion.
     """
 
     scope: Scope
@@ -37,16 +41,16 @@ class Candidate:
 
     @property
     def weight(self) -> tuple[int, int]:
-        """Simple ones first."""
+        """A sort key that puts simple candidates first."""
         return len(self.literals), sum(len(x.text) for x, _ in self.literals)
 
     @property
     def of_quorums(self) -> bool:
-        """Whether it speaks of all members of a quorum."""
+        """Whether a literal quantifies over the members of a quorum."""
         return any(x.weight == QUORUM for x, _ in self.literals)
 
     def value(self) -> list[str]:
-        """The lines of the claim as an expression."""
+        """Format the candidate as the lines of a Python expression."""
         *conditions, conclusion = self.literals
         said = _said(conclusion)
         if not self.scope.generators:
@@ -61,12 +65,12 @@ class Candidate:
 
     @property
     def said(self) -> str:
-        """The claim in one line."""
+        """The candidate as an expression on one line."""
         return " ".join(" ".join(self.value()).split()).replace("( ", "(").replace(" )", ")")
 
     @property
     def name(self) -> str:
-        """Words of the scope and of the conclusion."""
+        """A method name made from the words of the scope and the conclusion."""
         conclusion, _ = self.literals[-1]
         words = re.findall(r"[A-Za-z]\w+", conclusion.text)
         skipped = {"self", "any", "all", "for", "in", "is", "None", "not", *_types(self.scope)}
@@ -86,7 +90,7 @@ def _said(literal: tuple[Literal, bool]) -> str:
 
 # --------------------------------------------------------------------------------------- methods
 def method_of(candidate: Candidate, name: str, doc: str = "") -> list[str]:
-    """The lines of an invariant, as they stand in a class."""
+    """Format a candidate as the lines of an ``@invariant`` method, indented for a class body."""
     lines = ["    @invariant", f"    def {name}(self) -> bool:"]
     if doc:
         lines.append(f'        """{doc}"""')
@@ -95,7 +99,7 @@ def method_of(candidate: Candidate, name: str, doc: str = "") -> list[str]:
 
 
 def imports(proof: Proof, text: Iterable[str]) -> list[str]:
-    """The imports that a text needs and the file of the proof does not have."""
+    """Return the import lines that ``text`` needs and the proof's file lacks."""
     home = vars(sys.modules[proof.protocol.__module__])
     used = set(re.findall(r"\b[A-Za-z]\w*\b", "\n".join(text)))
     missing: dict[str, list[str]] = {}
@@ -108,7 +112,7 @@ def imports(proof: Proof, text: Iterable[str]) -> list[str]:
 
 
 def namespace(protocol: type[Protocol]) -> dict[str, object]:
-    """The names that the text of a protocol may use: those of its modules, the nearest first."""
+    """Return the globals of a protocol's module and those of its bases; the nearest class wins."""
     made: dict[str, object] = {}
     for cls in reversed(protocol.__mro__):
         if issubclass(cls, Protocol) and cls is not Protocol:
@@ -121,7 +125,7 @@ _numbers = itertools.count()
 
 
 def class_of(base: type[Protocol], body: Sequence[str]) -> type[Protocol]:
-    """A subclass with this text, which has a file of its own that is kept in memory alone."""
+    """Create a subclass with this body, in a module whose source exists only in memory."""
     number = next(_numbers)
     name = f"suggested_{number}"
     text = "\n".join(["class Suggested(Base):", *(body or ["    pass"])]) + "\n"
@@ -131,13 +135,13 @@ def class_of(base: type[Protocol], body: Sequence[str]) -> type[Protocol]:
     sys.modules[name] = module
     vars(module).update(namespace(base))
     vars(module).update({"Base": base, "invariant": invariant, "__name__": name, "__file__": file})
-    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # made of the vocabulary
+    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # generated source only
     made: type[Protocol] = vars(module)["Suggested"]
     return made
 
 
 def extended(proof: Proof, candidates: Mapping[str, Candidate]) -> Proof:
-    """The proof with candidates as lemmas, after its own."""
+    """Return the proof with the candidates appended to its lemmas."""
     helpers = {h.name: h for c in candidates.values() for h in c.helpers}
     body = [line for h in helpers.values() for line in h.text()]
     body += [line for name, c in candidates.items() for line in method_of(c, name)]

@@ -1,14 +1,13 @@
-"""What can be said of a state in a few words: scopes, and the literals that speak of each.
+"""The grammar of candidate lemmas: quantifier scopes, and the terms and literals over each.
 
-A *scope* is what a claim is about: one message of a class, one node, one entry of a map, a pair of
-messages. In a scope there are *terms*: its variables, their fields, what maps hold at them, and
-what maps hold at that. *Literals* compare terms of one sort (equal, at most), say that something is
-None, a member of an enumeration or of a set, that a record made of terms is in a set, or that
-something is so for all of a quorum. A candidate for a lemma is a scope with a few literals of which
-one is always true.
+A *scope* is what a candidate quantifies over: one message of a class, one node, one map entry, or a
+pair of messages. Its *terms* are its variables, their fields, and up to two nested map lookups. A
+*literal* compares two terms of one sort (``==``, ``<=``), tests for None, for an enumeration member
+or for set membership, says that a record built from terms is in a set, or says that something holds
+for all members of a quorum. A candidate lemma is a disjunction of a few literals over a scope.
 
-Everything is text of the language of specifications: what is proposed can be pasted. Where the type
-checker has to see that something is not None, a helper takes it as a parameter.
+Everything is generated as specification source, so that a suggestion can be pasted. Where the type
+checker needs to see that a value is not None, the value is passed to a helper method.
 """
 
 from __future__ import annotations
@@ -37,19 +36,22 @@ from ...ir.sorts import (
 __all__ = ["QUORUM", "Helper", "Literal", "Scope", "literals_of", "scopes_of"]
 
 RECORDS = 24
-"""So many ways are tried to make a record of one class in one scope, the simplest first."""
+"""At most this many records of one class are built in one scope, simplest first."""
 
 QUORUM = 5
-"""The weight of what is said of all members of a quorum."""
+"""The weight of a literal about all members of a quorum."""
 
 QUORUMS = 40
-"""So many things are said of all members of a quorum in one scope."""
+"""At most this many literals about all members of a quorum are built in one scope."""
 
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """What a claim is about. ``generators`` bind the variables; there are none for what is said of
-    the state as a whole. Of a ``pair`` of records only their own fields are compared."""
+    """The variables that a candidate quantifies over.
+
+    ``generators`` is the source that binds them, which is empty for a statement about the whole
+    state. For a ``pair`` of records, only their own fields are compared.
+    """
 
     name: str
     variables: tuple[tuple[str, Sort], ...]
@@ -59,7 +61,7 @@ class Scope:
 
 @dataclass(frozen=True, slots=True)
 class Helper:
-    """A method that a literal calls: its parameters with their types, and what it returns."""
+    """The source of a method that a literal calls: its typed parameters and its result."""
 
     name: str
     parameters: str
@@ -71,8 +73,11 @@ class Helper:
 
 @dataclass(frozen=True, slots=True)
 class Literal:
-    """Something that is true or false of a scope, and its negation, as text. **Order** ``weight``
-    tells simple ones, which make good conditions, from what makes a good conclusion."""
+    """An atomic formula and its negation, as source text.
+
+    **Order** A low ``weight`` marks a simple literal, which makes a good premise. A high one makes
+    a good conclusion.
+    """
 
     text: str
     negation: str
@@ -82,7 +87,8 @@ class Literal:
 
 @dataclass(frozen=True, slots=True)
 class Term:
-    """A value: its sort without option, whether it may be None, and how often maps were asked."""
+    """An expression as source text. ``sort`` excludes None, which ``optional`` allows; ``level`` is
+    the number of nested map lookups."""
 
     text: str
     sort: Sort
@@ -98,7 +104,7 @@ def _term(text: str, sort: Sort, level: int) -> Term:
 
 # ---------------------------------------------------------------------------------------- scopes
 def scopes_of(spec: n.Spec) -> list[Scope]:
-    """All scopes of a protocol, in the order of its text."""
+    """Return all scopes of a protocol, in source order."""
     made = [Scope("state", (), "")]
     sorts = {s: _variable(s.name) for s in spec.sorts if isinstance(s, ElementSort)}
     made += [Scope(s.name, ((v, s),), f"for {v} in {s.name}") for s, v in sorts.items()]
@@ -137,7 +143,7 @@ def _of_map(f: n.FieldDecl, sort: MapSort) -> Iterator[Scope]:
 
 
 def _records(f: n.FieldDecl) -> Iterator[tuple[RecordSort, str]]:
-    """The classes of records in a set or network, each with the text of the set of them."""
+    """Yield each record class in a set or network, with the source of the set of those records."""
     of = f.sort.of if isinstance(f.sort, SetSort) else None
     if isinstance(of, UnionSort):
         yield from ((r, f"self.{f.name}.of({r.name})") for r in of.records)
@@ -150,13 +156,13 @@ def _variable(name: str) -> str:
 
 
 def _other(name: str) -> str:
-    """The next letter."""
+    """Return another one-letter variable name."""
     return chr(ord(name) + 1) if name != "z" else "y"
 
 
 # --------------------------------------------------------------------------------------- literals
 def literals_of(spec: n.Spec, scope: Scope) -> list[Literal]:
-    """What can be said in a scope, each once."""
+    """Return all literals over a scope, without duplicates."""
     if scope.pair:
         terms = [t for v in scope.variables for t in _with_fields(Term(*v, False, 0))]
         return list({x.text: x for x in _comparisons(terms)}.values())
@@ -180,7 +186,7 @@ def _terms(spec: n.Spec, variables: Iterable[tuple[str, Sort]]) -> list[Term]:
 
 
 def _with_fields(t: Term) -> Iterator[Term]:
-    """A variable; of a record, its fields, and theirs."""
+    """Yield the term itself or, for a record, its fields, recursively."""
     if not isinstance(t.sort, RecordSort):
         yield t
         return
@@ -199,7 +205,7 @@ def _plain(sort: Sort) -> bool:
 
 
 def _looked_up(spec: n.Spec, terms: Sequence[Term], level: int) -> list[Term]:
-    """What maps hold at these terms, one of which at least was found by so many look-ups."""
+    """Return the map lookups whose keys are among ``terms`` and have lookup depth ``level``."""
     made: list[Term] = []
     for f in spec.fields:
         if not isinstance(f.sort, MapSort):
@@ -248,7 +254,7 @@ def _ordered(t: Term, u: Term) -> Iterator[Literal]:
 
 
 def _inside(x: Term, y: Term) -> Iterator[Literal]:
-    """Of a record that may be None: its fields beside another term."""
+    """Yield the literals that compare the fields of an optional record with another term."""
     if not x.optional or not isinstance(x.sort, RecordSort) or y.optional:
         return
     for name, sort in x.sort.fields:
@@ -263,7 +269,7 @@ def _inside(x: Term, y: Term) -> Iterator[Literal]:
 
 
 def _with_option(x: Term, y: Term, attribute: str, suffix: str) -> Iterator[Literal]:
-    """The order of something that may be None beside something that is not."""
+    """Yield the literals that order an optional value against one that is not optional."""
     if isinstance(y.sort, ElementSort) and not y.sort.ordered:
         return
     parameters = f"self, x: {x.sort} | None, y: {y.sort}"
@@ -296,7 +302,7 @@ def _of_elements(sort: Sort) -> bool:
 
 
 def _records_made(home: str, record: RecordSort, terms: Sequence[Term]) -> Iterator[Literal]:
-    """That a record made of terms is in a set; the simplest first."""
+    """Yield the literals that say a record built from terms is in a set, simplest first."""
     ways = [_arguments(sort, terms) for _, sort in record.fields]
     chosen = sorted(itertools.islice(itertools.product(*ways), 5_000), key=_simple)
     for arguments in chosen[:RECORDS]:
@@ -308,7 +314,7 @@ def _records_made(home: str, record: RecordSort, terms: Sequence[Term]) -> Itera
 
 
 def _arguments(sort: Sort, terms: Sequence[Term]) -> list[tuple[str, int]]:
-    """Texts for one field of a record, with how far they are fetched."""
+    """Return the possible arguments for one field of a record, each with its lookup depth."""
     of = sort.of if isinstance(sort, OptionSort) else sort
     made = [
         (t.text, t.level)
@@ -330,7 +336,7 @@ def _simple(arguments: Sequence[tuple[str, int]]) -> tuple[int, bool]:
 
 
 def _remembered(home: str, record: RecordSort, x: Term, terms: Sequence[Term]) -> Iterator[Literal]:
-    """That what is remembered, if anything, is in a set, as part of a record."""
+    """Yield the literals that say: ``x`` is None, or a record built from its fields is in a set."""
     assert isinstance(x.sort, RecordSort)
     fields = dict(x.sort.fields)
     ways: list[list[tuple[str, Term | None]]] = []
@@ -357,7 +363,7 @@ def _remembered(home: str, record: RecordSort, x: Term, terms: Sequence[Term]) -
 
 # ---------------------------------------------------------------------------------------- quorums
 def _quorums(spec: n.Spec, scope: Scope) -> Iterator[Literal]:
-    """That something is so for all members of some quorum."""
+    """Yield the literals that say that something holds for all members of some quorum."""
     taken = {name for name, _ in scope.variables}
     for quorum in spec.sorts:
         if not isinstance(quorum, SubsetSort):

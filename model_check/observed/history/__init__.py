@@ -1,1 +1,2 @@
-"""What clients of a running cluster saw, and whether one machine could have shown them that."""
+"""Client histories of a running system, checked for linearizability and weaker consistency
+models."""

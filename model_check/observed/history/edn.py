@@ -1,12 +1,12 @@
-"""EDN, as Jepsen writes its histories: one map after the other, or a list of them.
+"""A streaming parser for EDN as Jepsen writes its histories: a sequence of maps, or a list of them.
 
-**Source** github.com/edn-format/edn; what Clojure prints besides is read too (ratios, maps of a
-namespace, ``#object[...]``). Keywords, symbols, characters, sets and tagged elements become a
-:class:`.values.Symbol`, by a text that is the same for the same element. So does ``1.0``, which in
-EDN is not ``1``. Strings end on their line, as Clojure writes them.
+**Source** github.com/edn-format/edn. Other forms that Clojure prints are accepted too (ratios,
+namespaced maps, ``#object[...]``). Keywords, symbols, characters, sets and tagged elements become a
+:class:`.values.Symbol` with a canonical text. So does ``1.0``, which in EDN differs from ``1``. A
+string must end on its line, as Clojure writes it.
 
-A reader of ours, because histories have millions of events: the one that is kept for Python,
-edn_format 0.8, takes 0.6 ms for each, thirty times as long.
+We have our own parser because histories have millions of events: the maintained Python library,
+edn_format 0.8, takes 0.6 ms per event, thirty times as long.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ __all__ = ["Maps", "NoEdn"]
 
 
 class NoEdn(ValueError):
-    """The text is no EDN. ``line`` is where that shows."""
+    """The text is not valid EDN. ``line`` is the location of the error."""
 
     def __init__(self, line: int, why: str) -> None:
         super().__init__(why)
@@ -56,14 +56,14 @@ OTHER = re.compile(
 )
 
 MOST_KNOWN = 10_000
-"""Atoms that are remembered: keywords and small numbers come again and again."""
+"""Parsed atoms are cached up to this number, since keywords and small numbers recur."""
 
 DEEPEST = 200
 
 
 class _Frame(msgspec.Struct):
-    """What was opened, on which line, and what is in it so far. A tag is a frame, too: it ends with
-    the first element in it."""
+    """An opening token, its line, and the elements read so far. A tag is treated as a collection
+    that ends after its first element."""
 
     opened: str
     line: int
@@ -73,11 +73,13 @@ class _Frame(msgspec.Struct):
 
 @dataclass(slots=True)
 class Maps:
-    """The maps of a text: of each the line on which it begins, and keys and values, one after the
-    other. If the text ends within one, and without an end of line, that is left out, and ``cut`` is
-    its line once all others have been read.
+    """Iterates over the maps of a text, yielding each one's first line and its alternating keys and
+    values.
 
-    **Errors** NoEdn, also for an element that is no map.
+    If the text ends inside a map without a final newline, that map is skipped, and ``cut`` is its
+    line once the iteration has finished.
+
+    **Errors** EdnSyntaxError, also for a top-level element that is not a map.
     """
 
     lines: Iterable[str]
@@ -94,7 +96,7 @@ class Maps:
                 elif token in CLOSING or (token[0] == "#" and token[:2] != "##"):
                     stack.append(_Frame(token, number, [], CLOSING.get(token, "")))
                     if len(stack) > DEEPEST:
-                        raise NoEdn(number, f"what is here nests deeper than {DEEPEST}")
+                        raise NoEdn(number, f"nesting is deeper than {DEEPEST}")
                     continue
                 elif token in "])}":
                     frame = _closed(stack, token, number)
@@ -129,8 +131,10 @@ class Maps:
 
 
 def _is_outermost(stack: list[_Frame]) -> bool:
-    """Whether a map that has ended is one of those that the text is of, and no value: around it are
-    at most a list, and a tag that says what it is, which ends with it."""
+    """Return whether a map that has just ended is a top-level one, not a value inside another.
+
+    A top-level map is enclosed by at most one list, and by tags, which are closed here.
+    """
     size = len(stack)
     while size and not stack[size - 1].closing and stack[size - 1].opened != "#_":
         size -= 1
@@ -148,14 +152,14 @@ def _closed(stack: list[_Frame], token: str, number: int) -> _Frame:
 
 
 def _put(stack: list[_Frame], value: Value, number: int) -> None:
-    """Add an element to what is open; with it, tags end."""
+    """Add an element to the innermost open collection, closing any tags before it."""
     while stack and not stack[-1].closing:
         tag = stack.pop().opened
         if tag == "#_":
             return
         value = Symbol(f"{tag} {shown(value)}")
     if not stack:
-        raise NoEdn(number, f"{shown(value)} is no map")
+        raise NoEdn(number, f"{shown(value)} is not a map")
     stack[-1].inside.append(value)
 
 
@@ -178,7 +182,7 @@ def _odd(frame: _Frame) -> NoEdn:
 
 
 def _ends(string: str) -> bool:
-    """Whether the last quote is there, and no part of the string."""
+    """Return whether a string token ends with an unescaped quote."""
     inside = string[1:-1]
     slashes = len(inside) - len(inside.rstrip("\\"))
     return len(string) > 1 and string[-1] == '"' and slashes % 2 == 0
@@ -190,7 +194,7 @@ def _string(token: str, number: int) -> str:
         if letter is None:
             return chr(int(code, 16) if code else int(octal, 8))
         if letter not in ESCAPED:
-            raise NoEdn(number, f"no string has \\{letter}")
+            raise NoEdn(number, f"unknown escape sequence \\{letter}")
         return ESCAPED[letter]
 
     inside = token[1:-1]
@@ -205,4 +209,4 @@ def _atom(token: str, number: int) -> Value:
         return Symbol(str(value)) if value.is_integer() else value
     if OTHER.fullmatch(token):
         return Symbol(token)
-    raise NoEdn(number, f"{token} is nothing that EDN has")
+    raise NoEdn(number, f"{token} is not an EDN value")

@@ -1,7 +1,7 @@
-"""The events of a history, from a file: JSON objects, or EDN as Jepsen writes it.
+"""Read the events of a history from a file of JSON objects, or of EDN as Jepsen writes it.
 
-Jepsen's operations are open maps (github.com/jepsen-io/history, "Operation Structure"): whatever
-else is in one is not read. Which of the two languages it is, is told by how the text begins.
+Jepsen's operations are open maps (github.com/jepsen-io/history, "Operation Structure"), so unknown
+keys are ignored. The format is detected from the start of the text.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ Kind = Literal["invoke", "ok", "fail", "info"]
 
 
 class Event(msgspec.Struct, frozen=True):
-    """What happened to a client, or to a nemesis. Values are as JSON or EDN have them."""
+    """An event of a client or a nemesis. Values are as parsed from JSON or EDN."""
 
     process: int | float | str
     type: Kind
@@ -39,11 +39,11 @@ class Event(msgspec.Struct, frozen=True):
 
 
 CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(), name.upper())}
-"""To pass these over like other unknown names would change the history."""
+"""Wrongly capitalised keys. Ignoring them like other unknown keys would change the history."""
 
 
 class _Spelt(Event, frozen=True):
-    """An event as it is written."""
+    """An event that rejects wrongly capitalised keys when it is decoded."""
 
     Key: object = None
     KEY: object = None
@@ -62,8 +62,8 @@ class _Spelt(Event, frozen=True):
 
 @dataclass(slots=True)
 class Events:
-    """The events of a file, each with its line. ``cut`` is the line of one that is cut off, and not
-    among them, once all others have been read.
+    """Iterates over the events of a file, each with its line number. After the iteration, ``cut``
+    is the line of a truncated last event, which is skipped.
 
     **Errors** UsageError, with file and line.
     """
@@ -77,7 +77,7 @@ class Events:
         self.cut = found.cut
 
     def more_than(self, most: int) -> bool:
-        """Whether the keys that every event has are there more often; no event is read for it."""
+        """Return whether the mandatory keys occur more than ``most`` times, without parsing."""
         keys = (('"process"', '"type"'), (":process ", ":type "))
         return any(says_more_often(self.path, words, most) for words in keys)
 
@@ -99,7 +99,7 @@ class _Edn:
             for number, inside in maps:
                 yield number, self._event(number, inside)
         except edn.NoEdn as error:
-            raise UsageError(f"{self.path}:{error.line}: this is no EDN: {error}") from None
+            raise UsageError(f"{self.path}:{error.line}: invalid EDN: {error}") from None
         self.cut = maps.cut
 
     def _event(self, number: int, inside: list[Value]) -> Event:
@@ -116,14 +116,14 @@ class _Edn:
                 isinstance(value, str) or (field == "process" and type(value) in (int, float))
             ):
                 said = f"its {field} is {shown(value)}" if field in given else f"it has no :{field}"
-                raise UsageError(f"{self.path}:{number}: this is no {WHAT}: {said}")
+                raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
         if given["type"] not in KINDS:
             said = f"its type is {given['type']}, and not one of {', '.join(KINDS)}"
-            raise UsageError(f"{self.path}:{number}: this is no {WHAT}: {said}")
+            raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
         try:
             return _Spelt(**given)
         except ValueError as error:
-            raise UsageError(f"{self.path}:{number}: this is no {WHAT}: {error}") from None
+            raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {error}") from None
 
 
 KINDS = ("invoke", "ok", "fail", "info")
@@ -132,11 +132,11 @@ FIELDS: dict[Value, str] = {
     for field in msgspec.structs.fields(_Spelt)
     for name in (Symbol(f":{field.name}"), field.name)
 }
-"""Keywords, and the texts that some writers have in their place."""
+"""The field for each keyword, and for the string that some tools write in its place."""
 
 
 def value_of(found: object) -> Value:
-    """What JSON or EDN gives, as something that can be remembered; nothing for what is not said."""
+    """Convert a parsed JSON or EDN value to a hashable one; an absent value becomes None."""
     if type(found) in PLAIN:
         return found
     match found:

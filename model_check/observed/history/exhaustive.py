@@ -1,7 +1,7 @@
-"""The plain judge: tries one order after the other, and remembers which operations were taken.
+"""The reference linearizability checker: Wing and Gong's backtracking search with memoisation.
 
-For histories of a few hundred operations. :mod:`.search` is quicker, and held against it by tests;
-this one finds the order that explains as many operations as can be.
+It suits histories of a few hundred operations. :mod:`.search` is faster, and tests compare the two.
+This one also finds the order that explains the most operations.
 
 **Source** J. Wing and C. Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993); G. Lowe,
 "Testing for Linearizability" (CCPE 29(4), 2017).
@@ -22,7 +22,7 @@ __all__ = ["Found", "tried"]
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """Whether everything that was answered is explained, and the longest order tried."""
+    """Whether every completed operation is explained, and the longest order that was found."""
 
     complete: bool
     order: Sequence[Operation]
@@ -30,7 +30,7 @@ class Found:
 
 @dataclass(slots=True)
 class _Event:
-    """A call or an answer, in a list that events are taken from and put back to."""
+    """A call or a response, as a node of a doubly linked list."""
 
     number: int
     answer: _Event | None = None
@@ -40,8 +40,10 @@ class _Event:
 
 
 def _events(ops: Sequence[Operation]) -> _Event:
-    """The events in order, behind one that stands for the beginning. An operation without an answer
-    has a call only: whatever comes later, it may have been before that."""
+    """Link the events in order behind a sentinel, and return the sentinel.
+
+    A pending operation has only a call, since it may take effect before any later event.
+    """
     placed: list[tuple[int, _Event]] = []
     for i, op in enumerate(ops):
         call = _Event(i)
@@ -75,15 +77,15 @@ def _put_back(event: _Event) -> None:
 
 
 def tried(history: History, shared: SharedObject, spend: Callable[[], None]) -> Found:
-    """Try all orders. ``spend`` is called for each configuration, and may end it by an error."""
+    """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
     ops = [op for op in history if not (op.pending and op.name == "read")]  # nobody saw these
     begin = _events(ops)
-    missing = sum(not op.pending for op in ops)  # answers to be explained
+    missing = sum(not op.pending for op in ops)  # responses still to explain
     step = shared.step
     state = shared.initial
     taken = 0  # a bit for each operation
     seen = {(taken, identity(state))}
-    path: list[tuple[_Event, Any, bool]] = []  # what was taken, the state before, and if for good
+    path: list[tuple[_Event, Any, bool]] = []  # event, prior state, whether read-only
     longest: list[Operation] = []
     event = begin.after
     while missing:
@@ -105,7 +107,7 @@ def tried(history: History, shared: SharedObject, spend: Callable[[], None]) -> 
                 continue
             event = event.after
             continue
-        # Before the answer that comes next, its own operation would have to take effect: stuck.
+        # The next event is the response of an operation that has not taken effect: backtrack.
         while path:
             event, state, free = path.pop()
             _put_back(event)

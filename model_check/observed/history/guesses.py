@@ -1,7 +1,7 @@
-"""In which order operations at the same time have taken effect: guessed from what was seen later.
+"""Heuristics for the order of concurrent operations, based on what was observed later.
 
-A guess decides what a search tries first, and nothing else. It is a number for each operation; the
-smaller one goes first.
+A heuristic only decides what the search tries first. It gives each operation a rank, and lower
+ranks go first.
 """
 
 from __future__ import annotations
@@ -16,14 +16,14 @@ from .values import identity
 __all__ = ["of_queue", "of_register"]
 
 FINER = 24
-"""Places in a text are told apart below places in a history, by so many bits."""
+"""The low bits of a rank hold an offset in a string; the high bits hold a position in the
+history."""
 
 
 def of_register(ops: Sequence[Operation], events: Sequence[int]) -> list[int]:
-    """The write whose value is read last goes last: when the last one calls that sees it.
+    """Rank each write by the last call that sees its value, so that the one read last goes last.
 
-    ``events`` are the numbers of operations where they call, and their complements where they are
-    answered.
+    ``events`` has an operation's index for its call, and the complement for its response.
     """
     rank = [-1] * len(ops)
     last: dict[Hashable, int] = {}
@@ -50,13 +50,15 @@ def of_register(ops: Sequence[Operation], events: Sequence[int]) -> list[int]:
 
 
 def _of_text(ops: Sequence[Operation], events: Sequence[int]) -> list[int]:
-    """Where texts are put together, parts go in the order in which they stand in the first text
-    that has them. What was answered before a read and is not in its text was overwritten, so it
-    goes before that text began."""
+    """Rank appended strings by their position in the first read that contains them.
+
+    A string that was appended before a read but is missing from it was overwritten, so it is ranked
+    before the start of that value.
+    """
     rank = [sys.maxsize] * len(ops)
-    waiting: dict[int, int] = {}  # what has called and was not seen, and when it was answered
+    waiting: dict[int, int] = {}  # operations called but not yet seen, with their responses
     called: dict[int, int] = {}
-    known, start = "", 0  # the last text, and when the first was read that begins so
+    known, start = "", 0  # the last string read, and when its prefix was first read
     for place, event in enumerate(events):
         if event >= 0:
             called[event] = place
@@ -81,7 +83,7 @@ def _of_text(ops: Sequence[Operation], events: Sequence[int]) -> list[int]:
 
 
 def of_queue(ops: Sequence[Operation], events: Sequence[int]) -> list[int]:
-    """What leaves the queue first has entered it first, and what never leaves it, last."""
+    """Rank enqueues in the order of their dequeues; values that are never dequeued go last."""
     rank = [sys.maxsize] * len(ops)
     left: dict[Hashable, list[int]] = defaultdict(list)
     for place, event in enumerate(events):

@@ -1,10 +1,11 @@
-"""Is a history sequentially consistent: can the operations of its clients be merged into one order?
+"""Check sequential consistency: whether the clients' operations can be merged into one valid order.
 
-**Method** Depth first, earliest answer first. What only looks is taken as soon as it fits. Where
-there are only reads and writes, a value is not overwritten while a read still needs it, and values
-that nobody will read count as one. A configuration is tried once; it is known by 128 random bits.
+**Method** Depth-first search, earliest response first. A read-only operation is taken as soon as it
+matches the state. If there are only reads and writes, a value is not overwritten while a read still
+needs it, and values that nobody will read are treated as equal. Each configuration is tried once,
+identified by a 128-bit Zobrist hash.
 
-**Cost** Exponential in the clients at worst, and keys cannot be judged one by one.
+**Cost** Exponential in the number of clients at worst. Keys cannot be checked separately.
 """
 
 from __future__ import annotations
@@ -20,12 +21,12 @@ from .values import identity
 __all__ = ["Interleaving"]
 
 Move = tuple[Operation, Hashable, Hashable]
-"""An operation, and the state of its key before and after."""
+"""An operation, with the state of its key before and after it."""
 
 
 class Interleaving:
-    """The search. After one that failed, ``stuck`` is what the clients had next where it got
-    furthest."""
+    """The search for a valid interleaving. After a failure, ``stuck`` has each client's next
+    operation at the furthest point reached."""
 
     def __init__(self, history: History, shared: SharedObject) -> None:
         self.shared = shared
@@ -43,7 +44,7 @@ class Interleaving:
         self.stuck: list[Operation] = []
 
     def exists(self, spend: Callable[[], None]) -> bool:
-        """Whether there is an order of all that was answered."""
+        """Return whether all completed operations can be put in a valid order."""
         tried: set[int] = set()
         taken: list[Move] = []
         choices = [self._moves()]
@@ -74,7 +75,7 @@ class Interleaving:
         return not self.plain or self.to_come["read", key, identity(state)] > 0
 
     def _moves(self) -> list[Move]:
-        """The best is the last."""
+        """Return the moves to try next, the best one last."""
         moves = []
         for op in (ops[-1] for ops in self.left.values() if ops):
             key = self._key(op)
@@ -91,7 +92,7 @@ class Interleaving:
         return sorted(moves, key=lambda m: (m[0].pending, m[0].returned or 0), reverse=True)
 
     def _take(self, move: Move, direction: int) -> None:
-        """Forwards for +1, back for -1."""
+        """Apply a move if ``direction`` is +1, or undo it if it is -1."""
         op, old, new = move
         key = self._key(op)
         self.mark ^= self.bits[op.called] ^ self._mark_of(key)

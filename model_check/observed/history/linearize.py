@@ -1,12 +1,12 @@
-"""Is a history linearizable: could each operation have taken effect at one instant between its call
-and its answer?
+"""Check linearizability: whether each operation can have taken effect at one instant between its
+call and its response.
 
-**Method** Keys are judged one by one where the object allows that, each with its own share of the
-budget. A register to which each value is written once is judged by sorting (:mod:`.zones`), all
-else by a search (:mod:`.search`).
+**Method** Keys are checked separately if the object allows it, each with its own share of the
+budget. A register to which each value is written once is checked by sorting (:mod:`.zones`), and
+everything else by a search (:mod:`.search`).
 
-**Cost** Exponential at worst in the operations that overlap; that question is NP-complete (Gibbons
-and Korach 1997). The budget ends it with :class:`Undecided`.
+**Cost** Exponential at worst in the number of overlapping operations; the problem is NP-complete
+(Gibbons and Korach 1997). When the budget runs out, the result is :class:`Undecided`.
 
 **Source** J. Wing and C. Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993); G. Lowe,
 "Testing for Linearizability" (CCPE 29(4), 2017); M. Herlihy and J. Wing, "Linearizability: A
@@ -35,19 +35,19 @@ __all__ = ["Budget", "Exhausted", "Linearizable", "NotLinearizable", "Undecided"
 
 @dataclass(frozen=True, slots=True)
 class Linearizable:
-    """``order`` is one in which the operations may have taken effect, key after key. Those without
-    an answer that need not have done so are left out."""
+    """The history is linearizable. ``order`` is a linearization, key after key, which omits the
+    pending operations that it does not need."""
 
     order: tuple[Operation, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class NotLinearizable:
-    """No order explains what the clients of ``key`` saw.
+    """The operations on ``key`` have no linearization.
 
-    ``history`` is the shortest beginning of it that has none: without its last answer there are
-    orders. ``longest`` is one that explains as many operations as can be, ``states`` the object's
-    state after each of them.
+    ``history`` is their shortest prefix without one: it is linearizable without its last response.
+    ``longest`` is an order that explains as many operations as possible, and ``states`` has the
+    object's state after each of them.
     """
 
     key: Value
@@ -57,7 +57,7 @@ class NotLinearizable:
 
     @property
     def last(self) -> Operation:
-        """The operation whose answer cannot be explained any more."""
+        """The operation whose response cannot be explained."""
         return max(
             (op for op in self.history if op.returned is not None),
             key=lambda op: op.returned or 0,
@@ -66,7 +66,7 @@ class NotLinearizable:
 
 @dataclass(frozen=True, slots=True)
 class Undecided:
-    """The budget was used up at ``key``, after so many ``configurations``."""
+    """The budget ran out at ``key``, after trying this many ``configurations``."""
 
     key: Value
     configurations: int
@@ -77,7 +77,8 @@ Verdict = Linearizable | NotLinearizable | Undecided
 
 @dataclass(slots=True)
 class Budget:
-    """How much may be tried: ``configurations`` in all, and not past ``seconds``."""
+    """The limits of a search: the total number of ``configurations``, and the time in
+    ``seconds``."""
 
     configurations: int = 10_000_000
     seconds: float | None = None
@@ -89,7 +90,7 @@ class Budget:
             self.until = time.monotonic() + self.seconds
 
     def spend(self) -> None:
-        """**Errors** Exhausted when there is no more."""
+        """Count one configuration. **Errors** BudgetExhausted when a limit is reached."""
         self.used += 1
         if self.used > self.configurations:
             raise Exhausted
@@ -102,15 +103,15 @@ class Exhausted(Exception):
 
 
 SHARE = 1_000
-"""So many configurations each key gets at first, and four times as many in each round after that:
-the easiest contradiction is found before the hardest order."""
+"""Each key gets this many configurations in the first round, and four times as many in each later
+one. An easy violation on one key is thus found before a hard linearization on another."""
 
 FEW = 300
-"""A beginning of so many operations is explained by the order that has most of them."""
+"""For a prefix of up to this many operations, the longest valid order is sought exhaustively."""
 
 
 def linearize(history: History, shared: SharedObject, budget: Budget | None = None) -> Verdict:
-    """Judge a history of a shared object.
+    """Check whether a history of a shared object is linearizable.
 
     **Errors** UnknownOperation for an operation that the object does not have.
     """
@@ -148,7 +149,7 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
 
 
 def _parts(history: History, shared: SharedObject) -> dict[Hashable, tuple[Value, list[Operation]]]:
-    """What can be judged by itself, with its key, in the order of first use."""
+    """Split a history into independently checkable parts with their keys, in order of first use."""
     if not shared.by_key:
         return {None: (None, list(history))}
     parts: dict[Hashable, tuple[Value, list[Operation]]] = {}
@@ -164,8 +165,11 @@ def _parts(history: History, shared: SharedObject) -> dict[Hashable, tuple[Value
 def _searched(
     key: Value, ops: Sequence[Operation], stuck: int, shared: SharedObject, budget: Budget
 ) -> NotLinearizable:
-    """The search got ``stuck`` at an answer, and knew all that came later. Mostly that is the first
-    that cannot be explained; but what a call did may be open until it is answered."""
+    """Explain a search that got ``stuck`` at a response, with knowledge of all later events.
+
+    Usually that is the first response that cannot be explained. It can be a later one, because the
+    effect of a call may be undetermined until its response.
+    """
     whole = History(tuple(ops))
 
     def possible(end: int) -> bool:
@@ -181,13 +185,15 @@ def _explained(
     possible: Callable[[int], bool],
     first: int = 0,
 ) -> NotLinearizable:
-    """The shortest beginning that is not linearizable; every longer one is not, either. It is not
-    shorter than to ``first``, and mostly just that. Once the budget is used up, the shortest that
-    is known."""
+    """Find by bisection the shortest prefix that is not linearizable; no longer one is, either.
+
+    The prefix extends at least to ``first``, and usually ends there. If the budget runs out, the
+    shortest known one is returned.
+    """
     whole = History(tuple(ops))
     ends = whole.returns
     low = middle = bisect_left(ends, first)
-    high = len(ends) - 1  # that far it is known not to be
+    high = len(ends) - 1  # this prefix is known not to be linearizable
     try:
         while low < high:
             if possible(ends[middle]):
@@ -207,7 +213,7 @@ def _explained(
 
 
 def _longest(history: History, shared: SharedObject) -> Sequence[Operation]:
-    """An order of as many operations as can be explained; of a long history, of nearly as many."""
+    """Return a longest valid order of operations; for a long history, a nearly longest one."""
     if len(history) <= FEW:
         with suppress(Exhausted):
             return tried(history, shared, Budget(10 * SHARE).spend).order

@@ -1,4 +1,4 @@
-"""The objects that a history may be of: what each operation does, if nothing else is going on."""
+"""Sequential specifications of the shared objects: register, key-value store and queue."""
 
 from __future__ import annotations
 
@@ -22,23 +22,26 @@ __all__ = [
 
 
 class UnknownOperation(ValueError):
-    """The object has no operation of this name, or the argument is none that it takes."""
+    """The object has no operation of this name, or the operation's argument is invalid."""
 
 
 @dataclass(frozen=True, slots=True)
 class SharedObject:
-    """A sequential object.
+    """The sequential specification of a shared object.
 
-    ``step(state, operation)`` gives the state after, or ``None`` if the operation cannot have been
-    answered so in this state; a state is therefore never ``None``. What was not answered fits
-    whatever the answer would have been. ``names`` are the operations there are.
-    ``passive(operation)`` says of an answered one that it leaves every state as it is in which
-    it can have been answered so: it only looked.
-    ``by_key`` says that what is done to one key has no influence on others, so that each key can be
-    judged by itself: linearizability is local (Herlihy and Wing 1990, section 3.1).
-    ``guess`` says what a search is to try first (:mod:`.guesses`). ``outgrown(state, operation)``
-    says that what is added to this state (:data:`.operation.GROW`) will never make one in which the
-    operation can have been answered so.
+    ``names`` are its operations. ``step(state, operation)`` returns the next state, or ``None`` if
+    the operation cannot have had its response in this state; a state is therefore never ``None``. A
+    pending operation matches any response.
+
+    ``passive(operation)`` says whether a completed operation is read-only: it changes no state in
+    which it can have had its response.
+
+    ``by_key`` says that keys are independent, so that each can be checked separately:
+    linearizability is local (Herlihy and Wing 1990, section 3.1).
+
+    ``guess`` ranks operations for the search (:mod:`.heuristics`). ``outgrown(state, operation)``
+    says that no appending to this state (:data:`.operation.APPENDING`) can give one in which the
+    operation has its response.
     """
 
     name: str
@@ -51,20 +54,20 @@ class SharedObject:
     outgrown: Callable[[Any, Operation], bool] | None = None
 
     def check(self, op: Operation) -> None:
-        """**Errors** UnknownOperation, with what there is instead."""
+        """Check that the object has this operation. **Errors** UnknownOperation."""
         if op.name not in self.names:
             known = ", ".join(sorted(self.names))
             raise UnknownOperation(f"a {self.name} has no operation {op.name}; it has {known}")
         if op.name == "cas" and not (isinstance(op.argument, tuple) and len(op.argument) == 2):
             raise UnknownOperation("the argument of cas is a pair: what is expected, what to write")
         if op.name == "append" and not isinstance(op.argument, str):
-            raise UnknownOperation("the argument of append is a text, which is put at the end")
+            raise UnknownOperation("the argument of append must be a string")
         if op.name == "cas" and not op.pending and not isinstance(op.result, bool):
             raise UnknownOperation("the answer of cas is true or false")
 
 
 def register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
-    """The state is the value, in a tuple because the value may be None."""
+    """Apply an operation to a register. The state is the value in a tuple, since it may be None."""
     match op.name:
         case "read":
             return state if op.pending or same(op.result, state[0]) else None
@@ -83,7 +86,7 @@ def register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
 
 
 def _register_outgrown(state: tuple[Value], op: Operation) -> bool:
-    """A text that is read begins with all that it grew from."""
+    """Return whether no appends can lead to the string read, which must start with the state."""
     if op.name != "read" or state[0] is None:
         return False
     return not (
@@ -103,7 +106,7 @@ def _queue(state: tuple[Value, ...], op: Operation) -> tuple[Value, ...] | None:
 
 
 def _queue_outgrown(state: tuple[Value, ...], op: Operation) -> bool:
-    """What is added does not change what comes first."""
+    """Return whether the head differs from the value dequeued; no enqueue can change that."""
     return bool(state) and not same(op.result, state[0])
 
 
@@ -123,8 +126,8 @@ REGISTER = SharedObject(
     guess=of_register,
     outgrown=_register_outgrown,
 )
-"""One value: ``read``, ``write(v)``, ``append(text)``, and ``cas((expected, new))``, which says
-whether it wrote."""
+"""One value, with ``read``, ``write(v)``, ``append(text)`` and ``cas((expected, new))``, which
+returns whether it wrote."""
 
 KEY_VALUE = SharedObject(
     "key-value store",
@@ -149,8 +152,8 @@ QUEUE = SharedObject(
     guess=of_queue,
     outgrown=_queue_outgrown,
 )
-"""First in, first out: ``enqueue(v)``, and ``dequeue``, which gives None if there is nothing. With
-keys, a queue for each."""
+"""A FIFO queue, with ``enqueue(v)`` and ``dequeue``, which returns None if the queue is empty. With
+keys, there is one queue per key."""
 
 OBJECTS: Mapping[str, SharedObject] = {"register": REGISTER, "kv": KEY_VALUE, "queue": QUEUE}
-"""By the names that the command line knows."""
+"""The objects by their names on the command line."""

@@ -1,7 +1,7 @@
-"""An operation of a client on a shared object, and the histories that are made of them.
+"""Client operations on a shared object, and histories of them.
 
-A history is known by what clients see: when they called, when an answer came, and what it was. A
-call without an answer may have taken effect at any time since, or may never do so.
+A history contains only what clients observe: calls, responses and their order. A call without a
+response may have taken effect at any time since, or may never take effect.
 """
 
 from __future__ import annotations
@@ -14,25 +14,25 @@ from .values import Value, shown
 __all__ = ["GIVE_BACK", "GROW", "SILENT", "History", "Operation", "Value"]
 
 GIVE_BACK = frozenset({"read", "dequeue"})
-"""The operations whose answer may be None."""
+"""The operations that return a value, which may be None."""
 
 SILENT = frozenset({"write", "append", "enqueue"})
-"""The operations whose answer says no more than that they were done."""
+"""The operations whose response only confirms that they were done."""
 
 GROW = frozenset({"append", "enqueue"})
-"""The operations that leave what is there, and add something at its end."""
+"""The operations that keep the current contents and add something at the end."""
 
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One call of one client.
+    """One call by one client.
 
-    ``name`` is the method of the object (``read``, ``write``, ``cas``, ``enqueue``, ``dequeue``),
-    ``key`` the part of the object that is meant, if it has parts. ``called`` and ``returned`` are
-    positions in the history, not times: only their order matters. ``returned`` and ``result`` are
-    None if no answer came; a ``result`` may be None too where one did.
+    ``name`` is the object's method (``read``, ``write``, ``cas``, ``enqueue``, ``dequeue``), and
+    ``key`` selects a part of the object, if it has parts. ``called`` and ``returned`` are positions
+    in the history, not times: only their order matters. ``returned`` and ``result`` are None if
+    there was no response; ``result`` may also be None after a response.
 
-    **Errors** ValueError if the answer does not come after the call.
+    **Errors** ValueError if the response does not come after the call.
     """
 
     client: Hashable
@@ -49,7 +49,7 @@ class Operation:
 
     @property
     def pending(self) -> bool:
-        """Whether no answer came."""
+        """Whether the call has no response."""
         return self.returned is None
 
     def __str__(self) -> str:
@@ -64,14 +64,14 @@ class Operation:
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """Operations in the order of their calls. A client waits for an answer before it calls again;
-    one that gave up waiting goes on under another name."""
+    """Operations in the order of their calls. A client waits for a response before its next call;
+    one that gives up waiting continues under another name."""
 
     operations: tuple[Operation, ...]
 
     @classmethod
     def of(cls, operations: Iterable[Operation]) -> History:
-        """A history of these operations.
+        """Build a history from operations in any order.
 
         **Errors** ValueError if two events share a position, or a client has two calls open.
         """
@@ -96,17 +96,17 @@ class History:
 
     @property
     def clients(self) -> tuple[Hashable, ...]:
-        """In the order in which they first call."""
+        """The clients, in the order of their first calls."""
         return tuple(dict.fromkeys(op.client for op in self.operations))
 
     @property
     def returns(self) -> Sequence[int]:
-        """The positions at which answers came, in order."""
+        """The positions of the responses, in order."""
         return sorted(op.returned for op in self.operations if op.returned is not None)
 
     def until(self, position: int) -> History:
-        """What was known just after the event at this position: later calls are not there, and
-        later answers have not come."""
+        """Return the prefix that ends with the event at ``position``: later calls are omitted, and
+        operations with later responses are pending."""
         return History(
             tuple(
                 op

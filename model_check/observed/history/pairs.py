@@ -1,8 +1,8 @@
-"""Whether the values of a history are pairs of a key and a value, as by ``jepsen.independent``.
+"""Detect whether a history's values are key-value pairs, as ``jepsen.independent`` writes them.
 
-The first read tells: it is called with a key and nothing. Without a read, what clients write and
-expect has to tell. ``cas [7 [1 2]]`` swaps 1 for 2 at key 7, or 7 for ``[1 2]`` where there are no
-keys; the second can only be meant where 7 is a whole value that was written.
+The first read decides: with pairs, it is called with a key and nil. Without a read, the writes and
+compare-and-sets must decide. ``cas [7 [1 2]]`` replaces 1 by 2 at key 7, or, without keys, replaces
+7 by ``[1 2]``. The second reading is possible only if 7 was written as a whole value.
 
 **Source** github.com/jepsen-io/jepsen, jepsen/src/jepsen/independent.clj (``tuple``).
 """
@@ -21,11 +21,11 @@ from .values import identity, shown
 __all__ = ["Unclear", "is_pair", "look_ahead"]
 
 AHEAD = 100_000
-"""So many events are looked through for the first read, and more while all values are pairs."""
+"""The first read is sought within this many events, and further while all values are pairs."""
 
 
 class Unclear(ValueError):
-    """Both can be meant. ``line`` is where that shows."""
+    """The history can be read both with and without keys. ``line`` is where that shows."""
 
     def __init__(self, line: int, why: str) -> None:
         super().__init__(why)
@@ -33,19 +33,19 @@ class Unclear(ValueError):
 
 
 def is_pair(value: object) -> TypeGuard[Sequence[object]]:
-    """Whether this is a list of two."""
+    """Return whether a value is a list of two elements."""
     return isinstance(value, list | tuple) and len(value) == 2
 
 
 def look_ahead(
     events: Iterator[tuple[int, Event]], most: int
 ) -> tuple[list[tuple[int, Event]], bool]:
-    """The events that had to be looked at, ``most`` at most, and whether values are pairs.
+    """Return the events consumed (at most ``most``), and whether values are key-value pairs.
 
-    **Errors** Unclear
+    **Errors** AmbiguousKeysError.
     """
     seen: list[tuple[int, Event]] = []
-    alike = True  # so far, each value that a client gives is a pair that may begin with a key
+    alike = True  # so far, every argument is a pair that may begin with a key
     for line, event in events:
         seen.append((line, event))
         if event.type == "invoke":
@@ -66,7 +66,7 @@ def look_ahead(
 
 
 def _by_what_is_written(seen: list[tuple[int, Event]]) -> bool:
-    """Whether pairs begin with a key, where all are pairs and nobody reads."""
+    """Return whether the pairs begin with a key, if all values are pairs and there is no read."""
     keys: set[Hashable] = set()
     whole: set[Hashable] = {None}
     swaps: list[tuple[int, Sequence[object]]] = []
@@ -81,7 +81,7 @@ def _by_what_is_written(seen: list[tuple[int, Event]]) -> bool:
         elif event.f in SILENT:
             keys.add(identity(value_of(value[0])))
             whole.add(identity(value_of(value)))
-            appends = appends or event.f == "append"  # of a text, which no pair is
+            appends = appends or event.f == "append"  # append takes a string, never a pair
     first = [(line, value, identity(value_of(value[0]))) for line, value in swaps]
     if appends or not any(start in whole for _, _, start in first):
         return appends or bool(swaps)

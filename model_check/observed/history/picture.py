@@ -1,5 +1,8 @@
-"""A history that is not linearizable, as a page that shows why: one line per client, time to the
-right, and in each operation the instant at which it took effect in the longest order there is."""
+"""Draw a history that is not linearizable as an HTML page.
+
+Each client has a row, and time runs to the right. Each operation shows its linearization point in
+the longest valid order.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,8 @@ from .values import shown
 __all__ = ["picture"]
 
 EVENT, ROW, BAR, MARGIN, NAMES = 46, 46, 26, 24, 90
-"""Pixels: between two events, between two clients, height of a bar, around all, for the names."""
+"""In pixels: the distance between events and between clients, the height of a bar, the margin, and
+the width of the client names."""
 
 STYLE = """\
 :root { --ink: #1c2430; --quiet: #667080; --done: #dbe7f6; --edge: #5b82b5; --bad: #f8d3cf;
@@ -39,7 +43,7 @@ th { color: var(--quiet); font-weight: 500; }
 
 
 def picture(found: NotLinearizable, shared: SharedObject) -> str:
-    """An HTML page, complete in itself: no scripts, nothing to load."""
+    """Return a self-contained HTML page, without scripts or external resources."""
     last = found.last
     where = "" if found.key is None else f", key {shown(found.key)}"
     return f"""\
@@ -82,7 +86,7 @@ def _rows(found: NotLinearizable) -> str:
 
 
 class _Drawing:
-    """Where things are, in pixels."""
+    """The SVG timeline of a history. Coordinates are in pixels."""
 
     def __init__(self, found: NotLinearizable) -> None:
         self.found = found
@@ -93,7 +97,7 @@ class _Drawing:
         self.height = 2 * MARGIN + ROW * len(self.row)
 
     def x(self, place: int | None) -> float:
-        """Of an event; without one, of the end."""
+        """Return the x coordinate of an event, or of the right end if ``place`` is None."""
         column = len(self.column) if place is None else self.column[place]
         return MARGIN + NAMES + EVENT * column
 
@@ -125,7 +129,7 @@ class _Drawing:
         )
 
     def points(self) -> list[str]:
-        """The instants, as early as order and calls allow, and a line through them."""
+        """Draw the linearization points, each as early as possible, and a line through them."""
         centres: list[tuple[float, float]] = []
         at = 0.0
         for op in self.found.longest:

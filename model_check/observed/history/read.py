@@ -1,4 +1,4 @@
-"""Histories from files, in the words that Jepsen made common.
+"""Read histories from files in the event format that Jepsen made common.
 
 ::
 
@@ -48,19 +48,19 @@ TAKE = SILENT | {"cas"}
 MOST_EVENTS = 10_000_000
 """A longer history is refused."""
 
-TOO_MANY = f"a history has {MOST_EVENTS:,} events at most; keys can be judged one by one"
+TOO_MANY = f"a history has {MOST_EVENTS:,} events at most; check the keys one by one"
 
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """A history, and the line that is cut off at the end of its file, if one is."""
+    """The history in a file, and the number of its last line if that is truncated."""
 
     history: History
     cut: int | None
 
 
 def read_history(path: Path) -> History:
-    """The history in a file.
+    """Read the history in a file.
 
     **Errors** UsageError with file and line.
     """
@@ -68,7 +68,7 @@ def read_history(path: Path) -> History:
 
 
 def recorded(path: Path, shared: SharedObject | None = None) -> Recorded:
-    """The history in a file, of a shared object if one is given.
+    """Read the history in a file, checking its operations against ``shared`` if that is given.
 
     **Errors** UsageError with file and line, also for an operation that the object does not have.
     """
@@ -87,14 +87,14 @@ def recorded(path: Path, shared: SharedObject | None = None) -> Recorded:
 
 
 def _name(said: Value) -> Value:
-    """A name, whose letters with marks some systems write as two characters."""
+    """Normalise a name to NFC, since some systems write an accented letter as two characters."""
     if type(said) is str and not said.isascii():
         return unicodedata.normalize("NFC", said)
     return said
 
 
 class _Call(msgspec.Struct):
-    """A call that waits for its answer, the number of its operation, and what it was given."""
+    """A call that awaits its response, with the index of its operation and its arguments."""
 
     number: int
     line: int
@@ -106,6 +106,8 @@ class _Call(msgspec.Struct):
 
 @dataclass(slots=True)
 class _Reader:
+    """Pairs calls with their responses, and rejects inconsistent events."""
+
     path: Path
     shared: SharedObject | None
     paired: bool
@@ -115,7 +117,7 @@ class _Reader:
     silent: dict[Hashable, int] = field(default_factory=dict)
     operations: list[Operation | None] = field(default_factory=list)
     events: int = 0
-    place: int = 0  # of the last event: its line, if there is one a line
+    place: int = 0  # position of the last event; its line, if there is one event per line
 
     def wrong(self, line: int, what: str) -> UsageError:
         return UsageError(f"{self.path}:{line}: {what}")
@@ -192,7 +194,7 @@ class _Reader:
         self.operations.append(found)
 
     def parts(self, line: int, event: Event) -> tuple[Value, Value]:
-        """The key and the value; nothing for what is not said."""
+        """Return the key and the value of an event; None for one that is absent."""
         if not self.paired:
             return _name(value_of(event.key)), value_of(event.value)
         if event.value is msgspec.UNSET and event.type == "ok":
@@ -200,14 +202,14 @@ class _Reader:
         if not is_pair(event.value):
             raise self.wrong(
                 line,
-                "the value is no pair of a key and a value, and clients call with such pairs "
+                "the value is not a key-value pair, but clients call with such pairs "
                 "(jepsen.independent)",
             )
         key, value = event.value
         return _name(value_of(key)), value_of(value)
 
     def check_call(self, line: int, event: Event, value: Value) -> None:
-        """Whether a call has what it is to be called with, and nothing else."""
+        """Check that a call has exactly the arguments that its operation takes."""
         what = event.f
         if event.result is not msgspec.UNSET:
             raise self.wrong(line, f"{what} is called with a result, which only an answer has")
@@ -219,7 +221,7 @@ class _Reader:
             raise self.wrong(line, f"{what} is called with a value, {shown(value)}; it takes none")
 
     def check_same(self, line: int, event: Event, call: _Call, key: Value, value: Value) -> None:
-        """Whether an answer repeats its call, as far as it does."""
+        """Check that the key and value of a response, where given, match those of its call."""
         called = f"and process {event.process} has called {event.f}"
         if key is not None and not same(key, call.key):
             of = "no key" if call.key is None else f"key {shown(call.key)}"
@@ -235,7 +237,7 @@ class _Reader:
             )
 
     def answer(self, line: int, event: Event, value: Value) -> Value:
-        """What an ``ok`` tells the client."""
+        """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
         if what in GIVE_BACK:
             if result is not msgspec.UNSET:

@@ -1,25 +1,24 @@
-"""The search for an order of operations that explains what clients saw.
+"""Search for a linearization of a history by just-in-time linearization.
 
-**Method** Just-in-time linearization (Lowe 2017, section 5): the events are gone through in order,
-and an operation takes effect when its answer comes, or earlier if another one needs it. What is
-tried is a *configuration*: the next event, the state of the object, and which of the operations
-that are open have taken effect. None is tried twice. So a step costs the same in the middle of a
-long history as at its beginning.
+**Method** (Lowe 2017, section 5) The events are processed in order. An operation takes effect at
+its response, or earlier if another operation needs it. A *configuration* consists of the next
+event, the object's state, and the set of open operations that have taken effect. No configuration
+is tried twice, so a step costs the same in the middle of a long history as at its start.
 
-Less is tried because
+These rules prune the search:
 
-- an operation that only looks takes effect as soon as the state fits: whatever order works without
-  it works with it there;
-- a configuration is passed over if one was tried that differs in leaving more of what was never
-  answered, which can still take effect later, or never;
-- what only adds to a state is not tried if it makes one that nobody can have seen next;
-- of open operations that do the same, the one whose answer comes first goes first: in an order
-  where it does not, they can change places;
-- of several writes, the one whose value is read last goes last. That is a guess, and only decides
-  what is tried first.
+- A read-only operation takes effect as soon as the state matches, because any order that works
+  without it also works with it there.
+- A configuration is skipped if an earlier one differs only in having used fewer pending operations,
+  which can still take effect later, or never.
+- An appending operation is not tried if the next reader cannot have seen the resulting state.
+- Of identical open operations, the one with the earliest response goes first; in any other order
+  they can be swapped.
+- Of several writes, the one whose value is read last goes last. This is a heuristic, and only
+  decides what is tried first.
 
 **Source** G. Lowe, "Testing for Linearizability" (CCPE 29(4), 2017); J. Wing and C. Gong, "Testing
-and Verifying Concurrent Objects" (JPDC 17, 1993). The last two points are ours.
+and Verifying Concurrent Objects" (JPDC 17, 1993). The last two rules are ours.
 """
 
 from __future__ import annotations
@@ -36,25 +35,26 @@ from .values import identity
 __all__ = ["Search"]
 
 NEVER = -1
-"""In place of a state: the operation cannot have been answered so."""
+"""In place of a state: the operation cannot have had this response."""
 
 FOR_EVER = sys.maxsize
-"""In place of an answer that never came."""
+"""The position of a response that never came."""
 
 
 @dataclass(slots=True)
 class _Choice:
-    """A configuration, and what else can be tried in it, the best last."""
+    """A configuration with its untried options, the best one last."""
 
     event: int
     state: int
     taken: int
-    order: int  # so many operations have taken effect
+    order: int  # the number of operations that have taken effect
     left: list[int]
 
 
 class Search:
-    """The operations of one object. :meth:`run` goes on where it stopped before."""
+    """A resumable search for a linearization of one object's operations. Each call of :meth:`run`
+    continues where the previous one stopped."""
 
     def __init__(self, ops: Sequence[Operation], shared: SharedObject) -> None:
         self.ops = [op for op in ops if op.returned is not None or op.name != "read"]
@@ -83,7 +83,7 @@ class Search:
 
     @property
     def stuck(self) -> int:
-        """The position of the first answer that no try has explained."""
+        """The position of the first response that no configuration has explained."""
         return self.ends[~self.events[self.furthest]]
 
     # ----------------------------------------------------------------- operations as numbers
@@ -96,7 +96,7 @@ class Search:
         return number
 
     def _classes(self) -> None:
-        """Operations that do the same share a class, and its steps are kept."""
+        """Give identical operations one class, so that they share a cache of state transitions."""
         passive = self.shared.passive
         classes: dict[Hashable, int] = {}
         self.of: list[int] = []
@@ -114,8 +114,12 @@ class Search:
             self.looks.append(not pending and passive(op))
 
     def _events(self) -> list[int]:
-        """The number of an operation for its call, and its complement for its answer; ``bits`` are
-        those of operations, shared by answered ones that are not open at the same time."""
+        """Return the events in order: an operation's index for its call, and the complement for its
+        response.
+
+        Also assign ``bits``, one per operation. Completed operations that do not overlap share a
+        bit.
+        """
         placed = [(op.called, i) for i, op in enumerate(self.ops)]
         placed += [(op.returned, ~i) for i, op in enumerate(self.ops) if op.returned is not None]
         placed.sort()
@@ -134,8 +138,8 @@ class Search:
         return events
 
     def _readers(self) -> list[int]:
-        """For each event, an operation that calls later and only looks, and sees what the state has
-        grown to until then, since nothing else than growth is called before it is answered."""
+        """Find, for each event, a later read-only operation that must see an extension of the
+        current state, because only appending operations are called before its response."""
         if self.shared.outgrown is None or all(op.name not in GROW for op in self.ops):
             return []
         ahead = [NEVER] * len(self.events)
@@ -153,7 +157,7 @@ class Search:
 
     # ------------------------------------------------------------------------------ the search
     def run(self, most: int, spend: Callable[[], None]) -> bool | None:
-        """Whether there is an order; nothing if that is not known after so many steps more."""
+        """Return whether a linearization exists; None if ``most`` more steps do not decide it."""
         events, bits, looks = self.events, self.bits, self.looks
         opened, looking = self.open, self.looking
         until = self.tried + most
@@ -182,7 +186,7 @@ class Search:
         return True
 
     def _after(self, op: int, state: int) -> int:
-        """The state after an operation."""
+        """Return the state after an operation, or ``IMPOSSIBLE``."""
         steps = self.steps[self.of[op]]
         after = steps.get(state)
         if after is None:
@@ -191,7 +195,7 @@ class Search:
         return after
 
     def _choose(self, op: int) -> bool:
-        """Let one operation take effect, so that this one can be answered; go back if none can."""
+        """Let one operation take effect so that ``op`` can respond, backtracking if none can."""
         for look in self.looking:
             if not self.taken & self.bits[look] and self._after(look, self.state) != NEVER:
                 self.taken |= self.bits[look]
@@ -213,8 +217,11 @@ class Search:
         return True
 
     def _is_new(self) -> bool:
-        """Whether nothing as good was tried: the same, with no more of the operations taken that
-        were never answered. What is left of these can be taken later, or never."""
+        """Record the current configuration, and return whether no earlier one subsumes it.
+
+        A configuration subsumes this one if it is the same except for using a subset of the pending
+        operations; the unused ones can take effect later, or never.
+        """
         used = self.taken & self.endless
         known = self.seen.setdefault((self.event, self.state, self.taken ^ used), [])
         if any(x & used == x for x in known):
@@ -234,7 +241,7 @@ class Search:
         del self.order[choice.order :]
 
     def _options(self, op: int) -> list[int]:
-        """The open operations that can take effect now, the best last."""
+        """Return the open operations that can take effect now, the best one last."""
         rank, ends = self.rank, self.ends
         first: dict[int, int] = {}
         grows = bool(self.ahead)

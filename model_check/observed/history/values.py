@@ -1,8 +1,8 @@
-"""What clients write and read: when two values are the same, and what they look like.
+"""The values that clients write and read: their equality, and how they are printed.
 
-Values are those of JSON. ``true`` is no number, ``"1"`` is none, and ``1`` and ``1.0`` are one:
-JSON has a single type of numbers (RFC 8259, section 6). Python holds True for 1, so that values
-are compared by :func:`same`, and remembered by their :func:`identity`.
+Values are those of JSON. ``true`` and ``"1"`` are not numbers, while ``1`` and ``1.0`` are equal,
+because JSON has a single number type (RFC 8259, section 6). In Python ``True == 1``, so values are
+compared with :func:`values_equal` and hashed by their :func:`equality_key`.
 """
 
 from __future__ import annotations
@@ -16,35 +16,35 @@ import msgspec
 __all__ = ["PLAIN", "Fields", "Symbol", "Value", "identity", "same", "shown"]
 
 Value = Hashable
-"""What is written, read or put into a queue. ``None`` stands for nothing: a key never written, an
-empty queue."""
+"""A value that is written, read or enqueued. ``None`` means no value: a key that was never written,
+or an empty queue."""
 
 
 class Fields(msgspec.Struct, frozen=True):
-    """A JSON object, or a map: names and values, in the order of how the names look."""
+    """A JSON object or an EDN map, as pairs sorted by the printed form of their keys."""
 
     items: tuple[tuple[Value, Value], ...]
 
 
 class Symbol(msgspec.Struct, frozen=True):
-    """What is no value of JSON, by its text: a keyword, a symbol, an instant."""
+    """A value that JSON lacks, such as a keyword, a symbol or an instant, kept as its text."""
 
     text: str
 
 
 class _Truth(Enum):
-    """True and false, as nothing that equals a number."""
+    """The keys of true and false, which equal no number."""
 
     FALSE = 0
     TRUE = 1
 
 
 PLAIN = frozenset({int, str, type(None)})
-"""The types of values that are their own identity."""
+"""The types whose values are their own equality key."""
 
 
 def identity(value: Value) -> Hashable:
-    """What two values share if they are the same, and only then."""
+    """Return a hashable key that is equal for two values exactly if the values are equal."""
     if type(value) in PLAIN:
         return value
     match value:
@@ -59,20 +59,20 @@ def identity(value: Value) -> Hashable:
 
 
 def same(a: Value, b: Value) -> bool:
-    """Whether a client could not tell these apart."""
+    """Return whether two values are equal as JSON values."""
     if type(a) is type(b) and type(a) in PLAIN:
         return a == b
     return a == b and identity(a) == identity(b)
 
 
 BARE = re.compile(r"[^\W\d][\w./-]*")
-"""Texts that are shown without quotes, but for the words that mean something else."""
+"""The strings that are printed without quotes, unless they are among the reserved ``WORDS``."""
 
 WORDS = frozenset({"true", "false", "null", "nothing", "none", "nan", "inf", "infinity"})
 
 
 def shown(value: Value) -> str:
-    """The value as text; those that differ look different."""
+    """Format a value so that different values look different."""
     match value:
         case None:
             return "nothing"

@@ -1,12 +1,13 @@
-"""Has each client an order of its own that explains its reads, when it is known who read from whom?
+"""Check whether each client has its own order that explains its reads, given which write each read
+saw.
 
-**Method** What has to come before what is a graph. A client's reads are a chain in it, and the
-*level* of an access is the first of these reads that it has to precede. A write that precedes a
-read of its key, and is not what that read saw, was overwritten: it precedes the one that was seen.
-That may lower levels, and so add more such edges. When none is left to add, there is an order
-unless the graph has a cycle: before each read, take what has its level.
+**Method** The ordering constraints form a graph, in which a client's reads are a chain. The *level*
+of an access is the first of these reads that it must precede. If a write precedes a read of its key
+that saw another write, it was overwritten, so it precedes that other write. Such an edge may lower
+levels, and so cause more edges. At the fixed point, an order exists unless the graph has a cycle:
+before each read, place the accesses of its level.
 
-**Cost** Clients times accesses, and again for each time that a level is lowered.
+**Cost** The number of clients times the number of accesses, and again each time a level is lowered.
 """
 
 from __future__ import annotations
@@ -23,16 +24,19 @@ from ....spec.consistency.history import Access, History, Sources
 __all__ = ["Contradiction", "Rules", "contradiction"]
 
 Graph = dict[Access, list[Access]]
-"""For each access those that stand right before it."""
+"""The immediate predecessors of each access."""
 
 Chain = tuple[Access, "Chain | None"]
-"""An access, and the way from it to a read."""
+"""A linked list: an access, and the path from it to a read."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """What a model keeps in order besides each client's reads: a read and a later write of one
-    client, and so on. With ``causes``, what others have read counts too."""
+    """The orders that a model preserves besides that of each client's reads.
+
+    ``read_write`` orders a client's read before its later write, and so on. With ``causes``, the
+    reads of other clients also create dependencies.
+    """
 
     read_write: bool = False
     write_write: bool = False
@@ -42,7 +46,7 @@ class Rules:
 
 @dataclass(frozen=True, slots=True)
 class Contradiction:
-    """Accesses that ``client`` cannot put into one order, with the writes that they read."""
+    """Accesses that ``client`` cannot put in one order, with the writes that they read."""
 
     client: Hashable
     accesses: frozenset[Access]
@@ -51,7 +55,7 @@ class Contradiction:
 def contradiction(
     h: History, sources: Sources, rules: Rules, spend: Callable[[], None]
 ) -> Contradiction | None:
-    """None if each client has an order. Reads that ``sources`` lacks may have seen anything."""
+    """Return None if each client has an order. A read missing from ``sources`` is unconstrained."""
     common: Graph = {}
     last: dict[tuple[Hashable, bool], Access] = {}
     reads: dict[Hashable, list[Access]] = defaultdict(list)
@@ -74,7 +78,7 @@ def contradiction(
 
 
 class _View:
-    """The graph as one client has it."""
+    """The graph of ordering constraints as one client sees it."""
 
     def __init__(self, common: Graph, reads: list[Access], sources: Sources) -> None:
         self.common = common
@@ -87,7 +91,7 @@ class _View:
             by_key[r.key].append(i)
             if w := sources[r]:
                 self.own[r].append(w)
-        # Of reads of a key that saw the same write one after another, the last says it all.
+        # Among consecutive reads of a key that saw the same write, only the last one matters.
         self.ends = {
             key: [max(run) for _, run in groupby(places, lambda i: sources[reads[i]])]
             for key, places in by_key.items()
@@ -97,14 +101,14 @@ class _View:
         return [*self.common[a], *self.own.get(a, ())]
 
     def missed_by(self, w: Access, level: int) -> Access | None:
-        """The next read of its key, from this level on, that saw something else."""
+        """Return the next read of the write's key, from this level on, that saw another write."""
         ends = self.ends.get(w.key, ())
         at = bisect_left(ends, level)
         later = (self.reads[i] for i in ends[at : at + 2])
         return next((r for r in later if self.sources[r] is not w), None)
 
     def disorder(self, spend: Callable[[], None]) -> set[Access]:
-        """Accesses that contradict each other; none if there is an order."""
+        """Return accesses that contradict each other; the set is empty if an order exists."""
         known: dict[Access, tuple[int, Chain]] = {}
         work: list[tuple[int, Chain]] = [(i, (r, None)) for i, r in enumerate(self.reads)]
         work.reverse()
@@ -132,7 +136,7 @@ class _View:
         return set()
 
     def grounds(self, path: list[Access]) -> set[Access]:
-        """The accesses of a path, and those from which its edges were concluded."""
+        """Return the accesses of a path, and those from which its edges were derived."""
         found: set[Access] = set()
         paths = [path]
         while paths:

@@ -1,9 +1,9 @@
-"""A history, judged by a model that is weaker than linearizability.
+"""Check a history against a consistency model that is weaker than linearizability.
 
-The models are those of :mod:`ballotproof.spec.consistency`. A history that is linearizable needs no
-more work. Else, where each value is written to a key once, a read names its write, and all models
-but sequential consistency take polynomial time (:mod:`.views`). Where values repeat, each choice of
-writes is tried, as far as the budget goes.
+The models are those of :mod:`ballotproof.spec.consistency`. A linearizable history needs no further
+work. Otherwise, if each value is written to a key only once, each read identifies its write, and
+all models but sequential consistency take polynomial time (:mod:`.client_views`). If values repeat,
+each choice of writes is tried, within the budget.
 """
 
 from __future__ import annotations
@@ -42,7 +42,8 @@ MOST_SHOWN = 40
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """Whether the model allows the history (None: not known), why, and the operations meant."""
+    """Whether the model allows the history (None if undecided), why, and the operations
+    involved."""
 
     allowed: bool | None
     reason: str
@@ -62,7 +63,7 @@ class Judgement:
 def judge(
     history: History, shared: SharedObject, model: str, budget: Budget | None = None
 ) -> Judgement:
-    """Judge a history by one of :data:`WEAKER`.
+    """Check a history against one of the :data:`WEAK_MODELS`.
 
     **Errors** UsageError for another model; UnknownOperation for what the object does not have.
     """
@@ -85,7 +86,7 @@ def judge(
 
 
 class _Case:
-    """A history, and its reads and writes as the definitions have them."""
+    """Checks one history, with its reads and writes in the form that the definitions use."""
 
     def __init__(self, history: History, shared: SharedObject, budget: Budget) -> None:
         self.history = history
@@ -114,7 +115,7 @@ class _Case:
             if model == "sequential":
                 return self.sequential(self.budget)
             others = " and ".join(self.others)
-            return Judgement(None, f"it speaks of read and write; for {others} ask for sequential")
+            return Judgement(None, f"it covers only read and write; for {others} use sequential")
         if reads := invented(self.accesses):
             return self.violated("a value is read that nobody wrote", reads[:1])
         if model == "eventual":
@@ -128,7 +129,7 @@ class _Case:
         return self.refuted(RULES[model]) or self.by_each_choice(RULES[model])
 
     def glance(self) -> Budget:
-        """For a stronger model, which may settle the question at once."""
+        """Return a small budget for trying a stronger model, which may decide at once."""
         most = min(self.budget.configurations, 10_000 + 20 * len(self.history))
         return replace(self.budget, configurations=most, used=0)
 
@@ -155,7 +156,7 @@ class _Case:
         return Judgement(True, f"the final reads of each key agree ({count:,} in all)")
 
     def candidates(self) -> dict[Access, tuple[Access | None, ...]]:
-        """The writes that each read may have seen."""
+        """Return the writes that each read may have seen."""
         writes: dict[Hashable, list[Access | None]] = {(a.key, None): [None] for a in self.accesses}
         for a in self.accesses:
             if a.writes:
@@ -164,7 +165,7 @@ class _Case:
         return {a: alike[a.key, a.value] for a in self.accesses if not a.writes}
 
     def refuted(self, rules: Rules) -> Judgement | None:
-        """By the reads that can have seen one write only, with as few accesses as show it."""
+        """Look for a violation among the reads with only one possible write, and shrink it."""
         sure = {r: writes[0] for r, writes in self.candidates().items() if len(writes) == 1}
         found = contradiction(self.accesses, sure, rules, self.budget.spend)
         if found is None:
@@ -184,7 +185,7 @@ class _Case:
         )
 
     def by_each_choice(self, rules: Rules) -> Judgement:
-        """What is left to ask when the history is not :meth:`refuted`."""
+        """Try every assignment of writes to reads, once the unambiguous reads show no violation."""
         holds = Judgement(True, "each client has an order that explains its reads")
         candidates = self.candidates()
         if all(len(writes) == 1 for writes in candidates.values()):

@@ -1,10 +1,11 @@
-"""Registers to which each value is written once: judged by sorting, and not by a search.
+"""Check linearizability by sorting, for a register to which each value is written only once.
 
-**Method** Each read then tells which write it saw. A write with its reads is a *cluster*. Its
-*zone* reaches from the first answer in the cluster to the last call. If the answer comes first, the
-value was there throughout the zone; if the call does, all of the cluster may have happened at one
-instant of the zone. There is an order if and only if no read ends before its write begins, no two
-zones of the first kind overlap, and none of the second kind lies within one of the first.
+**Method** Each read then identifies the write that it saw. A write with its reads is a *cluster*.
+Its *zone* extends from the cluster's first response to its last call. If the response comes first
+(a forward zone), the value was present throughout the zone. If the call comes first (a backward
+zone), the whole cluster may have happened at one instant of the zone. A linearization exists if and
+only if no read ends before its write begins, no two forward zones overlap, and no backward zone
+lies within a forward zone.
 
 **Cost** O(n log n).
 
@@ -28,11 +29,11 @@ __all__ = ["Zones"]
 FOR_EVER = sys.maxsize
 
 NEVER_WRITTEN = None
-"""What a register holds at first."""
+"""The initial value of a register."""
 
 
 class Zones:
-    """The operations of one register, if they can be judged so; ``apply`` says whether."""
+    """The zone algorithm for one register's operations. ``apply`` says whether it is applicable."""
 
     def __init__(self, ops: Sequence[Operation]) -> None:
         self.ops = ops
@@ -58,13 +59,13 @@ class Zones:
         return True
 
     def possible(self, until: int) -> bool:
-        """Whether there is an order up to this position."""
+        """Return whether the history up to this position is linearizable."""
         return self.order(until) is not None
 
     def order(self, until: int = FOR_EVER) -> list[Operation] | None:
-        """An order that explains all answers up to this position; nothing if none does."""
-        ends: dict[Hashable, int] = {}  # of each cluster, the first answer
-        calls: dict[Hashable, int] = {}  # and the last call
+        """Return a linearization of the history up to this position; None if there is none."""
+        ends: dict[Hashable, int] = {}  # the first response of each cluster
+        calls: dict[Hashable, int] = {}  # the last call of each cluster
         for op, value in zip(self.ops, self.values, strict=True):
             if op.called > until:
                 break
@@ -93,7 +94,7 @@ class Zones:
     def _placed(
         self, ends: dict[Hashable, int], calls: dict[Hashable, int], until: int
     ) -> list[Operation] | None:
-        """The operations in order of the instants that their zones leave them."""
+        """Order the operations by the instants that their zones allow; None if zones conflict."""
         lasting = sorted((end, calls[value]) for value, end in ends.items() if end < calls[value])
         if any(later[0] < zone[1] for zone, later in itertools.pairwise(lasting)):
             return None
@@ -104,7 +105,7 @@ class Zones:
             if call < end:
                 place = bisect_left(lows, call) - 1
                 if place >= 0 and call < lasting[place][1]:
-                    call = lasting[place][1]  # behind the zone in which it begins
+                    call = lasting[place][1]  # after the zone in which it begins
                     if end < call:
                         return None
                 instants[value] = call

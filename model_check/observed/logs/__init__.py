@@ -1,1 +1,1 @@
-"""Logs of runs, held against a specification."""
+"""Trace validation: check the logs of a running system against its specification."""

@@ -1,15 +1,14 @@
-"""Is there a behaviour of the specification that a log could be a log of?
+"""Trace validation: search for a behaviour of the specification that matches a log.
 
-The states in which the specification may be are kept, all of them: a log does not say everything.
-Each line then narrows them down to those that a step as told leads to. Where no step fits, some may
-have gone unseen: up to so many are tried, fewer first. The first line after which no state is left
-cannot be explained, and neither can the log. If invariants are checked, only behaviours that keep
-them count as explanations.
+A log is incomplete, so the set of all states that the specification may be in is tracked. Each line
+replaces that set by the successors under the step that the line describes. If no step matches,
+unlogged steps are tried, fewest first, up to a limit. The log is rejected at the first line after
+which no state remains. If invariants are checked, only behaviours that satisfy them count.
 
-**Cost** Of a line, the same however long the log is, if it says which message it is about and the
-specification does not look at all that was sent. It grows with the states that remain possible, and
-with the steps that may go unseen, to the power of how many in a row. Checking
-invariants costs what they cost, in each of these states.
+**Cost** The cost of a line does not depend on the length of the log, provided that the line
+identifies its message and the specification does not scan all sent messages. It grows with the
+number of possible states, and exponentially with the number of consecutive unlogged steps.
+Invariants are evaluated in each possible state.
 """
 
 from __future__ import annotations
@@ -40,8 +39,11 @@ MOST_STATES = 20_000
 
 @dataclass(frozen=True, slots=True)
 class Explained:
-    """``states`` is how many remain possible at the end, ``taken`` counts the actions of one
-    behaviour that explains the log, ``unseen`` how many of its steps had no line."""
+    """A log that matches the specification.
+
+    ``states`` is the number of states possible at the end. ``taken`` counts the actions of one
+    matching behaviour, and ``unseen`` the steps of it that were not logged.
+    """
 
     lines: int
     states: int
@@ -51,8 +53,10 @@ class Explained:
 
 @dataclass(frozen=True, slots=True)
 class Unexplained:
-    """The first line that cannot be explained, and why not: what comes nearest. ``violated`` names
-    an invariant, if behaviours fit the line but none of them keeps the invariants."""
+    """The first line that no behaviour matches, with a description of the nearest miss.
+
+    ``violated`` names an invariant if some behaviours match, but none satisfies the invariants.
+    """
 
     line: Line
     number: int
@@ -61,13 +65,13 @@ class Unexplained:
 
 
 Way = tuple[Any, ...]
-"""How a state was reached: the names of the actions, the last first, each with the way before."""
+"""The path to a state as a linked list, last step first: action name, whether unlogged, rest."""
 Reached = list[tuple[Snapshot, Way]]
 
 
 @dataclass
 class Search:
-    """A log is read along the states of a specification that it leaves possible."""
+    """Matches the lines of a log against the states and steps of a specification."""
 
     model: Model
     hidden: int
@@ -91,7 +95,7 @@ class Search:
             self.unseen = list(self.execution.actions)
 
     def is_safe(self, before: Snapshot | None, state: Snapshot) -> bool:
-        """Whether a step, or an initial state, keeps the invariants that are checked."""
+        """Return whether a step, or an initial state, satisfies the checked invariants."""
         holds = self.execution.holds
         broken = [name for name in self.invariants if not holds(name, state)]
         if before is not None:
@@ -100,7 +104,7 @@ class Search:
         return not broken
 
     def sensible(self, line: Line) -> None:
-        """**Errors** UsageError when a line says what can be so in no state, and of no step."""
+        """Check a line against the specification's names and types. **Errors** UsageError."""
         if not self.known.issuperset(line.steps):
             check_actions(self.model, line.steps, f"{line.place}: ")
         with self.execution.universe:
@@ -135,7 +139,7 @@ class Search:
     def candidates(
         self, name: str, state: Snapshot, line: Line | None = None
     ) -> Iterator[tuple[Any, ...]]:
-        """The arguments that a step may have; with a line, no others than may be meant by it."""
+        """Yield the possible arguments of an action; with a line, only those that may match it."""
         execution = self.execution
         with execution.universe:
             if name in execution.actions:
@@ -150,14 +154,14 @@ class Search:
     def said(
         self, method: Callable[..., Any], arguments: dict[str, Any]
     ) -> dict[str, Choice] | None:
-        """What a line tells of the parameters of an action; nothing if it has not all of them."""
+        """Return a line's patterns for an action's parameters; None if it names an unknown one."""
         plan = self.execution.plan(method)
         if not arguments.keys() <= {*plan.names}:
             return None
         return {name: Choice.of(said, plan.hints[name]) for name, said in arguments.items()}
 
     def after(self, line: Line, state: Snapshot) -> Iterator[tuple[str, Snapshot]]:
-        """Where a step as told leads from a state; to itself if the line tells of no step."""
+        """Yield the successors of a state that match a line; the state itself if it has no step."""
         if not line.steps:
             if not self.wrong(line, state):
                 yield "", state
@@ -211,12 +215,12 @@ class Search:
 
 
 def check_unseen(model: Model, unseen: Sequence[str] | None) -> None:
-    """**Errors** UsageError when what may go unseen is no action."""
+    """Check that the names allowed to go unlogged are actions. **Errors** UsageError."""
     check_actions(model, unseen or (), "unseen: ")
 
 
 def check_actions(model: Model, names: Iterable[str], place: str) -> None:
-    """**Errors** UsageError when one is no action."""
+    """Check that each name is an action of the model. **Errors** UsageError."""
     known = [*methods_of(model.protocol, "action"), "restart"]
     for name in names:
         if name not in known:
@@ -232,12 +236,13 @@ def explain(
     *,
     invariants: bool = False,
 ) -> Explained | Unexplained:
-    """Look for a behaviour of the model that fits the log. ``hidden`` is how many steps in a row
-    may have gone unseen. With ``invariants``, it must keep the invariants and step invariants.
+    """Search for a behaviour of the model that matches the log.
 
-    **Errors** UsageError for names and values that the specification does not have, whatever stands
-    before them, and if too many states remain possible; SpecError when the specification makes a
-    mistake.
+    Up to ``hidden`` consecutive steps may be unlogged. With ``invariants``, the behaviour must
+    satisfy the invariants and step invariants.
+
+    **Errors** UsageError for a name or value that the specification lacks, wherever it is in the
+    log, and if too many states remain possible; SpecError when the specification raises an error.
     """
     check_unseen(model, unseen)
     search = Search(model, hidden, unseen)
@@ -274,8 +279,10 @@ def explain(
 
 
 def _narrowed(search: Search, line: Line, states: Reached) -> tuple[Reached, list[Snapshot]]:
-    """The states after a line; if there is none, those in which a step as told was looked for.
-    Mostly one state leads to one, and then none is hashed."""
+    """Return the possible states after a line or, if there are none, the states that were tried.
+
+    Usually one state has one successor, and then nothing is hashed.
+    """
     level, seen = states, dict[Snapshot, Way]()
     for depth in range(search.hidden + 1):
         found: Reached = [
@@ -309,7 +316,7 @@ def _narrowed(search: Search, line: Line, states: Reached) -> tuple[Reached, lis
 
 
 def _why(search: Search, line: Line, states: Sequence[Snapshot]) -> tuple[str, ...]:
-    """What comes nearest to the line."""
+    """Describe the step that comes closest to matching the line."""
     best: tuple[int, list[str]] = (99, ["no step leads to what this line says"])
     for state in states[:200]:
         if not line.steps:
@@ -325,7 +332,7 @@ def _why(search: Search, line: Line, states: Sequence[Snapshot]) -> tuple[str, .
                 else:
                     rank = _refused(search, line, state, name, arguments, call)
                 best = min(best, rank, key=lambda x: x[0])
-    if best[0] >= 60:  # nothing that was tried is the step itself, which a guard may refuse
+    if best[0] >= 60:  # no candidate was the logged step itself, so a guard may have refused it
         for state, name in product(states[:1], line.steps):
             for arguments in islice(search.candidates(name, state, line), 1):
                 if not search.unlike(line, name, arguments):

@@ -1,5 +1,6 @@
-"""A specification run along a log: plain Python, as :class:`Execution` runs it, at a cost that does
-not grow with what has happened so far.
+"""Execute a specification along a log, at a cost per step that does not grow with the log.
+
+The specification runs as plain Python, as under :class:`Execution`.
 """
 
 from __future__ import annotations
@@ -23,7 +24,8 @@ from .rows import added, as_row, resuming
 __all__ = ["Follower", "Possible"]
 
 LONG = 8
-"""Of longer sequences, only the ends count for the hash; they grow with the log."""
+"""A longer sequence is hashed by its length, ends and middle only, because it grows with the
+log."""
 
 
 def _brief(value: Any) -> Any:
@@ -35,7 +37,7 @@ def _brief(value: Any) -> Any:
 
 
 class Possible(tuple[Any, ...]):
-    """A snapshot, compared as any other, whose hash does not look at all that is in it."""
+    """A snapshot with ordinary equality, whose hash only samples long sequences."""
 
     __slots__ = ()
 
@@ -45,8 +47,10 @@ class Possible(tuple[Any, ...]):
 
 @dataclass(slots=True)
 class _Plan:
-    """The parameters of an action: their types, and in which order they are chosen. ``guards`` are
-    those that stand before all else, each with the parameters that it looks at."""
+    """The parameters of an action, their types, and the order in which they are chosen.
+
+    ``guards`` are the action's leading guards, each with the parameters that it reads.
+    """
 
     names: list[str]
     hints: dict[str, Any]
@@ -57,8 +61,11 @@ class _Plan:
 
 @dataclass(slots=True)
 class Choice:
-    """What a log says of a value: the only one that it can be, if that is known; else, of a record,
-    its class and some of its fields, if these are."""
+    """What a log says about a value.
+
+    ``only`` holds the value if the log determines it. Otherwise, for a record, ``kind`` is its
+    class and ``known`` has the fields that are determined.
+    """
 
     said: Any
     only: tuple[Any, ...] = ()
@@ -67,7 +74,7 @@ class Choice:
 
     @classmethod
     def of(cls, said: Any, annotation: Any) -> Choice:
-        """Call inside the universe."""
+        """Build the pattern for a logged value of this type. Call this inside the universe."""
         only = exact(said, annotation)
         if only or not isinstance(said, dict):
             return cls(said, only)
@@ -85,7 +92,7 @@ class Choice:
         return fits(self.said, value)
 
     def among(self, held: Held) -> Iterable[Any]:
-        """The elements that may fit: few, where enough is known."""
+        """Return the elements that may match, using the index on known fields where possible."""
         return held if self.kind is None else held.alike(self.kind, self.known)
 
 
@@ -94,7 +101,7 @@ def _told(found: dict[str, tuple[Any, ...]]) -> Iterator[tuple[str, tuple[Any, .
 
 
 def held_of(value: Any) -> Held | None:
-    """The elements of a set, a bag or a network, unless it has queues."""
+    """Return the elements of a set, a bag or a network; None for a network with queues."""
     found: Any = None
     match value:
         case Set():
@@ -109,19 +116,19 @@ def held_of(value: Any) -> Held | None:
 
 
 def holds(held: Held, choice: Choice) -> bool:
-    """Whether something that fits is among these elements."""
+    """Return whether some element matches the pattern."""
     if choice.only:
         return choice.only[0] in held
     return any(map(choice.fits, choice.among(held)))
 
 
 def _elements(frozen: Held | tuple[Held, object]) -> Held:
-    """Of a set, a bag or a network in a snapshot."""
+    """Return the elements of a set, a bag or a network as a snapshot stores it."""
     return frozen[0] if isinstance(frozen, tuple) else frozen
 
 
 def _of_sequences(annotation: Any) -> bool:
-    """Whether a field is a sequence, or a map to sequences."""
+    """Return whether a field is a sequence, or a map to sequences."""
     origin, parts = shape(annotation)
     return _of_sequences(parts[1]) if origin is Map else origin is tuple and parts[-1] is Ellipsis
 
@@ -141,7 +148,7 @@ def _guards(
 
 
 class _Thawing:
-    """A field that is taken out of the snapshot when it is first looked at."""
+    """A descriptor that copies a field out of the snapshot when it is first read."""
 
     def __init__(self, name: str, place: int, kind: Any, keys: list[Any]) -> None:
         self.name, self.place, self.kind, self.keys = name, place, kind, keys
@@ -168,8 +175,11 @@ class _Thawing:
 
 
 class Follower(Execution):
-    """Runs a model. All states that are still possible are to be given to :meth:`settled` after
-    each line; none from before may be used then. A step costs by the fields that it looks at."""
+    """Executes a model with states that share structure, so a step costs only the fields it reads.
+
+    After each line, pass all states that are still possible to :meth:`commit_states`. Earlier
+    states are invalid from then on.
+    """
 
     def __init__(self, model: Model) -> None:
         super().__init__(model)
@@ -196,7 +206,7 @@ class Follower(Execution):
                 case Map():
                     entries, keys = value._entries, self._keys[name]
                     if len(entries) != len(keys):
-                        return super().freeze(state, restarts)  # which says what is missing
+                        return super().freeze(state, restarts)  # reports the missing key
                     frozen[place] = tuple(map(entries.__getitem__, keys))
                     if name in self._rows and isinstance(old, tuple):
                         frozen[place] = tuple(map(as_row, frozen[place], old))
@@ -215,7 +225,7 @@ class Follower(Execution):
     def _changed(
         self, state: Protocol, before: Snapshot, after: Snapshot
     ) -> Iterator[tuple[str, Any]]:
-        """Of what grows with the log, only the part that is new."""
+        """Yield the changed fields; for those that grow with the log, only the new part."""
         for name, value in vars(state).items():
             place = self._place[name]
             if not before:
@@ -249,7 +259,7 @@ class Follower(Execution):
         return state
 
     def settled(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
-        """These states, of which one is the state now; no other may be used any more."""
+        """Declare these the only possible states, and return them. All others become invalid."""
         found = [Possible(state) for state in states]  # with hashes of their own
         for name in self._shared:
             place = self._place[name]
@@ -278,16 +288,21 @@ class Follower(Execution):
     def fitting(
         self, method: Callable[..., Any], state: Callable[[], Protocol], said: dict[str, Choice]
     ) -> Iterator[tuple[Any, ...]]:
-        """The choices that :meth:`choices` has and that may be as is said; some of others may be
-        among them, which the action then refuses."""
+        """Yield the arguments among :meth:`choices` that may match the patterns in ``said``.
+
+        Arguments that are not among the choices may be included; the action then refuses them.
+        """
         plan = self.plan(method)
         if all(name in said and said[name].only for name in plan.names):
             return iter([tuple([said[name].only[0] for name in plan.names])])
         looked_at: list[Protocol] = []
 
         def possible(chosen: dict[str, Any], last: str) -> bool:
-            """Whether no guard is false that looks at parameters chosen so far. Found out early, it
-            saves to try all values of the others: terms and places in logs are many."""
+            """Return whether no guard over the parameters chosen so far is false.
+
+            Failing early avoids enumerating the remaining parameters, such as terms and log
+            indices, which have many values.
+            """
             for needed, guard in plan.guards:
                 if last in needed and needed <= chosen.keys():
                     if not looked_at:
@@ -295,7 +310,7 @@ class Follower(Execution):
                     try:
                         if not guard.evaluate(method, looked_at[0], chosen):
                             return False
-                    except Exception:  # a guard before it may be false, and keep it from being read
+                    except Exception:  # an earlier guard may be false and protect this one
                         return True
             return True
 
@@ -333,7 +348,8 @@ class Follower(Execution):
         state: Protocol,
         choice: Choice,
     ) -> list[Any] | None:
-        """The records with the fields that are known, if they are drawn from all that was sent."""
+        """Look up records by their known fields; None unless they are drawn from a whole
+        collection, such as all sent messages."""
         if choice.kind is None:
             return None
         try:

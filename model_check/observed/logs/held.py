@@ -1,10 +1,10 @@
-"""The elements of sets, bags and networks. States that a log leaves possible share most of them.
+"""Structure sharing for the sets, bags and networks of the states that a log leaves possible.
 
-A log of n lines tells of about n messages, and most specifications keep them all. Were each state
-to hold them for itself, each line would cost as much as there are messages, and the whole log n².
-So what all possible states hold is kept once, in :class:`Shared`, and each state has a
-:class:`Held`: how it differs from that. After each line, :func:`settle` moves into the shared part
-what the states agree on, so that the differences stay small.
+A log of n lines mentions about n messages, and most specifications keep them all. If each state had
+its own copy, a line would cost O(n) and the whole log O(n²). So the elements common to all possible
+states are stored once, in :class:`SharedElements`, and each state has an :class:`ElementOverlay`
+with its differences. After each line, :func:`merge_common_changes` moves what the states agree on
+into the shared part, which keeps the overlays small.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ __all__ = ["Held", "Shared", "settle"]
 
 
 GONE = -1
-"""The count of what is not there. A network may set a count to 0 before it takes it away."""
+"""The count of an absent element. It is not 0, which a network may store before it removes one."""
 
 
 class Shared:
-    """Elements with their counts, found by what is in them, too."""
+    """Elements with their counts, and indexes from the values of record fields to elements."""
 
     __slots__ = ("counts", "places")
 
@@ -29,7 +29,7 @@ class Shared:
         self.places: dict[tuple[type[Any], str], dict[Hashable, dict[Any, None]]] = {}
 
     def put(self, x: Any, count: int) -> None:
-        """Make it so many, or :data:`GONE`."""
+        """Set the count of an element, or remove it if the count is :data:`ABSENT`."""
         if count == GONE:
             self.counts.pop(x, None)
         else:
@@ -43,7 +43,7 @@ class Shared:
                     among[x] = None
 
     def among(self, kind: type[Any], name: str, value: Hashable) -> Collection[Any]:
-        """The records of a class in which a field has this value."""
+        """Return the records of a class in which a field has this value."""
         if (kind, name) not in self.places:
             places = self.places[kind, name] = {}
             for x in self.counts:
@@ -53,7 +53,7 @@ class Shared:
 
 
 class Held(MutableMapping[Any, int]):
-    """What one state holds: the shared elements, but for ``own``.
+    """The elements of one state: the shared ones, overridden by the counts in ``own``.
 
     It takes the place of the dict or frozenset within a ``Network``, ``Bag`` or ``Set``.
     """
@@ -66,7 +66,7 @@ class Held(MutableMapping[Any, int]):
 
     @classmethod
     def of(cls, shared: Shared, counts: dict[Any, int]) -> Held:
-        """These elements, and no others."""
+        """Build the overlay that contains exactly these elements."""
         own = {x: n for x, n in counts.items() if shared.counts.get(x) != n}
         own.update((x, GONE) for x in shared.counts if x not in counts)
         return cls(shared, own)
@@ -101,7 +101,7 @@ class Held(MutableMapping[Any, int]):
             del self.own[x]
 
     def __iter__(self) -> Iterator[Any]:
-        """Those that are there when the iteration begins."""
+        """Iterate over the elements that are present when the iteration begins."""
         own, counts = self.own, self.shared.counts
         here = [x for x in counts if own.get(x) != GONE]
         return iter(here + [x for x, n in own.items() if n != GONE and x not in counts])
@@ -131,7 +131,7 @@ class Held(MutableMapping[Any, int]):
         return self
 
     def alike(self, kind: type[Any], known: dict[str, Hashable]) -> Iterator[Any]:
-        """The records of a class in which these fields have these values."""
+        """Yield the records of a class in which these fields have these values."""
         places = [self.shared.among(kind, name, value) for name, value in known.items()]
         fewest = min(places, key=len, default=self.shared.counts)
         for x in [*fewest, *(x for x in self.own if x not in self.shared.counts)]:
@@ -141,7 +141,7 @@ class Held(MutableMapping[Any, int]):
 
 
 def settle(held: Collection[Held]) -> None:
-    """Of states that are all there are, move into the shared part what they agree on."""
+    """Move the changes that all overlays share into the shared part. Pass every live overlay."""
     held = list({id(x): x for x in held}.values())
     first, *others = held
     agreed = [item for item in first.own.items() if all(item in x.own.items() for x in others)]

@@ -1,7 +1,8 @@
-"""What a log says that can be so in no state, and of no step, of the specification: elements that a
-sort does not have, parts that a record does not have, a number where a term stands.
+"""Type-check the values in a log against the specification.
 
-A log that says such a thing is no log of this specification, whatever its servers did.
+This finds what no state or step can match: an element that a sort lacks, a field that a record
+lacks, or a number in place of a term. Such a log does not belong to the specification, whatever the
+servers did.
 """
 
 from __future__ import annotations
@@ -21,13 +22,13 @@ from .plain import named, shape
 __all__ = ["nonsense", "of_action"]
 
 MANY = 12
-"""So many elements of a sort are listed; of more, the first and the last."""
+"""A message lists up to this many elements of a sort; beyond that, only the first and the last."""
 
 
 def of_action(
     method: Callable[..., Any], said: dict[str, Any], names: Sequence[str]
 ) -> Iterator[str]:
-    """What no step of this action can have as its arguments. Call inside the universe."""
+    """Yield the errors in the logged arguments of an action. Call this inside the universe."""
     hints = hints_of(method)
     for key, x in said.items():
         if key in names:
@@ -37,8 +38,8 @@ def of_action(
 
 
 def nonsense(said: Any, annotation: Any, place: str) -> Iterator[str]:
-    """What of ``said`` no value of this type can be; nothing if some value can be so. Call inside
-    the universe."""
+    """Yield the reasons why no value of this type matches ``said``. Call this inside the
+    universe."""
     origin, parts = shape(annotation)
     if origin in (Union, UnionType):
         yield from _of_none(said, parts, place)
@@ -64,7 +65,7 @@ def nonsense(said: Any, annotation: Any, place: str) -> Iterator[str]:
 
 
 def _of_none(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
-    """Of a value that may be of several kinds, None among them."""
+    """Yield the errors for a union type, which may include None."""
     some = [kind for kind in kinds if kind is not NoneType]
     if said is None and len(some) < len(kinds):
         return
@@ -96,7 +97,7 @@ def _of_set(said: Any, kind: Any, place: str) -> Iterator[str]:
         return
     for key, values in said.items():
         if key not in ("has", "lacks"):
-            yield f"{place} is a set, and {key} says nothing of it; {instead(key, _OF_SETS)}"
+            yield f"{place} is a set, and has no key {key}; {instead(key, _OF_SETS)}"
         elif not isinstance(values, list):
             yield f"{place}: {key} is a list, not {_shown(values)}"
         else:
@@ -120,7 +121,7 @@ def _of_sequence(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
 
 
 def _of_record(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
-    """Of a value that is one of these records; ``is`` says which."""
+    """Yield the errors for a value that must be one of these records; ``is`` selects which."""
     names = [kind.__name__ for kind in kinds]
     if not isinstance(said, dict):
         yield f'{place} is a record, {{"is": "{names[0]}", ...}}, not {_shown(said)}'
@@ -128,7 +129,7 @@ def _of_record(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
     if "is" in said:
         kinds = [kind for kind in kinds if kind.__name__ == said["is"]]
         if not kinds:
-            yield f"{place} is no {said['is']}; {instead(str(said['is']), names)}"
+            yield f"{place} cannot be a {said['is']}; {instead(str(said['is']), names)}"
             return
     found = [list(_of_parts(said, kind, place)) for kind in kinds]
     yield from min(found, key=len)
@@ -152,7 +153,7 @@ def _few(known: Sequence[str]) -> str:
 
 
 def _shown(said: Any) -> str:
-    """As it stands in the log, or nearly."""
+    """Describe a logged value briefly, close to how the log writes it."""
     match said:
         case None | bool():
             return {None: "null", True: "true", False: "false"}[said]

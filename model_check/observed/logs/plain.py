@@ -1,4 +1,4 @@
-"""Values of specifications as they stand in logs, and what a log says of them.
+"""The JSON form of specification values in logs, and matching of logged values against real ones.
 
 | in the specification | in a log |
 |---|---|
@@ -33,8 +33,10 @@ _names: dict[Any, tuple[Universe | None, dict[str, Any]]] = {}
 
 
 def named(*sorts: type[Any]) -> dict[str, Any]:
-    """The elements of a sort by their names; of several sorts, the keys of a map from them. Kept
-    for the universe in force: a log names elements in each line."""
+    """Return the elements of a sort by name; for several sorts, the keys of a map over them.
+
+    The result is cached for the current universe, since every line of a log names elements.
+    """
     known = _names.get(sorts)
     if known is None or not (known[0] is None or known[0] is current_universe()):
         universe = None if all(issubclass(sort, Enum) for sort in sorts) else current_universe()
@@ -45,13 +47,16 @@ def named(*sorts: type[Any]) -> dict[str, Any]:
 
 @lru_cache(maxsize=1024)
 def shape(annotation: Any) -> tuple[Any, tuple[Any, ...]]:
-    """The origin and the arguments of a type."""
+    """Return the origin and the arguments of a type annotation."""
     return get_origin(annotation), get_args(annotation)
 
 
 def exact(said: Any, annotation: Any) -> tuple[Any, ...]:
-    """The only value of this type that a log can mean, in a tuple; empty if it may mean several, or
-    if that is not found out here. Call inside the universe."""
+    """Return the only value of this type that matches ``said``, in a tuple.
+
+    The tuple is empty if several values may match, or if this function cannot tell. Call this
+    inside the universe.
+    """
     outer, parts = shape(annotation)
     match outer:
         case origin if origin in (Union, UnionType):
@@ -85,7 +90,7 @@ def exact(said: Any, annotation: Any) -> tuple[Any, ...]:
 
 
 def plain(value: Any) -> Any:
-    """The whole value, as a log may say it."""
+    """Return the complete JSON form of a value."""
     match value:
         case None | bool() | int():
             return value
@@ -112,7 +117,7 @@ def _by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
 
 
 def conflicts(said: Any, value: Any, place: str) -> Iterator[str]:
-    """What of ``said`` is not so; nothing if it fits the value."""
+    """Yield the ways in which the logged ``said`` differs from a value."""
     match value:
         case Map() if isinstance(said, dict):
             keys = _by_name(tuple(value._entries))
@@ -155,5 +160,5 @@ def fits(said: Any, value: Any) -> bool:
         if said.get("is", type(value).__name__) != type(value).__name__:
             return False
         if any(type(x) is int and getattr(value, name, x) != x for name, x in said.items()):
-            return False  # most of a network is told apart by this, in a fraction of the time
+            return False  # a fast test that rules out most messages of a network
     return next(conflicts(said, value, ""), None) is None

@@ -1,5 +1,4 @@
-"""A log: one JSON object in each line. The first says of what it is a log, the others what
-happened.
+"""Read server logs: one JSON object per line, a header followed by the events.
 
     {"spec": "raft.replication", "sizes": {"Server": 3, "Term": 9, "Value": 2}, "restarts": 5,
      "constants": {"max_log": 99}, "unseen": ["become_leader", "advance_commit"]}
@@ -38,7 +37,7 @@ OF_LINES = ("step", "with", "state", "at", "note")
 
 
 class Head(msgspec.Struct):
-    """Of what it is a log: a specification, and an instance of it. ``place`` as in a line."""
+    """The specification and instance that a log belongs to. ``place`` is its file and line."""
 
     spec: str = ""
     sizes: dict[str, int] = {}
@@ -50,7 +49,7 @@ class Head(msgspec.Struct):
 
 
 class Line(msgspec.Struct, rename={"arguments": "with"}):
-    """What happened. ``place`` is the file and the number of the line."""
+    """One logged step or state. ``place`` is its file and line number."""
 
     step: str | list[str] | None = None
     arguments: dict[str, Any] = {}
@@ -66,8 +65,8 @@ class Line(msgspec.Struct, rename={"arguments": "with"}):
 
 
 class Logs(msgspec.Struct):
-    """``lines`` are those of all files, in order; ``cut`` are the places of lines that are cut off,
-    and not among them."""
+    """The header and the lines of all files, in order. ``cut`` has the locations of truncated
+    lines, which are skipped."""
 
     head: Head
     lines: list[Line]
@@ -75,7 +74,7 @@ class Logs(msgspec.Struct):
 
 
 def read_logs(paths: Sequence[Path]) -> Logs:
-    """The head, which all files share or only one has, and the lines of all, in order.
+    """Read and merge logs. The header must be the same in all files that have one.
 
     **Errors** UsageError, with file and line.
     """
@@ -96,16 +95,16 @@ def read_logs(paths: Sequence[Path]) -> Logs:
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
     if not heads:
-        raise UsageError(f"{paths[0]}: no line says of what this is a log (a spec, sizes)")
+        raise UsageError(f"{paths[0]}: the log has no header line (with spec and sizes)")
     for head in heads[1:]:
         if msgspec.structs.replace(head, place=heads[0].place) != heads[0]:
-            raise UsageError(f"{head.place}: a log of something else than {heads[0].place} is")
+            raise UsageError(f"{head.place}: this header differs from the one at {heads[0].place}")
     lines.sort(key=lambda line: line.at)
     return Logs(heads[0], lines, cut)
 
 
 def _head(raw: dict[str, Any], place: str) -> Head:
-    _known(raw, OF_HEADS, "the line that says of what this is a log", place)
+    _known(raw, OF_HEADS, "the header line", place)
     head: Head = _as(Head, raw, place)
     head.place = place
     return head
@@ -115,7 +114,7 @@ def _line(raw: dict[str, Any], place: str) -> Line:
     _known(raw, OF_LINES, "a line", place)
     stepless = raw.get("step") in (None, [])
     if stepless and "state" not in raw and ("step" not in raw or "with" not in raw):
-        raise UsageError(f"{place}: this line says neither a step nor a state")
+        raise UsageError(f"{place}: this line has neither a step nor a state")
     if stepless and "with" in raw:
         raise UsageError(f"{place}: `with` are arguments of a step, and this line has no `step`")
     line: Line = _as(Line, raw, place)
@@ -137,8 +136,8 @@ def _as(kind: type[Any], raw: dict[str, Any], place: str) -> Any:
 
 
 def _whole(said: Any) -> Any:
-    """The same, with ``3.0`` as ``3``: JSON has one type of numbers, and other programs write them
-    so."""
+    """Convert ``3.0`` to ``3`` throughout. JSON has one number type, and some programs write
+    integers that way."""
     match said:
         case dict():
             return {name: _whole(x) for name, x in said.items()}

@@ -1,9 +1,9 @@
-"""Sequences that grow with a log, such as the replicated log of a server.
+"""Structure sharing for sequences that grow with a log, such as a server's replicated log.
 
-To append to a tuple copies it, and a helper that looks for the latest configuration reads all of
-it; so n entries would cost n². A :class:`Row` is a prefix of a list that only grows, and shares
-that list with the rows that it came from. The list also keeps, for each of its prefixes, the value
-of each helper that folds a sequence (:func:`resuming`).
+Appending to a tuple copies it, and a helper that looks for the latest configuration reads all of
+it, so n entries would cost O(n²). A :class:`SharedSequence` is a prefix of an append-only list,
+which it shares with the sequences that it was derived from. The list also caches, for each prefix,
+the result of each helper that folds a sequence (:func:`make_incremental_fold`).
 """
 
 from __future__ import annotations
@@ -28,7 +28,8 @@ FOLDS: dict[str, Callable[..., Any]] = {f.__name__: f for f in (max, min, sum, a
 
 @dataclass(slots=True)
 class _Stock:
-    """``folded[helper][n]`` is its value of the first n items, in a tuple; empty if none counts."""
+    """The append-only list behind shared sequences. ``folded[helper][n]`` is the helper's result
+    for the first n items, in a tuple that is empty if no item contributes."""
 
     items: list[Any]
     folded: dict[object, list[tuple[Any, ...]]] = field(default_factory=dict)
@@ -39,7 +40,8 @@ class _Stock:
 
 
 class Row(tuple[Any, ...]):  # a tuple can have no slots of its own
-    """A tuple in all that a specification can do with one.
+    """A prefix of a shared buffer that behaves like a tuple in every way a specification can
+    observe.
 
     **Cost** O(1) to take a prefix and to append, unless something else was appended there before.
     """
@@ -107,7 +109,7 @@ for _name in ("count", "index"):
 
 
 def as_row(new: Any, old: Any) -> Any:
-    """The sequence that takes the place of ``old``, as a row if it is long."""
+    """Return the sequence that replaces ``old``, as a shared sequence if it is long."""
     if type(new) is not tuple or len(new) <= SHORT:
         return new
     if isinstance(old, Row) and old == new[: len(old)]:
@@ -116,17 +118,18 @@ def as_row(new: Any, old: Any) -> Any:
 
 
 def added(old: tuple[Any, ...], new: tuple[Any, ...]) -> tuple[Any, ...]:
-    """The elements of a sequence, without a beginning that it has in common with the old one."""
+    """Return the elements of ``new`` after ``old``; all of them unless one is a prefix of the
+    other."""
     return new[len(old) :] if new[: len(old)] == old[: len(new)] else new
 
 
 # --------------------------------------------------------------------------------------- folds
 def resuming(helper: Callable[..., Any]) -> Callable[..., Any] | None:
-    """The same helper, which looks at each element of a row once; None unless all that it does is
-    to fold its one parameter, as in ``return max(... for i in range(len(log)) if ...log[i]...)``.
+    """Return a version of a helper that visits each element of a shared sequence only once.
 
-    The terms are computed in a state without fields. If that fails, they depend on the state or
-    make a mistake, and the helper runs as it is written from then on.
+    Return None unless the helper only folds its one parameter, as in ``return max(... for i in
+    range(len(log)) if ...log[i]...)``. The terms are evaluated in a state without fields. If that
+    fails, they depend on the state or raise an error, and the original helper is used from then on.
     """
     if helper.__code__.co_argcount != 2 or FOLDS.keys().isdisjoint(helper.__code__.co_names):
         return None
@@ -167,7 +170,7 @@ def _is_docstring(statement: ast.stmt) -> bool:
 
 
 def _one_term(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
-    """The terms for the place ``__at__`` of a sequence, if they look at no other place."""
+    """Return the terms for index ``__at__`` of a sequence; None if they read another index."""
     first, *others = terms.generators
     inside = [x for part in (terms.elt, *first.ifs, *others) for x in ast.walk(part)]
     names = [x for x in inside if isinstance(x, ast.Name)]

@@ -270,7 +270,7 @@ def test_a_sort_is_bounded_by_way_of_constants_or_quorums(law: str, limits: dict
 @pytest.mark.parametrize("name", ["raft.election", "paxos.single_decree"])
 def test_shipped_proofs_cover_every_network(name: str) -> None:
     text = CliRunner().invoke(main, ["prove", name, "--quiet"]).output
-    assert "proved for every size if quorums meet;" in text
+    assert "proved for every size if quorums intersect;" in text
 
 
 @pytest.mark.parametrize(

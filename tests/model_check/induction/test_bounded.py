@@ -68,7 +68,7 @@ the ballot of the promise, not even later.
     assert (made.seen.states, made.seen.complete, made.seen.broken) == (3_921, True, None)
     assert all(j.reach is not None and j.reach.never for j in made.judged)
     text = "\n".join(made.text())
-    assert text.count("This state cannot be reached: it is none of the 3,921 of the instance.") == 3
+    assert text.count("This state is unreachable (all 3,921 states searched).") == 3
     assert "All 3,921 states of the instance were explored" in text
 
 
@@ -88,8 +88,8 @@ def test_the_way_to_the_state_is_shown_if_there_is_one() -> None:
     assert kept.reach.way is not None
     assert dict(kept.reach.way.last) == dict(kept.cti.behaviour.initial)
     text = "\n".join(made.text())
-    assert "This state is reached, in 3 steps:" in text
-    assert "a claim is false where the protocol can get" in text
+    assert "This state is reachable in 3 steps:" in text
+    assert "a property is violated in a reachable state" in text
 
 
 def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
@@ -105,9 +105,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
         "propose/proposals_safe": ("promises_kept",),
         "accept/promises_truthful": ("promises_kept",),
     }
-    said = (
-        "The candidate `promises_kept` excludes it, and is true of every state that can be reached."
-    )
+    said = "The candidate `promises_kept` excludes it, and holds in every reachable state."
     assert said in made.text()
     assert not bounded_proof(conditions_of(proof), TWO_BALLOTS).judged
 
@@ -149,7 +147,7 @@ def test_a_mistake_that_is_made_ends_in_its_explanation() -> None:
     made = bounded_proof(conditions_of(Proof(name="x", protocol=Mistaken, of=Mistaken)), model)
     assert made.outcome is Outcome.MISTAKEN
     text = "\n".join(made.text())
-    assert "a mistake is made where the protocol can get" in text
+    assert "an error is raised in a reachable state" in text
 
 
 def test_a_mistake_is_a_cell_of_its_own() -> None:
@@ -158,7 +156,7 @@ def test_a_mistake_is_a_cell_of_its_own() -> None:
     failing = {c.name for c in made.matrix.of(Standing.FAILS)}
     assert failing == {"pop/defined", "push/top_known"}
     text = "\n".join(made.text())
-    assert "evaluating pop there is a mistake" in text
+    assert "evaluating pop raises an error" in text
     assert re.search(r"not reached within \d+ steps \(100 states explored\); beyond that", text)
     assert "BP504" in text or "outside a sequence" in text
 
@@ -204,11 +202,11 @@ def test_the_command_says_how_it_ends() -> None:
     assert (code, text.count("\n")) == (0, 1)
     code, text = prove(f"{here}::Lock", "--cell", "give/holder_asked")
     assert code == 14
-    assert "1 of 1 cells hold: in part" in text
+    assert "1 of 1 proof obligations hold: in part" in text
     assert "inductive" not in text
     code, text = prove(f"{here}::Lock", "--cell", "give/nothing")
     assert code == 64
-    assert "there is no condition 'give/nothing'; they are named like" in text
+    assert "there is no proof obligation 'give/nothing'; names look like" in text
     code, text = prove(f"{here}::Lock", "--candidate", "holder_asked")
     assert code == 64
     assert "--candidate: holder_asked is no invariant that the proof Lock adds" in text

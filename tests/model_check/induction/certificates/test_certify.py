@@ -34,7 +34,7 @@ def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None
     ) in text
     assert "trusted axiom: any two elements of Quorum intersect" in text
     assert "trusted axiom: Ballot is totally ordered" in text
-    assert "for every size if quorums meet" in text
+    assert "for every size if quorums intersect" in text
     assert "Still trusted:" in text
 
 

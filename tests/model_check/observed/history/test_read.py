@@ -63,8 +63,8 @@ def test_lines_become_operations(written: Written) -> None:
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("nonsense", ":1: this is no event of a history"),
-        ('{"process": 0, "type": "begin", "f": "read"}', ":1: this is no event of a history"),
+        ("nonsense", ":1: not a valid event of a history"),
+        ('{"process": 0, "type": "begin", "f": "read"}', ":1: not a valid event of a history"),
         ('{"process": 0, "type": "ok", "f": "read"}', ":1: process 0 is answered, and has called"),
         (
             '{"process": 0, "type": "invoke", "f": "read"}\n' * 2,
@@ -144,12 +144,12 @@ def line(process: int | str, kind: str, f: str, **more: object) -> str:
             ":2: only what is done has a result, and this is fail",
         ),
         (line(0, "info", "kill"), ":1: process 0 is answered, and has called nothing"),
-        ('{"process": [], "type": "info", "f": "kill"}', ":1: this is no event of a history"),
-        ("[1]", ":1: this is no event of a history"),
-        ("{:process 0, :type :invoke, :f :read]}\n", ":1: this is no EDN: ] closes nothing; { of"),
+        ('{"process": [], "type": "info", "f": "kill"}', ":1: not a valid event of a history"),
+        ("[1]", ":1: not a valid event of a history"),
+        ("{:process 0, :type :invoke, :f :read]}\n", ":1: invalid EDN: ] closes nothing; { of"),
         (
             "#jepsen.history.Op {:index 0, :process 0}",
-            ":1: this is no event of a history: it has no",
+            ":1: not a valid event of a history: it has no",
         ),
     ],
 )
@@ -279,7 +279,7 @@ def test_pairs_are_pairs_in_json_too(written: Written) -> None:
     )
     assert [str(op) for op in read_history(path)] == ["read(x) = [5]", "cas(x, [1, 2]) = true"]
     path.write_text(path.read_text(encoding="utf-8") + line(2, "invoke", "read"), encoding="utf-8")
-    with pytest.raises(UsageError, match=r":5: the value is no pair of a key and a value"):
+    with pytest.raises(UsageError, match=r":5: the value is not a key-value pair"):
         read_history(path)
 
 

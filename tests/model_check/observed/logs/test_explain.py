@@ -163,15 +163,15 @@ def test_logs_of_several_servers(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("lines", "said"),
     [
-        ([{"step": "timeout"}], "no line says of what this is a log"),
+        ([{"step": "timeout"}], "the log has no header line"),
         (
             [HEAD, {"step": "time_out"}],
             "trace.ndjson:2: Election has no action time_out",
         ),
         ([HEAD, {"state": {"rolle": {}}}], "has no rolle"),
-        ([HEAD, {"at": 1}], "trace.ndjson:2: this line says neither a step nor a state"),
-        ([HEAD, {"step": None}], "trace.ndjson:2: this line says neither a step nor a state"),
-        ([HEAD, {"step": []}], "trace.ndjson:2: this line says neither a step nor a state"),
+        ([HEAD, {"at": 1}], "trace.ndjson:2: this line has neither a step nor a state"),
+        ([HEAD, {"step": None}], "trace.ndjson:2: this line has neither a step nor a state"),
+        ([HEAD, {"step": []}], "trace.ndjson:2: this line has neither a step nor a state"),
         ([HEAD, {"step": [], "with": {"s": "s1"}}], "trace.ndjson:2: `with` are arguments of"),
         ([HEAD, {"state": {}, "with": {}}], "trace.ndjson:2: `with` are arguments of a step"),
         ([HEAD, {"step": 7}], "trace.ndjson:2: Expected"),
@@ -194,10 +194,10 @@ def test_what_is_no_log(tmp_path: Path, lines: list[dict[str, Any]], said: str) 
         ({}, {"step": "timeout", "sate": {}}, ":2: a line has no key `sate`; did you mean `state`"),
         ({}, {"step": "timeout", "wiht": {}}, ":2: a line has no key `wiht`; did you mean `with`?"),
         ({}, {"stepp": "timeout"}, ":2: a line has no key `stepp`; did you mean `step`?"),
-        ({"unseeen": []}, {}, ":1: the line that says of what this is a log has no key `unseeen`; "
+        ({"unseeen": []}, {}, ":1: the header line has no key `unseeen`; "
          "did you mean `unseen`?"),
         ({"foo": 1}, {}, "`foo`; there are spec, sizes, constants, network, restarts, unseen"),
-        ({"size": {"Server": 3}}, {}, ":1: the line that says of what this is a log has no key "
+        ({"size": {"Server": 3}}, {}, ":1: the header line has no key "
          "`size`; did you mean `sizes`?"),
         ({"sizes": {"Serve": 3}}, {}, ":1: Election has no sort Serve; did you mean Server?"),
         ({}, {"state": {"network": {"haz": []}}}, ":2: network is a set, and haz says nothing of "
