@@ -1,7 +1,7 @@
 """Warnings for a complete search whose verdict "holds" covers less than a reader would assume.
 
-Each is about an assumption that makes a model small: that every action does something, that a
-growing set stands for every network, and that minimal quorums stand for all quorums.
+Each warning concerns an assumption that keeps a model small: that every action has an effect,
+that a growing set of messages covers every network, and that minimal quorums cover all quorums.
 """
 
 from __future__ import annotations
@@ -26,26 +26,26 @@ from .ir import walk
 from .ir.sorts import MapSort, Sort, SubsetSort, TupleSort
 from .passes.inline import inline
 
-__all__ = ["blind_spots"]
+__all__ = ["find_blind_spots"]
 
-SEARCHED_AGAIN = 5_000_000
+MAX_STATES_TO_SEARCH_AGAIN = 5_000_000
 """Up to this many states, a native search is repeated to confirm that an action is idle."""
 
 QUORUM_STATES = 150
 """Larger quorums are tried in this many states."""
 
-LARGER_QUORUMS = 50
+MAX_EXTRA_QUORUMS = 50
 
 
-def blind_spots(system: Interpreter, claims: Claims, found: Exploration) -> Iterator[NoEffect]:
+def find_blind_spots(system: Interpreter, claims: Claims, found: Exploration) -> Iterator[NoEffect]:
     """Yield the warnings for a search that has visited every state."""
-    yield from _idle_actions(system, found)
-    yield from _missing_messages(system, claims)
-    yield from _larger_quorums(system, claims, found.expanded)
+    yield from _warn_of_idle_actions(system, found)
+    yield from _warn_of_message_absence(system, claims)
+    yield from _warn_of_larger_quorums(system, claims, found.expanded)
 
 
 # ------------------------------------------------------------------------------- idle actions
-def _idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]:
+def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]:
     """Warn of actions that are enabled and write a field, but never change the state.
 
     An action that writes nothing is a deliberate stuttering step, and gets no warning.
@@ -64,27 +64,29 @@ def _idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]
         if not idle:
             return
     if idle and len(found.expanded) < found.states:
-        idle = {name: idle[name] for name in _never_changing(system, found, list(idle))}
+        idle = {name: idle[name] for name in _confirm_idle_actions(system, found, list(idle))}
     for action in idle.values():
         advice = "what it writes is already there whenever it is enabled; check its guards"
         yield NoEffect(f"{action.name} never changes the state", action.span, advice)
 
 
-def _never_changing(system: Interpreter, found: Exploration, names: Sequence[str]) -> list[str]:
+def _confirm_idle_actions(
+    system: Interpreter, found: Exploration, names: Sequence[str]
+) -> list[str]:
     """Search again with these actions enabled only where they change the state, and return those
     that are then never enabled."""
     from .native.search.search import native  # noqa: PLC0415  # loaded by the first search
 
-    def only_changing(action: n.Action) -> n.Action:
+    def require_state_change(action: n.Action) -> n.Action:
         fields = [system.spec.field(name) for name in sorted(walk.fields_written(action.body))]
         pairs = [(n.Var(f"before {f.name}", f.sort), n.Field(f.name, f.sort)) for f in fields]
         changed = n.Not(n.And(tuple(n.Eq(*pair) for pair in pairs)))
         saved = (n.Let(before.name, field) for before, field in pairs)
         return replace(action, body=(*saved, *action.body, n.Require(changed)))
 
-    if found.states > SEARCHED_AGAIN:
+    if found.states > MAX_STATES_TO_SEARCH_AGAIN:
         return []
-    actions = tuple(only_changing(a) if a.name in names else a for a in system.spec.actions)
+    actions = tuple(require_state_change(a) if a.name in names else a for a in system.spec.actions)
     strict = Interpreter(replace(system.spec, actions=actions), system.model)
     with suppress(Unsupported):
         symmetry = None if system.model.symmetry is False else strict.symmetry()
@@ -94,16 +96,18 @@ def _never_changing(system: Interpreter, found: Exploration, names: Sequence[str
 
 
 # ------------------------------------------------------------------------------------ networks
-def _missing_messages(system: Interpreter, claims: Claims) -> Iterator[NoEffect]:
+def _warn_of_message_absence(system: Interpreter, claims: Claims) -> Iterator[NoEffect]:
     """Warn of expressions that depend on a message being gone, which never happens on a set
     network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
         return
-    from .induction.absence import absences  # noqa: PLC0415  # only with a network
+    from .induction.message_absence import find_absence_dependencies  # noqa: PLC0415  # only with a network
 
     checked = (*claims.invariants, *claims.step_invariants)
     with suppress(SpecError, Unsupported, RecursionError):  # helpers that cannot be expanded
-        for span in dict.fromkeys(e.span for e in absences(inline(system.spec), checked)):
+        for span in dict.fromkeys(
+            e.span for e in find_absence_dependencies(inline(system.spec), checked)
+        ):
             yield NoEffect(
                 "this may need a message to be gone, but a set network keeps every message",
                 span,
@@ -113,7 +117,7 @@ def _missing_messages(system: Interpreter, claims: Claims) -> Iterator[NoEffect]
 
 
 # ------------------------------------------------------------------------------------- quorums
-def _larger_quorums(
+def _warn_of_larger_quorums(
     system: Interpreter, claims: Claims, states: Sequence[State]
 ) -> Iterator[NoEffect]:
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
@@ -150,11 +154,11 @@ def _larger_quorums(
             known = {state, *(target for _, _, target in system.triples(state))}
             for step in larger.successors(state):
                 if step.target not in known:
-                    yield NoEffect(*_new_step(larger, step), advice)
+                    yield NoEffect(*_describe_unexplored_step(larger, step), advice)
                     return
 
 
-def _new_step(larger: Interpreter, step: Transition) -> tuple[str, Span]:
+def _describe_unexplored_step(larger: Interpreter, step: Transition) -> tuple[str, Span]:
     call = render_call(step.action, larger.show_arguments(step).values())
     span = next(a.span for a in larger.spec.actions if a.name == step.action)
     return f"with larger quorums, {call} takes a step that was not explored", span
@@ -170,7 +174,7 @@ def _lists_minimal_sets(model: Model, sort: type[SubsetOf[Any]]) -> bool:
 def _with_supersets(listed: Sequence[frozenset[int]], nodes: int) -> tuple[frozenset[int], ...]:
     """Append supersets to the listed sets, which keep their indices so that states stay valid."""
     supersets = [frozenset(range(nodes)), *(q | {x} for q in listed for x in range(nodes))]
-    return tuple(dict.fromkeys([*listed, *supersets]))[: len(listed) + LARGER_QUORUMS]
+    return tuple(dict.fromkeys([*listed, *supersets]))[: len(listed) + MAX_EXTRA_QUORUMS]
 
 
 def _is_keyed_by_subsets(sort: Sort) -> bool:

@@ -28,10 +28,10 @@ from .frontend.read import read
 from .native.search.memory import machine_bytes, process_bytes
 from .validation.circuit import simulate_circuit
 
-__all__ = ["bound", "expected_within", "only_for_check"]
+__all__ = ["check_bounded", "expectation_within_bound", "unsupported_properties"]
 
 
-def bound(
+def check_bounded(
     model: Model,
     steps: int,
     *,
@@ -51,7 +51,7 @@ def bound(
     **Errors** SpecError when the specification cannot be read or raises an error at run time;
     Unsupported when it cannot be encoded as a formula.
     """
-    if model.properties and (wanted := only_for_check(model)):
+    if model.properties and (wanted := unsupported_properties(model)):
         raise UsageError(f"{wanted[0]} cannot be checked by `bound`; use `check`")
     from .backends.z3.solver import Name, version  # noqa: PLC0415  # importing Z3 takes a while
 
@@ -62,12 +62,12 @@ def bound(
     made: list[BoundedResult] = []
     most = machine_bytes() * 3 // 4 if memory_bytes is None else memory_bytes
 
-    def tell(result: BoundedResult) -> None:
+    def report_progress(result: BoundedResult) -> None:
         made[0] = result
         if report is not None:
             report(Exploration(depth=result.steps + 1, seconds=result.seconds))
 
-    def explore(_: System, claims: Claims) -> Exploration:
+    def run_solver(_: System, claims: Claims) -> Exploration:
         names = {*claims.invariants, *claims.step_invariants}
         exploration = Exploration()
         made.append(BoundedResult(claims=list(names)))
@@ -83,7 +83,7 @@ def bound(
                 resources=resources,
                 seconds=seconds,
                 spare=lambda: most - process_bytes(),
-                report=tell,
+                report=report_progress,
             )
         except MemoryError:
             by = (
@@ -109,16 +109,16 @@ def bound(
 
     search = f"bounded, {shown} {version(using)}"
     examination = Examination(model, Engine.INTERPRET, search)
-    verdict = examination.verdict(explore, shortest=True)
+    verdict = examination.verdict(run_solver, shortest=True)
     if not made:
         return verdict
-    verdict = _within(verdict, made[0], {solver: version(using)})
+    verdict = _restrict_verdict(verdict, made[0], {solver: version(using)})
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
         return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
-    return _earned(verdict, examination, system) if isinstance(verdict, Holds) else verdict
+    return _check_vacuity(verdict, examination, system) if isinstance(verdict, Holds) else verdict
 
 
-def only_for_check(model: Model) -> tuple[str, ...]:
+def unsupported_properties(model: Model) -> tuple[str, ...]:
     """Return the model's properties if bounded model checking supports none of them, else ()."""
     kinds = ("refines", "reachable", *(form.value for form in Form))
     elsewhere = [name for kind in kinds for name in methods_of(model.protocol, kind)]
@@ -129,7 +129,7 @@ def only_for_check(model: Model) -> tuple[str, ...]:
     return wanted if all(name in elsewhere for name in wanted) else ()
 
 
-def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict:
+def _check_vacuity(verdict: Holds, examination: Examination, system: System) -> Verdict:
     """Report a vacuous result as an explicit-state search would.
 
     The formula also has no counterexample if there is no initial state, or if a state constraint
@@ -144,7 +144,7 @@ def _earned(verdict: Holds, examination: Examination, system: System) -> Verdict
     return Holds(evidence) if first.initial else Unknown(evidence, Why.NOTHING)
 
 
-def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:
+def _restrict_verdict(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:
     """Restrict a verdict to the steps and properties that were checked."""
     evidence = verdict.evidence
     looked_at = set(result.claims)
@@ -180,7 +180,9 @@ def _within(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> 
             return verdict
 
 
-def expected_within(expect: Expectation | None, steps: int, verdict: Verdict) -> Expectation | None:
+def expectation_within_bound(
+    expect: Expectation | None, steps: int, verdict: Verdict
+) -> Expectation | None:
     """Return what a model's expectation implies for behaviours of at most ``steps`` steps; None if
     it implies nothing."""
     checked = {p.name for p in verdict.evidence.properties}

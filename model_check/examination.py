@@ -355,14 +355,14 @@ class Examination:
         if not self.covers or not found.complete or found.findings or not found.states:
             return []
         from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
-        from .blind_spots import blind_spots  # noqa: PLC0415  # likewise
+        from .blind_spots import find_blind_spots  # noqa: PLC0415  # likewise
 
         if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
             system = system_of(self.model, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
             states = cast("Sequence[Snapshot]", found.expanded)
             found = replace(found, expanded=[system.encode(state) for state in states])
-        return list(blind_spots(system, claims, found))
+        return list(find_blind_spots(system, claims, found))
 
     def impossible(self, fault: DeadAction) -> NoEffect:
         """A fault that the model allows and that never happens."""

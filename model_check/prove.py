@@ -19,20 +19,20 @@ from .answers.verdict import ExitCode
 from .backends.fol.fragment import Fragment, fragment_of
 from .backends.fol.signature import Style
 from .backends.fol.terms import Term
-from .induction.cache import Known, ProofMemory
-from .induction.conditions import Cell, Conditions, conditions_of
+from .induction.cache import CachedProof, ProofCache
+from .induction.conditions import ProofObligation, VerificationConditions, conditions_of
 from .induction.cores import OnDemand
-from .induction.minimise import Minimal, minimise
-from .induction.prover import CellResult, Prover, Settings, Status
-from .induction.question import unchanged
+from .induction.minimise import MinimalProof, minimise
+from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from .induction.queries import is_trivially_preserved
 from .induction.scope import Scope, scope_of
-from .induction.strategies import first_style, other_styles
+from .induction.strategies import alternative_styles, first_style
 from .induction.witnesses import Witnesses, witnesses
 from .validation.proofs.instances import Validated, validate_proof
 
-__all__ = ["Proved", "processor_s", "prove"]
+__all__ = ["ProofResult", "cpu_time_s", "prove"]
 
-KEEP_S = 5.0
+CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache."""
 
 NOT_VALIDATED = Validated()
@@ -42,7 +42,7 @@ Report = Callable[[int, int, str], None]
 
 
 @dataclass(frozen=True)
-class Proved:
+class ProofResult:
     """The result of an attempt to prove one proof.
 
     ``partial`` is true if only some obligations were selected. ``minimal`` is the proof without its
@@ -52,31 +52,31 @@ class Proved:
     **Units** ``seconds`` is wall time; ``cpu_s`` is processor time, including child processes.
     """
 
-    conditions: Conditions
-    results: Mapping[str, CellResult]
+    conditions: VerificationConditions
+    results: Mapping[str, ObligationResult]
     witnesses: Witnesses
     fragment: Fragment | None
     seconds: float
     partial: bool = False
     solver: str = "z3"
-    minimal: Minimal | None = None
+    minimal: MinimalProof | None = None
     cpu_s: float = 0.0
     validated: Validated = NOT_VALIDATED
 
     @cached_property
-    def open(self) -> tuple[CellResult, ...]:
+    def unproved(self) -> tuple[ObligationResult, ...]:
         """The results of the obligations that are not proved."""
         return tuple(r for r in self.results.values() if not r.status.holds)
 
     @cached_property
-    def needed(self) -> frozenset[str]:
+    def needed_invariants(self) -> frozenset[str]:
         """The invariants that the goals depend on, as far as the solver reported its lemmas."""
         by_claim: dict[str, set[str]] = {}
         always: set[str] = set()
         for name, r in self.results.items():
             _, _, column = name.partition("/")
             lemmas = [x.removesuffix("'") for x in r.lemmas]
-            if column == self.conditions.defined:
+            if column == self.conditions.definedness_label:
                 always.update(lemmas)
             else:
                 by_claim.setdefault(column, set()).update(lemmas)
@@ -90,11 +90,13 @@ class Proved:
         return frozenset(found)
 
     @cached_property
-    def unused(self) -> tuple[str, ...]:
+    def unused_lemmas(self) -> tuple[str, ...]:
         """The invariants that are proved, but that no goal depends on."""
-        if self.open or self.partial:
+        if self.unproved or self.partial:
             return ()
-        return tuple(x for x in self.conditions.by_name if x not in self.needed)
+        return tuple(
+            x for x in self.conditions.invariants_by_name if x not in self.needed_invariants
+        )
 
     @cached_property
     def scope(self) -> Scope | None:
@@ -109,7 +111,7 @@ class Proved:
             return ExitCode.SAFETY
         if self.witnesses.false:
             return ExitCode.ASSUMPTION
-        if self.open or self.partial:
+        if self.unproved or self.partial:
             return ExitCode.INCONCLUSIVE
         if not self.witnesses.convincing or not self.conditions.goals:
             return ExitCode.VACUOUS
@@ -118,13 +120,13 @@ class Proved:
 
 def prove(
     proof: Proof,
-    settings: Settings,
+    settings: ProverSettings,
     *,
     selection: Sequence[str] = (),
     cache: bool = True,
     least: bool = False,
     report: Report | None = None,
-) -> Proved:
+) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
     With ``least``, a successful proof is also reduced to a minimal set of lemmas.
@@ -132,42 +134,46 @@ def prove(
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python.
     """
-    start_s, before_s = time.monotonic(), processor_s()
+    start_s, before_s = time.monotonic(), cpu_time_s()
     conditions = conditions_of(proof)
-    cells = conditions.selected(selection)
+    cells = conditions.select_obligations(selection)
     found = witnesses(conditions)
-    store = ProofMemory(conditions, enabled=cache)
+    store = ProofCache(conditions, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
     prover = Prover(conditions, settings, store.read(), cores)
-    results: dict[str, CellResult] = {}
+    results: dict[str, ObligationResult] = {}
     if not (found.broken or found.false):
         wanted = {c.name for c in cells}
         written_s = start_s
 
-        unwritten: dict[str, Known] = {}
+        unwritten: dict[str, CachedProof] = {}
 
-        def note(result: CellResult) -> None:
+        def record_result(result: ObligationResult) -> None:
             nonlocal written_s
             wanted.discard(result.name)  # implications are reported too, but not counted
             if report is not None:
                 report(len(cells) - len(wanted), len(cells), result.name)
-            if result.known is not None and result.status is Status.PROVED:
+            if result.known is not None and result.status is ProofStatus.PROVED:
                 unwritten[result.name] = result.known
-                if time.monotonic() > written_s + KEEP_S:  # so an interruption loses little
+                if (
+                    time.monotonic() > written_s + CACHE_WRITE_INTERVAL_S
+                ):  # so an interruption loses little
                     store.write(unwritten)
                     unwritten.clear()
                     written_s = time.monotonic()
 
-        results = prover.prove(cells, note)
+        results = prover.prove(cells, record_result)
         store.write(unwritten)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
-        validated = _validated(prover, results.values(), found)
-    fragment = _fragment(prover, _asked(conditions, cells, results), results.values())
-    return Proved(
+        validated = _validate_encodings(prover, results.values(), found)
+    fragment = _logic_fragment(
+        prover, _obligations_needing_solver(conditions, cells, results), results.values()
+    )
+    return ProofResult(
         conditions,
         results,
         found,
@@ -176,12 +182,14 @@ def prove(
         partial=bool(selection),
         solver=settings.solver,
         minimal=minimal,
-        cpu_s=processor_s() - before_s,
+        cpu_s=cpu_time_s() - before_s,
         validated=validated,
     )
 
 
-def _validated(prover: Prover, results: Collection[CellResult], found: Witnesses) -> Validated:
+def _validate_encodings(
+    prover: Prover, results: Collection[ObligationResult], found: Witnesses
+) -> Validated:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.
 
     Styles that encode orders and sealed records in the same way differ only in solver hints, so one
@@ -192,41 +200,43 @@ def _validated(prover: Prover, results: Collection[CellResult], found: Witnesses
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
     work = sum(r.work for r in results)
-    return validate_proof(prover.conditions, prover.lowering, list(styles.values()), found, work)
+    return validate_proof(prover.conditions, prover.encoder_for, list(styles.values()), found, work)
 
 
-def processor_s() -> float:
+def cpu_time_s() -> float:
     """Return the processor time of this process and of the children that it has waited for."""
     spent = os.times()
     return spent.user + spent.system + spent.children_user + spent.children_system
 
 
-def _asked(
-    conditions: Conditions, cells: Iterable[Cell], results: Mapping[str, CellResult]
-) -> Iterable[Cell]:
+def _obligations_needing_solver(
+    conditions: VerificationConditions,
+    cells: Iterable[ProofObligation],
+    results: Mapping[str, ObligationResult],
+) -> Iterable[ProofObligation]:
     """Yield the obligations that need a solver. An implied invariant yields its implication."""
     for cell in cells:
         status = results[cell.name].status if cell.name in results else None
-        if status is Status.IMPLIED and cell.goal is not None:
+        if status is ProofStatus.IMPLIED and cell.goal is not None:
             yield conditions.implication(cell.goal)
-        elif status is not Status.UNCHANGED:
+        elif status is not ProofStatus.UNCHANGED:
             yield cell
 
 
-def _fragment(
-    prover: Prover, cells: Iterable[Cell], results: Iterable[CellResult]
+def _logic_fragment(
+    prover: Prover, cells: Iterable[ProofObligation], results: Iterable[ObligationResult]
 ) -> Fragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
-    style = other_styles(first_style(prover.conditions))["all unfolded"]
-    lowering = prover.lowering(style if sealed else replace(style, sealed=False))
+    style = alternative_styles(first_style(prover.conditions))["all unfolded"]
+    lowering = prover.encoder_for(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:
         for cell in cells:
-            if unchanged(cell):
+            if is_trivially_preserved(cell):
                 continue
-            for q in lowering.questions(cell):
-                formulas.update((f, None) for _, f in lowering.problem(q))
+            for q in lowering.queries(cell):
+                formulas.update((f, None) for _, f in lowering.named_assertions(q))
     except Unsupported:
         return None
     return fragment_of(formulas)

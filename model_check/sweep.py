@@ -32,19 +32,27 @@ from .frontend.read import read
 from .ir import nodes as n
 from .ir.walk import everything_in
 
-__all__ = ["Axis", "Grid", "Point", "Swept", "grid_of", "out_of_reach", "sweep"]
+__all__ = [
+    "Axis",
+    "Grid",
+    "GridPoint",
+    "SweepResult",
+    "build_grid",
+    "sweep",
+    "uncovered_known_bugs",
+]
 
 NETWORKS = ("bag:1:lossy", "bag:2:lossy:duplicating", "set")
 """The networks for a protocol that must tolerate any network. A search gets deeper with few
 messages in flight."""
 
-SHARE = 0.25
+TIME_SHARE = 0.25
 """The fraction of the total time that one instance gets while others are waiting."""
 
-FEW_STATES = 5_000
+INTERPRETER_STATE_LIMIT = 5_000
 """A larger instance waits until the small ones are done, and is then searched in native code."""
 
-COMPILING = 50_000
+COMPILATION_COST_STATES = 50_000
 """The cost of compiling to native code, as a number of interpreted states."""
 
 
@@ -58,13 +66,13 @@ class Axis:
     high: int | None = None
 
 
-class Point(NamedTuple):
+class GridPoint(NamedTuple):
     """One instance of the grid: a value for each axis, and a network in command-line syntax."""
 
     values: tuple[int, ...]
     network: str
 
-    def moved(self, axis: int, by: int) -> Point:
+    def shifted_along_axis(self, axis: int, by: int) -> GridPoint:
         return self._replace(values=tuple(v + by * (i == axis) for i, v in enumerate(self.values)))
 
 
@@ -76,7 +84,7 @@ class Grid:
     axes: tuple[Axis, ...]
     networks: tuple[str, ...]
 
-    def overrides(self, point: Point) -> Overrides:
+    def overrides(self, point: GridPoint) -> Overrides:
         pairs = list(zip(self.axes, point.values, strict=True))
         return Overrides(
             sizes=[f"{a.name}={v}" for a, v in pairs if a.kind == "size"],
@@ -85,25 +93,25 @@ class Grid:
             network=point.network or None,
         )
 
-    def instance(self, point: Point) -> Model:
+    def model_at(self, point: GridPoint) -> Model:
         said = self.overrides(point)
         return replace(apply(self.model, said), name=said.text() or self.model.name)
 
-    def beside(self, point: Point, by: int) -> Iterator[Point]:
+    def neighbours(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
         """Yield the immediate successors (``by`` is 1) or predecessors (``by`` is -1) of a
         point."""
         for i, (axis, value) in enumerate(zip(self.axes, point.values, strict=True)):
             if axis.low <= value + by <= (math.inf if axis.high is None else axis.high):
-                yield point.moved(i, by)
+                yield point.shifted_along_axis(i, by)
 
-    def asked(self) -> list[Point]:
+    def required_points(self) -> list[GridPoint]:
         """Return the largest explicitly requested points: each axis at its upper limit, or at its
         start if it has none."""
         ends = tuple(a.low if a.high is None else a.high for a in self.axes)
-        return [Point(ends, network) for network in self.networks]
+        return [GridPoint(ends, network) for network in self.networks]
 
 
-def grid_of(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[str]) -> Grid:
+def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[str]) -> Grid:
     """Build a grid that starts at the smallest parameters of the models; ``given`` axes take
     precedence.
 
@@ -142,21 +150,21 @@ def grid_of(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[s
 
 
 @dataclass(slots=True)
-class Swept:
+class SweepResult:
     """The verdicts in the order in which they were reached, and the points that are not valid
     instances."""
 
-    verdicts: dict[Point, Verdict] = field(default_factory=dict)
-    skipped: dict[Point, str] = field(default_factory=dict)
-    broken: Point | None = None
+    verdicts: dict[GridPoint, Verdict] = field(default_factory=dict)
+    skipped: dict[GridPoint, str] = field(default_factory=dict)
+    broken: GridPoint | None = None
     interrupted: bool = False
 
     @property
-    def covered(self) -> list[Point]:
+    def verified_points(self) -> list[GridPoint]:
         return [point for point, verdict in self.verdicts.items() if isinstance(verdict, Holds)]
 
 
-def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> Swept:
+def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> SweepResult:
     """Check the instances of a grid for at most ``seconds``.
 
     ``report`` is called with each instance before it is checked.
@@ -164,26 +172,28 @@ def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> Swept:
     **Errors** SpecError.
     """
     until_s = time.monotonic() + seconds
-    swept = Swept()
+    swept = SweepResult()
     start = tuple(axis.low for axis in grid.axes)
-    waiting = sorted((0.0, Point(start, network)) for network in grid.networks)
-    done: dict[Point, int] = {}  # the number of states of each
+    waiting = sorted((0.0, GridPoint(start, network)) for network in grid.networks)
+    done: dict[GridPoint, int] = {}  # the number of states of each
     while waiting and (left_s := until_s - time.monotonic()) > 0:
         cost, point = heapq.heappop(waiting)
-        model, below = grid.instance(point), list(grid.beside(point, -1))
+        model, below = grid.model_at(point), list(grid.neighbours(point, -1))
         states = max((done[p] for p in below), default=0)
-        if reason := _no_instance(model):
+        if reason := _why_invalid(model):
             swept.skipped[point] = reason
-            further = [q for p in below for q in grid.beside(p, -1)]
+            further = [q for p in below for q in grid.neighbours(p, -1)]
             dead_end = further and all(p in swept.skipped for p in (*below, *further))
-            if dead_end and all(p in swept.skipped or p in done for p in grid.asked()):
+            if dead_end and all(p in swept.skipped or p in done for p in grid.required_points()):
                 continue
         else:
             report(model)
             if point in swept.verdicts:
-                states = max(states, FEW_STATES)
+                states = max(states, INTERPRETER_STATE_LIMIT)
             last = cost == math.inf or not waiting
-            verdict = _checked(model, left_s if last else min(left_s, SHARE * seconds), states)
+            verdict = _check_instance(
+                model, left_s if last else min(left_s, TIME_SHARE * seconds), states
+            )
             before = swept.verdicts.setdefault(point, verdict)
             states = verdict.evidence.states
             if not isinstance(verdict, Unknown) or states > before.evidence.states:
@@ -195,31 +205,37 @@ def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> Swept:
                     return replace(swept, interrupted=True)
                 case Unknown(why=why) if why is not Why.NOTHING:
                     if why is Why.STATES:
-                        heapq.heappush(waiting, (_cost(grid, point, done, states), point))
+                        heapq.heappush(waiting, (_estimate_cost(grid, point, done, states), point))
                     elif why is Why.TIME and not last:
                         heapq.heappush(waiting, (math.inf, point))
                     continue
                 case _:
                     pass
         done[point] = states
-        for above in grid.beside(point, 1):
-            if all(p in done for p in grid.beside(above, -1)):
-                heapq.heappush(waiting, (_cost(grid, above, done), above))
+        for above in grid.neighbours(point, 1):
+            if all(p in done for p in grid.neighbours(above, -1)):
+                heapq.heappush(waiting, (_estimate_cost(grid, above, done), above))
     return swept
 
 
-def _cost(grid: Grid, point: Point, done: dict[Point, int], least: int = 0) -> float:
+def _estimate_cost(
+    grid: Grid, point: GridPoint, done: dict[GridPoint, int], least: int = 0
+) -> float:
     """Return the logarithm of an estimated state count.
 
     Each step along an axis also adds 1, so that an axis without effect does not take all the time.
     """
-    below = list(grid.beside(point, -1))
-    growth = (done[p] ** 2 / (done[q] + 1) for p in below for q in grid.beside(p, -1) if done[q])
+    below = list(grid.neighbours(point, -1))
+    growth = (
+        done[p] ** 2 / (done[q] + 1) for p in below for q in grid.neighbours(p, -1) if done[q]
+    )
     guess = max(least, *(done[p] for p in below), min(growth, default=0))
-    return math.log2(guess + (1_000 if guess < FEW_STATES else COMPILING)) + sum(point.values)
+    return math.log2(
+        guess + (1_000 if guess < INTERPRETER_STATE_LIMIT else COMPILATION_COST_STATES)
+    ) + sum(point.values)
 
 
-def _no_instance(model: Model) -> str:
+def _why_invalid(model: Model) -> str:
     """Explain why the quorums, constants or assumptions of a model do not fit its sizes; return an
     empty string if they do.
 
@@ -233,22 +249,22 @@ def _no_instance(model: Model) -> str:
     return next((f"{x} is false" for x, true in laws.items() if model.assume and not true), "")
 
 
-def _checked(model: Model, seconds: float, least: int) -> Verdict:
+def _check_instance(model: Model, seconds: float, least: int) -> Verdict:
     limits, orbits = Limits(seconds=seconds), model.symmetry is not False
     free = (size for sort, size in model.sizes.items() if not issubclass(sort, TotalOrder))
     few = math.prod(map(math.factorial, free)) <= MOST_PERMUTATIONS
-    if least >= FEW_STATES:
+    if least >= INTERPRETER_STATE_LIMIT:
         try:
             return check(replace(model, symmetry=orbits), engine=Engine.NATIVE, limits=limits)
         except Unsupported:
             pass
     else:
-        limits = replace(limits, states=FEW_STATES)
+        limits = replace(limits, states=INTERPRETER_STATE_LIMIT)
     return check(replace(model, symmetry=orbits and few), limits=limits)
 
 
 # --------------------------------------------------------------------------------- known bugs
-def out_of_reach(protocol: type[Protocol], covered: Sequence[Model]) -> list[Found]:
+def uncovered_known_bugs(protocol: type[Protocol], covered: Sequence[Model]) -> list[Found]:
     """Return the known bugs that apply to a protocol but need a larger instance than any that was
     checked.
 
@@ -256,16 +272,18 @@ def out_of_reach(protocol: type[Protocol], covered: Sequence[Model]) -> list[Fou
     """
     shown: dict[str, list[Found]] = {}
     for found in find("broken"):
-        if isinstance(found.model.expect, expected.Violated) and _akin(found.model, protocol):
+        if isinstance(found.model.expect, expected.Violated) and _bug_applies_to(
+            found.model, protocol
+        ):
             shown.setdefault(found.module, []).append(found)
     return [
         min(its, key=lambda f: sum(f.model.sizes.values()))
         for its in shown.values()
-        if not any(_includes(model, f.model) for model in covered for f in its)
+        if not any(_instance_covers(model, f.model) for model in covered for f in its)
     ]
 
 
-def _akin(known: Model, protocol: type[Protocol]) -> bool:
+def _bug_applies_to(known: Model, protocol: type[Protocol]) -> bool:
     """Return whether the protocol has the sorts and actions of the one with the known bug."""
     right = next(c for c in known.protocol.__mro__ if not c.__module__.startswith(f"{SPEC}.broken"))
     actions = methods_of(right, "action").keys()
@@ -276,7 +294,7 @@ def _akin(known: Model, protocol: type[Protocol]) -> bool:
     )
 
 
-def _includes(model: Model, known: Model) -> bool:
+def _instance_covers(model: Model, known: Model) -> bool:
     """Return whether an instance is at least as large as ``known`` in every dimension.
 
     Five servers cannot split into equal halves as four can, so with quorums an odd size does not
@@ -293,11 +311,11 @@ def _includes(model: Model, known: Model) -> bool:
     return (
         all(model.constants.get(name, v) >= v for name, v in numbers.items())
         and model.restarts >= known.restarts
-        and _does_as_much(model.network, known.network)
+        and _network_covers(model.network, known.network)
     )
 
 
-def _does_as_much(one: NetworkModel | None, other: NetworkModel | None) -> bool:
+def _network_covers(one: NetworkModel | None, other: NetworkModel | None) -> bool:
     if not isinstance(one, BagNetwork | FifoNetwork):
         return True  # a set loses, repeats and reorders any number of messages
     if not isinstance(other, BagNetwork | FifoNetwork):  # the default needs no special faults

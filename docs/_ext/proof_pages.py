@@ -24,7 +24,7 @@ from ballotproof.model_check.frontend.discover import (
     shipped_proofs,
     slug_of,
 )
-from ballotproof.model_check.induction.support import svg, text
+from ballotproof.model_check.induction.lemma_graph import render_svg, render_text
 
 OUTPUT = ROOT / "docs" / "proofs"
 
@@ -148,7 +148,7 @@ class ProofPage:
         """Which lemma supports which, as a picture and as text."""
         for found in self.module.proofs:
             s = supports().get(found.identity)
-            if s is None or not s.arrows:
+            if s is None or not s.edges:
                 continue
             yield "## Which lemma supports which"
             yield (
@@ -160,10 +160,10 @@ class ProofPage:
             )
             yield (
                 "```{raw} html\n"
-                + in_a_frame("\n".join(svg(s)), slug_of(found.proof.name))
+                + in_a_frame("\n".join(render_svg(s)), slug_of(found.proof.name))
                 + "\n```"
             )
-            yield fold("As text", "```text\n" + "\n".join(text(s)) + "\n```")
+            yield fold("As text", "```text\n" + "\n".join(render_text(s)) + "\n```")
 
     def from_the_specification(self) -> Iterator[str]:
         """What the specification claims itself, and the induction uses."""

@@ -15,7 +15,7 @@ from markup import code, plural
 from spec_text import ROOT, Method, ProtocolText
 
 from ballotproof.model_check.frontend.discover import FoundProof, shipped_proofs
-from ballotproof.model_check.induction.support import DEFINED, Support, read
+from ballotproof.model_check.induction.lemma_graph import DEFINED, LemmaGraph, decode_graphs
 from ballotproof.spec.lang import Holds, Violated
 
 SUPPORT = ROOT / "docs" / "reference" / "support.json"
@@ -63,8 +63,8 @@ def program(module: str, action: str) -> tuple[str, str]:
 
 # -------------------------------------------------------------------------------------- proof
 @cache
-def supports() -> dict[str, Support]:
-    return {s.proof: s for s in read(SUPPORT.read_bytes())}
+def supports() -> dict[str, LemmaGraph]:
+    return {s.proof: s for s in decode_graphs(SUPPORT.read_bytes())}
 
 
 @cache
@@ -72,7 +72,7 @@ def recorded_proofs() -> list[FoundProof]:
     return [found for found in shipped_proofs() if found.identity in supports()]
 
 
-def proofs_of(library: Library, protocol: ProtocolText) -> Iterator[tuple[str, Support]]:
+def proofs_of(library: Library, protocol: ProtocolText) -> Iterator[tuple[str, LemmaGraph]]:
     """The proofs of a protocol, each as a link. A proof of a variant covers nothing of the
     protocol that it varies; one in the file of the same name is of the protocol with a history."""
     for found in recorded_proofs():

@@ -17,8 +17,8 @@ import click
 from msgspec import structs
 
 from ...model_check.frontend.discover import find
-from ...model_check.observed.logs.explain import Unexplained, explain
 from ...model_check.observed.logs.read import read_logs
+from ...model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ...spec.lang.model import Model
 from ..host.simulator.faults import Dose
 from ..host.simulator.runs import KINDS, run_of
@@ -228,8 +228,8 @@ def logged(logs: int) -> Counter[str]:
             path.write_text(log.text(), encoding="utf-8")
             told = read_logs([path])
             model = instance_of(cluster, told.head.spec)
-            found = explain(model, told.lines, unseen=told.head.unseen)
-            if isinstance(found, Unexplained):
+            found = validate_trace(model, told.lines, unseen=told.head.unseen)
+            if isinstance(found, TraceRejected):
                 click.echo(f"logs        {found.line.place}: {'; '.join(found.why)}")
                 raise SystemExit(12)
             lines += found.lines

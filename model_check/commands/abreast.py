@@ -19,7 +19,7 @@ from ...spec.lang.classes import dataclass
 from ..answers.progress import Progress, duration
 from ..answers.verdict import ExitCode, unearned, word_of
 from ..frontend.discover import Found
-from ..induction.processes import begun, can_copy
+from ..induction.worker_pool import can_fork, submit_tasks
 from .run import Run
 
 __all__ = ["Judged", "judged"]
@@ -45,7 +45,7 @@ class Judged:
 def judged(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
     """Check the models, ``jobs`` at a time, and yield results in order until one is interrupted."""
     jobs = min(jobs, len(found))
-    results = _side_by_side(run, found, jobs) if jobs > 1 and can_copy() else _in_turn(run, found)
+    results = _side_by_side(run, found, jobs) if jobs > 1 and can_fork() else _in_turn(run, found)
     for result in results:
         run.progress.clear()
         yield result
@@ -61,7 +61,7 @@ def _in_turn(run: Run, found: Sequence[Found]) -> Iterator[Judged]:
 
 def _side_by_side(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
     start_s = time.monotonic()
-    with begun([partial(_one, run, one) for one in found], jobs, patient=True) as waiting:
+    with submit_tasks([partial(_one, run, one) for one in found], jobs, patient=True) as waiting:
         try:
             for number, (one, future) in enumerate(zip(found, waiting, strict=True), start=1):
                 run.progress.phase(f"{number}/{len(found)} {one.identity}")

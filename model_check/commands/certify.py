@@ -13,9 +13,9 @@ from ..answers.paint import Paint
 from ..answers.verdict import ExitCode
 from ..answers.words import count
 from ..frontend.discover import FoundProof, slug_of
-from ..induction.file_names import file_names
-from ..induction.prover import Settings
-from ..prove import Proved, Report
+from ..induction.file_names import unique_file_names
+from ..induction.prover import ProverSettings
+from ..prove import ProofResult, Report
 from ..validation.proofs.instances import validate_proof
 
 __all__ = ["CertificateAnswer", "Certifier"]
@@ -45,26 +45,28 @@ class Certifier:
         from ..induction.certificates.directory import CertificateDirectory  # noqa: PLC0415  # slow
 
         names = [f.identity for f in found]
-        stems = file_names(names, lambda x: slug_of(x)[-LONGEST_STEM:].lstrip("-") or "proof")
+        stems = unique_file_names(
+            names, lambda x: slug_of(x)[-LONGEST_STEM:].lstrip("-") or "proof"
+        )
         self.directory = CertificateDirectory(path, stems)
         self.answers: dict[str, CertificateAnswer] = {}
 
-    def certify(self, name: str, p: Proved, settings: Settings, report: Report) -> None:
+    def certify(self, name: str, p: ProofResult, settings: ProverSettings, report: Report) -> None:
         """**Errors** InternalError when the statement disagrees with plain Python, or the checker
         rejects a complete certificate."""
-        from ..induction.certificates.produce import produce  # noqa: PLC0415  # slow to load
+        from ..induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
             self.refuse(name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})")
             return
         try:
-            made = produce(name, p.conditions, p.results, p.scope, settings, report)
+            made = produce_certificate(name, p.conditions, p.results, p.scope, settings, report)
         except Unsupported as error:
             self.refuse(name, str(error))
             return
         # The statement has its own formulas, so they are compared with plain Python as well.
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
-        self.directory.add(name, made)
+        self.directory.add_certificate(name, made)
         lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateAnswer(
             directory=str(self.directory.path),
@@ -75,7 +77,7 @@ class Certifier:
         )
 
     def refuse(self, name: str, reason: str) -> None:
-        self.directory.refuse(name, reason)
+        self.directory.record_failure(name, reason)
         place = str(self.directory.path)
         self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
 

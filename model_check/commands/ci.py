@@ -1,6 +1,6 @@
 """``ballotproof ci``: check every model and proof of a project in a CI pipeline.
 
-A cached result is reused as long as none of its inputs has changed; see :mod:`..keys`.
+A cached result is reused as long as none of its inputs has changed; see :mod:`..cache_keys`.
 """
 
 from __future__ import annotations
@@ -22,13 +22,13 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
 from ..answers.reports import FORMATS, Entry, Place, github, markdown
 from ..answers.verdict import ExitCode, worst
+from ..cache_keys import CacheKeys, verdict_cache
 from ..explore.resources import processors
 from ..files import text_of, write_text
 from ..frontend.contents import contents, line_of
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import files_in, specifications
 from ..frontend.unused import unused
-from ..keys import Keys, answers
 from .arguments import Duration
 from .options import Options
 from .targets import unchecked
@@ -70,7 +70,7 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     for file in files:
         # No report of an earlier run outlives one that is cut off.
         write_text(Path(file), "", folders=True)
-    kept = answers(enabled=options.cache)
+    kept = verdict_cache(enabled=options.cache)
     questions, entries = everything(options)
     if not questions and not entries:
         raise UsageError("nothing was checked, since every model and proof is slow; add --all")
@@ -138,7 +138,7 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
     """Return a job per model and proof, and an entry per unreadable file. **Errors** UsageError."""
     questions: list[Question] = []
     mistakes: list[Entry] = []
-    keys, slow = Keys(), 0
+    keys, slow = CacheKeys(), 0
     files = list(specifications(options.targets, tla=True))
     for file in files:
         at = Place(Path(shown_path(str(file))).as_posix())
@@ -153,9 +153,9 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
                     continue
                 at = Place(at.file, line_of(found, file))
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
-                name = keys.of(subject, *asked)
+                name = keys.key_for(subject, *asked)
                 if options.strict and isinstance(found, Found):  # looks at other files too
-                    name = keys.of(subject, *asked, *map(repr, unused(found.model)))
+                    name = keys.key_for(subject, *asked, *map(repr, unused(found.model)))
                 questions.append(Question(found, at, name))
         except BallotproofError as error:
             from .entries import mistaken  # noqa: PLC0415  # brings the engines
@@ -189,14 +189,14 @@ def unpaired(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
 # ------------------------------------------------------------------------------------- answers
 def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Question, Entry]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
-    from ..induction.processes import side_by_side  # noqa: PLC0415  # only when something is new
+    from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
     from .entries import examined  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or processors())
     for kind, jobs in (((Found, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
         tasks = [partial(examined, q.found, q.at, options) for q in some]
-        yield from zip(some, side_by_side(tasks, jobs), strict=True)
+        yield from zip(some, run_in_parallel(tasks, jobs), strict=True)
 
 
 def told_apart(entries: Sequence[Entry]) -> Iterator[Entry]:

@@ -20,13 +20,13 @@ from ..answers.paint import PLAIN, Paint, paint_for
 from ..answers.progress import Progress
 from ..answers.replay import replay
 from ..answers.verdict import ExitCode, code_of
+from ..cache_keys import CacheKeys, verdict_cache
 from ..check import Mistake, check, property_names
 from ..compare import Direction, Pair, in_place_of
 from ..explore.search import Limits
 from ..frontend.discover import Found, find
-from ..induction.processes import side_by_side
-from ..induction.variant import standing_of
-from ..keys import Keys, answers
+from ..induction.proof_reuse import check_proof_on_variant
+from ..induction.worker_pool import run_in_parallel
 from .common import describe, say
 from .options import Options
 from .run import instance
@@ -55,11 +55,11 @@ def run_compare(options: Options, proof_s: float | None) -> int:
         partial(compared, base, one.model, options, paint) for one in reversed(found)
     ]
     if proof_s is not None:
-        tasks.insert(0, partial(standing_of, base, mine, proof_s, cache=options.cache))
+        tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
     whole = Comparison(base=base.__name__, mine=mine.__name__)
     progress = Progress(sys.stderr, quiet=options.json)
     progress.phase(f"comparing {whole.mine} with {whole.base}")
-    results = list(side_by_side([partial(tried, t) for t in tasks], options.jobs))
+    results = list(run_in_parallel([partial(tried, t) for t in tasks], options.jobs))
     progress.clear()
     for result in results:
         match result:
@@ -151,7 +151,7 @@ def kind_of(protocol: type[Protocol], name: str) -> str | None:
 
 def side(model: Model, options: Options, most: int | None = None) -> Side:
     """Check every property. The result is cached, since the base rarely changes between runs."""
-    kept, name = answers(enabled=options.cache), Keys().of(model, "compare")
+    kept, name = verdict_cache(enabled=options.cache), CacheKeys().key_for(model, "compare")
     if (known := kept.get(name)) is not None:
         return msgspec.json.decode(known, type=Side)
     limits = Limits(states=most, seconds=options.time_s)

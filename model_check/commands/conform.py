@@ -20,8 +20,8 @@ from ..explore.system import NoEffect
 from ..frontend.discover import SPEC, find
 from ..frontend.left_out import left_out, overridden
 from ..frontend.overrides import Overrides, apply
-from ..observed.logs.explain import Unexplained, check_unseen, explain
-from ..observed.logs.read import Head, read_logs
+from ..observed.logs.read import LogHeader, read_logs
+from ..observed.logs.trace_validation import TraceRejected, check_unseen, validate_trace
 from .common import warn
 
 __all__ = ["model_of", "run_conform"]
@@ -48,14 +48,14 @@ def run_conform(
         invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
     if invariants:
         warn([*overridden(model), *left_out(model.protocol), *_false_assumptions(model)])
-    found = explain(model, lines, hidden, head.unseen, invariants=invariants)
+    found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, held against {model.protocol.__name__}")
     click.echo(f"  {_instance(model, head)}{_properties(model, invariants)}")
     for place in logs.cut:
         click.echo(f"  {place}: the last line is cut off, and not read")
     click.echo()
-    if isinstance(found, Unexplained):
+    if isinstance(found, TraceRejected):
         what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
         click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
         click.echo(
@@ -103,7 +103,7 @@ def _said(arguments: dict[str, object]) -> str:
     return ", ".join(f"{name}={x}" for name, x in arguments.items())
 
 
-def _instance(model: Model, head: Head) -> str:
+def _instance(model: Model, head: LogHeader) -> str:
     """Describe the checked instance, and which sizes the log omits. Search bounds do not apply."""
     bounds = replace(bounds_of(model, model.universe()), constraints=(), fairness=(), only=None)
     said = "; ".join(bounds.phrases())
@@ -113,7 +113,7 @@ def _instance(model: Model, head: Head) -> str:
     return f"{said} ({', '.join(silent)} as in the first model, which the log does not say)"
 
 
-def model_of(head: Head, spec: str | None) -> Model:
+def model_of(head: LogHeader, spec: str | None) -> Model:
     """Return the first model of the specification, with the sizes that the log declares."""
     target = spec or head.spec
     if not target:

@@ -76,13 +76,13 @@ def written(found: Found, to: str, steps: int | None, options: Options) -> Writt
 def conditions(found: Found, options: Options) -> Written:
     """Export the obligations of the protocol's proof, or else those of its own invariants."""
     from ..export.smt2 import smt2  # noqa: PLC0415  # brings the solver
-    from ..induction.variant import proof_of  # noqa: PLC0415  # likewise
+    from ..induction.proof_reuse import find_proof  # noqa: PLC0415  # likewise
 
     if options.sizes or options.quorums or options.constants:
         raise UsageError("--to smt2 speaks of every size; leave out --size, --quorum and --const")
     model, protocol = found.model, found.model.protocol
     own = Proof(name="own", protocol=protocol, of=protocol, restarts=bool(model.restarts))
-    proof = proof_of(protocol) or own
+    proof = find_proof(protocol) or own
     if options.network:
         proof = replace(proof, network=model.network)
     if options.restarts is not None:

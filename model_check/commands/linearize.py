@@ -13,9 +13,9 @@ from ..files import write_text
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
 from ..observed.history.objects import OBJECTS, SharedObject
 from ..observed.history.picture import picture
-from ..observed.history.read import recorded
-from ..observed.history.values import shown
-from ..observed.history.weaker import judge
+from ..observed.history.read import read_history_file
+from ..observed.history.values import format_value
+from ..observed.history.weak_consistency import check_consistency
 
 __all__ = ["run_linearize"]
 
@@ -30,7 +30,7 @@ def run_linearize(
     if drawing is not None and model != "linearizable":
         raise UsageError("--picture draws what is not linearizable; leave it out, or --model")
     shared = OBJECTS[of]
-    found = recorded(Path(file), shared)
+    found = read_history_file(Path(file), shared)
     history = found.history
     clients, count = len(history.clients), len(history)
     click.echo(f"{file}: {count} operations of {clients} clients, on a {shared.name}")
@@ -43,8 +43,8 @@ def run_linearize(
         )
         return int(ExitCode.INCONCLUSIVE)
     if model != "linearizable":
-        judgement = judge(history, shared, model, budget)
-        click.echo("\n".join(judgement.lines(model)))
+        judgement = check_consistency(history, shared, model, budget)
+        click.echo("\n".join(judgement.report_lines(model)))
         codes = {True: ExitCode.HOLDS, False: ExitCode.SAFETY, None: ExitCode.INCONCLUSIVE}
         return int(codes[judgement.allowed])
     verdict = linearize(history, shared, budget)
@@ -56,7 +56,7 @@ def run_linearize(
             click.echo("\n".join(_told(verdict, shared)))
             code = ExitCode.SAFETY
         case Undecided(key, configurations):
-            where = "" if key is None else f" at key {shown(key)}"
+            where = "" if key is None else f" at key {format_value(key)}"
             click.echo(f"  undecided{where}: gave up after {configurations:,} configurations")
             code = ExitCode.INCONCLUSIVE
         case _:
@@ -71,18 +71,18 @@ def run_linearize(
 
 
 def _told(found: NotLinearizable, shared: SharedObject) -> list[str]:
-    where = "" if found.key is None else f"key {shown(found.key)}: "
+    where = "" if found.key is None else f"key {format_value(found.key)}: "
     lines = [
-        f"  not linearizable: {where}client {shown(found.last.client)} gets {found.last},",
+        f"  not linearizable: {where}client {format_value(found.last.client)} gets {found.last},",
         f"  and no order of the {len(found.history)} operations so far explains that",
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",
     ]
     width = max((len(str(op)) for op in found.longest), default=0)
     for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
-        held = ", ".join(map(shown, state)) or "nothing"
+        held = ", ".join(map(format_value, state)) or "nothing"
         lines.append(f"  {i:>4}  {op!s:<{width}}  {held}")
     left = [op for op in found.history if op not in found.longest and not op.pending]
     lines.append("  answered, and not in it")
-    lines += [f"        {op}, client {shown(op.client)}" for op in left]
+    lines += [f"        {op}, client {format_value(op.client)}" for op in left]
     return lines

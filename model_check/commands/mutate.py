@@ -21,14 +21,14 @@ from ..answers.words import count
 from ..backends.fol.solver import z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof
-from ..induction.mutation.judgement import Class, Judge, Judged
-from ..induction.mutation.memory import Remembered
-from ..induction.mutation.mutant import Kind, Mutant
-from ..induction.mutation.mutants import mutants_of
-from ..induction.mutation.search import Effort
-from ..induction.processes import side_by_side
-from ..induction.prover import Settings
-from ..prove import Proved, processor_s, prove
+from ..induction.mutation.classification import MutantClassifier, MutantOutcome, MutantResult
+from ..induction.mutation.mutant import Mutant, MutationKind
+from ..induction.mutation.mutants import generate_mutants
+from ..induction.mutation.result_cache import CachingClassifier
+from ..induction.mutation.search import SearchLimits
+from ..induction.prover import ProverSettings
+from ..induction.worker_pool import run_in_parallel
+from ..prove import ProofResult, cpu_time_s, prove
 from .attempts import attempted, named_proofs
 from .common import say, say_json
 
@@ -38,13 +38,13 @@ RESOURCES = 2_000_000
 """Z3's resource limit for one query about a mutant: about two seconds."""
 
 ROLES = {
-    Class.KILLED: "good",
-    Class.CTI: "good",
-    Class.PROVED: "action",
-    Class.DEAD: "bad",
-    Class.UNDECIDED: "open",
+    MutantOutcome.KILLED: "good",
+    MutantOutcome.CTI: "good",
+    MutantOutcome.PROVED: "action",
+    MutantOutcome.DEAD: "bad",
+    MutantOutcome.UNDECIDED: "open",
 }
-WHOLE = (Kind.GUARD, Kind.UPDATE, Kind.SEND, Kind.INVARIANT)
+WHOLE = (MutationKind.GUARD, MutationKind.UPDATE, MutationKind.SEND, MutationKind.INVARIANT)
 """The kinds of mutant that their source line describes completely."""
 
 
@@ -70,13 +70,13 @@ class Result:
 
     found: FoundProof
     mutants: Sequence[Mutant]
-    judged: Sequence[Judged]
+    judged: Sequence[MutantResult]
     every: int
     seconds: float
 
     @property
     def code(self) -> ExitCode:
-        open_ = any(j.outcome is Class.UNDECIDED for j in self.judged)
+        open_ = any(j.outcome is MutantOutcome.UNDECIDED for j in self.judged)
         return ExitCode.INCONCLUSIVE if open_ else ExitCode.HOLDS
 
 
@@ -91,7 +91,7 @@ def run_mutate(options: MutateOptions) -> int:
     for number, attempt in enumerate(attempts):
         found, made = attempt.found, attempt.made
         codes.append(attempt.code)
-        if isinstance(made, Proved):
+        if isinstance(made, ProofResult):
             click.echo(
                 f"{found.identity}: the proof does not hold as it is, and mutants are compared "
                 f"with it; `ballotproof prove {found.identity}` says what is open",
@@ -112,35 +112,35 @@ def run_mutate(options: MutateOptions) -> int:
     return int(code)
 
 
-def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> Result | Proved:
+def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> Result | ProofResult:
     """Classify the mutants of one proof. If the proof itself fails, return its result instead."""
-    start_s = processor_s()
+    start_s = cpu_time_s()
     jobs = options.jobs or processors()
     proved = prove(
-        found.proof, Settings(jobs=jobs), cache=options.cache,
+        found.proof, ProverSettings(jobs=jobs), cache=options.cache,
         report=lambda done, of, name: progress.text(lambda: f"{done} of {of} conditions: {name}"),
     )  # fmt: skip
     if proved.code is not ExitCode.HOLDS:
         return proved
     memory = {r.name: [r.known] for r in proved.results.values() if r.known is not None}
-    settings = Settings(resources=options.resources or RESOURCES)
-    effort = Effort()
+    settings = ProverSettings(resources=options.resources or RESOURCES)
+    effort = SearchLimits()
     if options.states is not None:
-        effort = Effort(states=options.states, deep=max(effort.deep, options.states))
-    judge = Judge(
+        effort = SearchLimits(states=options.states, deep=max(effort.deep, options.states))
+    judge = MutantClassifier(
         proved.conditions, effort=effort, settings=settings, memory=memory, results=proved.results
     )
-    every = list(mutants_of(proved.conditions))
+    every = list(generate_mutants(proved.conditions))
     mutants = _selected(every, proved, options)
-    done: list[Judged] = []
-    remembered = Remembered(judge, settings, enabled=options.cache)
-    for one in side_by_side([partial(remembered.judge, m) for m in mutants], jobs):
+    done: list[MutantResult] = []
+    remembered = CachingClassifier(judge, settings, enabled=options.cache)
+    for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
         progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_counts(done)}")
-    return Result(found, mutants, done, len(every), processor_s() - start_s)
+    return Result(found, mutants, done, len(every), cpu_time_s() - start_s)
 
 
-def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -> list[Mutant]:
+def _selected(every: Sequence[Mutant], proved: ProofResult, options: MutateOptions) -> list[Mutant]:
     """Apply --action and --limit. **Errors** UsageError for an unknown action."""
     mutants = list(every)
     if options.actions:
@@ -149,7 +149,9 @@ def _selected(every: Sequence[Mutant], proved: Proved, options: MutateOptions) -
             if name not in known:
                 hint = hint_for(name, known, "it has")
                 raise UsageError(f"{proved.conditions.spec.name} has no action {name}; {hint}")
-        mutants = [m for m in mutants if m.kind.of_action and m.actions & set(options.actions)]
+        mutants = [
+            m for m in mutants if m.kind.changes_behaviour and m.actions & set(options.actions)
+        ]
     return mutants[: options.limit]
 
 
@@ -164,9 +166,9 @@ def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
         return
     yield paint("action", head)
     for m, j in zip(r.mutants, r.judged, strict=True):
-        yield f"  {m.where}: {m.kind.value} in {_places(m)}{_what(m)}"
-        if m.source:
-            yield f"      {m.source}"
+        yield f"  {m.location}: {m.kind.value} in {_places(m)}{_what(m)}"
+        if m.source_line:
+            yield f"      {m.source_line}"
         yield f"      {paint(ROLES[j.outcome], j.outcome.value)}: {j.reason}"
         if options.details and j.broken is not None:
             yield ""
@@ -175,15 +177,15 @@ def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
     yield ""
     yield from (f"  {line}" for line in _table(r))
     yield f"  {duration(r.seconds)} of processor time"
-    if counted[Class.UNDECIDED]:
-        said = count(counted[Class.UNDECIDED], "mutant")
+    if counted[MutantOutcome.UNDECIDED]:
+        said = count(counted[MutantOutcome.UNDECIDED], "mutant")
         yield f"  {said} undecided; --states and --resources look further"
 
 
-def _counts(judged: Iterable[Judged]) -> str:
+def _counts(judged: Iterable[MutantResult]) -> str:
     """Count the mutants of each class, in words."""
     counted = Counter(j.outcome for j in judged)
-    return ", ".join(f"{counted[c]} {c.value}" for c in Class if counted[c])
+    return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
 
 
 def _places(m: Mutant) -> str:
@@ -193,19 +195,19 @@ def _places(m: Mutant) -> str:
 
 
 def _what(m: Mutant) -> str:
-    return "" if m.kind in WHOLE and m.source else f": {m.what}"
+    return "" if m.kind in WHOLE and m.source_line else f": {m.what}"
 
 
 def _table(r: Result) -> list[str]:
     """Tabulate the mutants, with a row per kind and a column per class."""
     cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.judged, strict=True))
-    classes = [c for c in Class if any(cells[k, c] for k in Kind)]
+    classes = [c for c in MutantOutcome if any(cells[k, c] for k in MutationKind)]
     rows = [["", *(c.value for c in classes), "all"]]
-    for kind in Kind:
+    for kind in MutationKind:
         numbers = [cells[kind, c] for c in classes]
         if any(numbers):
             rows.append([kind.value, *(f"{x or ''}" for x in numbers), str(sum(numbers))])
-    sums = [sum(cells[k, c] for k in Kind) for c in classes]
+    sums = [sum(cells[k, c] for k in MutationKind) for c in classes]
     rows.append(["all", *map(str, sums), str(sum(sums))])
     return columns(rows)
 
@@ -259,16 +261,16 @@ def _answer(r: Result) -> MutatedAnswer:
         proof=r.found.proof.name,
         exit_code=int(r.code),
         all_mutants=r.every,
-        counts={c.value: counted[c.value] for c in Class},
+        counts={c.value: counted[c.value] for c in MutantOutcome},
         mutants=[
             MutantAnswer(
-                file=m.where.rpartition(":")[0],
+                file=m.location.rpartition(":")[0],
                 line=m.span.line,
                 kind=m.kind.value,
                 place=m.place,
                 also=sorted((m.actions | m.claims) - {m.place}),
                 what=m.what,
-                source=m.source,
+                source=m.source_line,
                 outcome=j.outcome.value,
                 reason=j.reason,
                 claim=None if j.broken is None else j.broken.claim,

@@ -21,12 +21,12 @@ from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof, slug_of
 from ..frontend.left_out import left_out, replaced_list
-from ..induction.answer import FailedAnswer, failed, trace
-from ..induction.file_names import file_names
-from ..induction.minimise import Minimal
-from ..induction.prover import RESOURCES, CellResult, Settings, Status
-from ..induction.support import FORMS, Support, written
-from ..prove import Proved, prove
+from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
+from ..induction.file_names import unique_file_names
+from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
+from ..induction.minimise import MinimalProof
+from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
+from ..prove import ProofResult, prove
 from .attempts import Attempt, attempted, selected_proofs
 from .certify import CertificateAnswer, Certifier
 from .common import note_slow, say, say_json, warn
@@ -51,7 +51,7 @@ def run_prove(options: ProveOptions) -> int:
     certifier = None if options.certify is None else Certifier(Path(options.certify), found)
     if options.smtlib is not None:
         make_folder(Path(options.smtlib))
-    settings = Settings(
+    settings = ProverSettings(
         resources=options.resources or RESOURCES,
         jobs=options.jobs or processors(),
         solver=options.solver,
@@ -60,7 +60,7 @@ def run_prove(options: ProveOptions) -> int:
     )
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
-    attempts: list[Attempt[Proved]] = []
+    attempts: list[Attempt[ProofResult]] = []
     for attempt in proving(found, settings, options, progress, certifier):
         if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
@@ -83,7 +83,7 @@ def run_prove(options: ProveOptions) -> int:
                 for x, a in zip(answers, tried, strict=True)
             ]
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
-        errors = [failed(a.found, a.error, a.code) for a in attempts if a.error is not None]
+        errors = [failure_answer(a.found, a.error, a.code) for a in attempts if a.error is not None]
         made = ProveAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
         say_json(made)
     elif len(attempts) > 1:
@@ -95,18 +95,18 @@ def run_prove(options: ProveOptions) -> int:
 
 def proving(
     found: Sequence[FoundProof],
-    settings: Settings,
+    settings: ProverSettings,
     options: ProveOptions,
     progress: Progress,
     certifier: Certifier | None = None,
-) -> Iterator[Attempt[Proved]]:
+) -> Iterator[Attempt[ProofResult]]:
     """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
     certified is inconclusive."""
 
     def report(done: int, of: int, name: str) -> None:
         progress.text(lambda: f"{done} of {of}: {name}")
 
-    def work(one: FoundProof) -> Proved:
+    def work(one: FoundProof) -> ProofResult:
         made = prove(
             one.proof, settings_for(settings, one, found),
             selection=options.cells, cache=options.cache, least=options.minimise, report=report,
@@ -130,7 +130,7 @@ def graph_file(options: ProveOptions, proofs: int) -> Path | None:
     if options.graph is None:
         return None
     file = Path(options.graph)
-    forms = [*FORMS, ".json"]
+    forms = [*RENDERERS, ".json"]
     if file.suffix not in forms:
         raise UsageError(f"--graph writes {', '.join(forms)}, and not {file.name}")
     if file.suffix == ".svg" and proofs > 1:
@@ -155,33 +155,35 @@ def make_folder(folder: Path) -> None:
         raise UsageError(f"nothing can be written to {folder}: {error.strerror}") from error
 
 
-def support(one: FoundProof, p: Proved) -> Support:
+def support(one: FoundProof, p: ProofResult) -> LemmaGraph:
     """Build the dependency graph of the lemmas, after minimisation if that was requested."""
     conditions, results = p.conditions, p.results
     if p.minimal is not None:
         conditions, results = p.minimal.conditions, p.minimal.results
     lemmas = {name: r.lemmas for name, r in results.items()}
-    return Support.of(one.identity, conditions, lemmas)
+    return LemmaGraph.from_lemmas(one.identity, conditions, lemmas)
 
 
-def write(file: Path, graphs: Sequence[Support]) -> None:
+def write(file: Path, graphs: Sequence[LemmaGraph]) -> None:
     """Write the dependency graphs. **Errors** UsageError if the file cannot be written."""
     try:
-        file.write_text("\n".join([*written(graphs, file.suffix), ""]), encoding="utf-8")
+        file.write_text("\n".join([*render_file(graphs, file.suffix), ""]), encoding="utf-8")
     except OSError as error:
         raise UsageError(f"{file} cannot be written: {error.strerror}") from error
 
 
-def settings_for(settings: Settings, one: FoundProof, found: Sequence[FoundProof]) -> Settings:
+def settings_for(
+    settings: ProverSettings, one: FoundProof, found: Sequence[FoundProof]
+) -> ProverSettings:
     """Give each of several proofs its own folder for SMT-LIB queries."""
     if settings.smtlib is None or len(found) == 1:
         return settings
-    folders = file_names((f.identity for f in found), slug_of)
+    folders = unique_file_names((f.identity for f in found), slug_of)
     return replace(settings, smtlib=settings.smtlib / folders[one.identity])
 
 
 # ----------------------------------------------------------------------------------------- text
-def told(one: FoundProof, p: Proved, options: ProveOptions, paint: Paint) -> Iterator[str]:
+def told(one: FoundProof, p: ProofResult, options: ProveOptions, paint: Paint) -> Iterator[str]:
     """Format the full report of a proof."""
     yield headline(one, p, paint)
     if options.quiet:
@@ -201,7 +203,7 @@ def told(one: FoundProof, p: Proved, options: ProveOptions, paint: Paint) -> Ite
         yield from details(p.results.values())
 
 
-def headline(one: FoundProof, p: Proved, paint: Paint) -> str:
+def headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
     """Format the verdict as one line."""
     proof = one.proof
     of = proof.of.__name__
@@ -217,10 +219,10 @@ def headline(one: FoundProof, p: Proved, paint: Paint) -> str:
             what = paint("open", "nothing is claimed, and so nothing is proved")
         case ExitCode.VACUOUS:
             what = paint("open", f"proved, but perhaps of nothing (for {p.scope})")
-        case _ if not p.open:
+        case _ if not p.unproved:
             what = paint("open", "in part: the conditions asked for are proved")
         case _:
-            what = paint("open", f"open: {count(len(p.open), 'condition')} not proved")
+            what = paint("open", f"open: {count(len(p.unproved), 'condition')} not proved")
     goals = f"{done} of {count(len(p.results), 'condition')}" if p.results else "nothing was asked"
     said = f"{one.identity} of {of}: {what}; {goals}, {duration(p.seconds)}"
     if p.scope is not None and p.scope.left_out:
@@ -229,13 +231,13 @@ def headline(one: FoundProof, p: Proved, paint: Paint) -> str:
     return said
 
 
-def said_broken(p: Proved) -> str:
+def said_broken(p: ProofResult) -> str:
     """The invariants that are false in a reachable state, by name."""
     broken = p.witnesses.broken
     return "" if broken is None else ", ".join(broken.claims)
 
 
-def witnessed(p: Proved, paint: Paint) -> Iterator[str]:
+def witnessed(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Report whether the assumptions are satisfiable and every action is enabled somewhere."""
     w = p.witnesses
     if not p.conditions.goals:
@@ -274,29 +276,29 @@ def witnessed(p: Proved, paint: Paint) -> Iterator[str]:
 
 
 MARKS = {
-    Status.UNCHANGED: ("·", ".", "dim"),
-    Status.PROVED: ("✓", "+", "good"),
-    Status.KNOWN: ("✓", "+", "good"),
-    Status.IMPLIED: ("⇐", "<", "good"),
-    Status.UNKNOWN: ("?", "?", "open"),
-    Status.UNSUPPORTED: ("!", "!", "open"),
+    ProofStatus.UNCHANGED: ("·", ".", "dim"),
+    ProofStatus.PROVED: ("✓", "+", "good"),
+    ProofStatus.KNOWN: ("✓", "+", "good"),
+    ProofStatus.IMPLIED: ("⇐", "<", "good"),
+    ProofStatus.UNKNOWN: ("?", "?", "open"),
+    ProofStatus.UNSUPPORTED: ("!", "!", "open"),
 }
 LEGEND = (
-    (Status.PROVED, "proved"),
-    (Status.UNCHANGED, "nothing it reads is written"),
-    (Status.IMPLIED, "follows from others"),
-    (Status.UNKNOWN, "open"),
-    (Status.UNSUPPORTED, "no first-order form"),
+    (ProofStatus.PROVED, "proved"),
+    (ProofStatus.UNCHANGED, "nothing it reads is written"),
+    (ProofStatus.IMPLIED, "follows from others"),
+    (ProofStatus.UNKNOWN, "open"),
+    (ProofStatus.UNSUPPORTED, "no first-order form"),
 )
 
 
-def matrix(p: Proved, paint: Paint) -> Iterator[str]:
+def matrix(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Tabulate properties by actions, with one mark per proof obligation."""
     column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
-    rows: dict[str, dict[str, Status]] = {}
+    rows: dict[str, dict[str, ProofStatus]] = {}
     actions: dict[str, None] = {}
-    defined = p.conditions.defined
-    steps = {c.row for c in p.conditions.cells if c.action is not None}
+    defined = p.conditions.definedness_label
+    steps = {c.action_label for c in p.conditions.obligations if c.action is not None}
     for name, r in p.results.items():
         row, _, claim = name.partition("/")
         if row not in steps:
@@ -324,7 +326,7 @@ def matrix(p: Proved, paint: Paint) -> Iterator[str]:
     legend = [f"{x} {a}" for x, a in zip(letters, order, strict=True)]
     yield from wrapped("  ", legend)
     there = {r.status for r in p.results.values()}
-    there |= {Status.PROVED} if Status.KNOWN in there else set()
+    there |= {ProofStatus.PROVED} if ProofStatus.KNOWN in there else set()
     yield "  " + "; ".join(f"{MARKS[s][column]} {text}" for s, text in LEGEND if s in there)
 
 
@@ -342,11 +344,11 @@ def wrapped(indent: str, words: Sequence[str]) -> Iterator[str]:
         yield f"{indent}{line}"
 
 
-def figures(p: Proved) -> Iterator[str]:
+def figures(p: ProofResult) -> Iterator[str]:
     """Report the cost of the proof, and what it relies on."""
     results = p.results.values()
-    asked = [r for r in results if r.status is Status.PROVED]
-    known = sum(r.status is Status.KNOWN for r in results)
+    asked = [r for r in results if r.status is ProofStatus.PROVED]
+    known = sum(r.status is ProofStatus.KNOWN for r in results)
     solvers = f"Z3 {z3_version()}"
     said = [f"{count(len(asked), 'condition')} proved by {solvers}"]
     if known:
@@ -377,19 +379,19 @@ def figures(p: Proved) -> Iterator[str]:
     stable = [r for r in results if r.stable is not None]
     if stable:
         yield from stability(stable)
-    if p.unused:
-        yield from wrapped("  true, and not needed for the goals: ", p.unused)
+    if p.unused_lemmas:
+        yield from wrapped("  true, and not needed for the goals: ", p.unused_lemmas)
     if p.minimal is not None:
         yield from minimal(p.minimal)
 
 
-def minimal(m: Minimal) -> Iterator[str]:
+def minimal(m: MinimalProof) -> Iterator[str]:
     """Which lemmas are not needed, and why the others are."""
     if not m.dropped:
         yield "  every lemma is needed"
     else:
         yield (
-            f"  proved without {count(len(m.left_out), 'lemma')}: "
+            f"  proved without {count(len(m.removed_lemmas), 'lemma')}: "
             f"{count(len(m.results), 'condition')} are left, all proved"
         )
     for name, others in m.dropped.items():
@@ -399,15 +401,15 @@ def minimal(m: Minimal) -> Iterator[str]:
         yield f"    {name} is needed: without it {lost}"
 
 
-def minimal_in_a_line(m: Minimal) -> str:
+def minimal_in_a_line(m: MinimalProof) -> str:
     """Which lemmas are needed, and which not, without the reasons."""
     kept = ", ".join(m.needed) or "none"
     if not m.dropped:
         return f"  every lemma is needed: {kept}"
-    return f"  not needed: {', '.join(m.left_out)}; needed: {kept}"
+    return f"  not needed: {', '.join(m.removed_lemmas)}; needed: {kept}"
 
 
-def stability(results: Sequence[CellResult]) -> Iterator[str]:
+def stability(results: Sequence[ObligationResult]) -> Iterator[str]:
     """Report how often each proof obligation is proved with other seeds."""
     seeds = max(r.stable[1] for r in results if r.stable is not None)
     always = sum(r.stable is not None and r.stable[0] == r.stable[1] for r in results)
@@ -417,18 +419,18 @@ def stability(results: Sequence[CellResult]) -> Iterator[str]:
             yield f"    {r.name}: {r.stable[0]} of {r.stable[1]} times ({r.strategy})"
 
 
-def open_cells(p: Proved, paint: Paint) -> Iterator[str]:
+def open_cells(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Explain why proof obligations are open."""
-    if not p.open:
+    if not p.unproved:
         return
     yield ""
-    for r in p.open:
+    for r in p.unproved:
         yield f"  {paint('open', r.name)}: {r.reason}"
     yield "  An open condition is neither proved nor refuted."
     yield "  `prove --bounded` looks for a step that breaks it, and `suggest` for a lemma."
 
 
-def details(results: Iterable[CellResult]) -> Iterator[str]:
+def details(results: Iterable[ObligationResult]) -> Iterator[str]:
     """Format one line per proof obligation."""
     rows = [("condition", "verdict", "time", "work", "cvc5", "strategy")]
     lemmas = [""]
@@ -444,7 +446,7 @@ def details(results: Iterable[CellResult]) -> Iterator[str]:
             yield from wrapped("      from ", used.split(", "))
 
 
-def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]:
+def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list[str]:
     """Tabulate all proofs: obligations proved, time taken, and logical fragment."""
     asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
     seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())
@@ -459,7 +461,7 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
             continue
         results = a.made.results.values()
         row = [a.found.identity, f"{len(results):,}", f"{sum(r.status.holds for r in results):,}"]
-        row.append(f"{sum(r.status is Status.PROVED for r in results):,}")
+        row.append(f"{sum(r.status is ProofStatus.PROVED for r in results):,}")
         if asked:
             there = [r for r in results if r.confirmed is not None]
             row.append(f"{sum(bool(r.confirmed) for r in there):,} of {len(there):,}")
@@ -474,7 +476,9 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
     lines = [f"{x}{y}".rstrip() for x, y in zip(columns(rows), fragments, strict=True)]
     if good == len(attempts):
         scopes = [a.made.scope for a in attempts if a.made is not None]
-        whole = not any(s and (s.limits or s.absences or s.network or s.restricted) for s in scopes)
+        whole = not any(
+            s and (s.limits or s.absences or s.network or s.is_restricted) for s in scopes
+        )
         how = "for every size" if whole else "as far as each of them says"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
     else:
@@ -484,7 +488,7 @@ def proofs_table(attempts: Sequence[Attempt[Proved]], paint: Paint) -> list[str]
     return [*lines, "", closing]
 
 
-def verdict_word(code: ExitCode, p: Proved) -> str:
+def verdict_word(code: ExitCode, p: ProofResult) -> str:
     """The verdict in the table. Only a missing certificate changes the code of a proof."""
     return WORDS.get(code, "open") if code is p.code else "not certified"
 
@@ -503,7 +507,7 @@ class CellAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """One proof obligation. ``work`` is in Z3's resource units; ``seconds`` is processor time."""
 
     name: str
-    status: Status
+    status: ProofStatus
     strategy: str
     lemmas: list[str]
     work: int
@@ -553,7 +557,7 @@ class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):
     versions: Mapping[str, str]
 
 
-def answer(one: FoundProof, p: Proved) -> ProofAnswer:
+def answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
     """Convert the result of a proof for ``--json``."""
     broken = p.witnesses.broken
     said = f"breaks {said_broken(p)}"
@@ -571,12 +575,12 @@ def answer(one: FoundProof, p: Proved) -> ProofAnswer:
         broken=[] if broken is None else list(broken.claims),
         broken_trace=None
         if broken is None
-        else trace(one.source, broken.model, broken.behaviour, description=said),
+        else encode_trace(one.source, broken.model, broken.behaviour, description=said),
         fragment=None if p.fragment is None else p.fragment.text(),
-        unused=list(p.unused),
+        unused=list(p.unused_lemmas),
         covers="" if p.scope is None else str(p.scope),
         left_out={} if p.scope is None else p.scope.left_out,
-        not_needed=None if p.minimal is None else p.minimal.left_out,
+        not_needed=None if p.minimal is None else p.minimal.removed_lemmas,
         needed=None if p.minimal is None else dict(p.minimal.needed),
         cross_checked=p.validated.states,
         seconds=p.seconds,

@@ -21,18 +21,23 @@ from ..check import Mistake, check, versions
 from ..engine import Engine
 from ..explore.search import Limits
 from ..frontend.discover import FoundProof
-from ..induction.answer import (
+from ..induction.bounded import (
+    BoundedProof,
+    InstanceOutcome,
+    ReachabilityLimits,
+    check_proof_on_instance,
+)
+from ..induction.bounded_json import (
     BoundedAnswer,
     BoundedProofAnswer,
     FailedAnswer,
     InstanceAnswer,
-    failed,
-    instance,
+    failure_answer,
+    instance_answer,
 )
-from ..induction.bounded import BoundedProof, Effort, Outcome, bounded_proof
-from ..induction.conditions import Conditions, conditions_of
-from ..induction.processes import side_by_side
-from ..induction.reach import Seen
+from ..induction.conditions import VerificationConditions, conditions_of
+from ..induction.reachability import InstanceExploration
+from ..induction.worker_pool import run_in_parallel
 from .attempts import named_proofs
 from .common import complain, describe, note_slow, say_json
 from .options import Options
@@ -43,14 +48,14 @@ CROSS_CHECKED = 1_000
 """Translation validation takes its sample from this many reachable states."""
 
 CODES = {
-    Outcome.INDUCTIVE: ExitCode.HOLDS,
-    Outcome.IN_PART: ExitCode.INCONCLUSIVE,
-    Outcome.NOT_INDUCTIVE: ExitCode.INCONCLUSIVE,
-    Outcome.UNKNOWN: ExitCode.INCONCLUSIVE,
-    Outcome.FALSE_LAW: ExitCode.ASSUMPTION,
-    Outcome.VACUOUS: ExitCode.VACUOUS,
-    Outcome.REFUTED: ExitCode.SAFETY,
-    Outcome.MISTAKEN: ExitCode.SPEC,
+    InstanceOutcome.INDUCTIVE: ExitCode.HOLDS,
+    InstanceOutcome.IN_PART: ExitCode.INCONCLUSIVE,
+    InstanceOutcome.NOT_INDUCTIVE: ExitCode.INCONCLUSIVE,
+    InstanceOutcome.UNKNOWN: ExitCode.INCONCLUSIVE,
+    InstanceOutcome.FALSE_LAW: ExitCode.ASSUMPTION,
+    InstanceOutcome.VACUOUS: ExitCode.VACUOUS,
+    InstanceOutcome.REFUTED: ExitCode.SAFETY,
+    InstanceOutcome.MISTAKEN: ExitCode.SPEC,
 }
 
 
@@ -66,20 +71,20 @@ class _Looked:
 
 def run_bounded(options: Options) -> int:
     """``ballotproof prove --bounded``."""
-    proofs: list[tuple[FoundProof, Conditions]] = []
+    proofs: list[tuple[FoundProof, VerificationConditions]] = []
     errors: list[FailedAnswer] = []
     for found in named_proofs(options.targets, slow=options.every_model):
         try:
             proofs.append((found, _taken_apart(found, options)))
         except (SpecError, Unsupported) as error:
-            errors.append(failed(found, error, complain(error)))
+            errors.append(failure_answer(found, error, complain(error)))
     tasks = [
         partial(_look, found, conditions, model, options)
         for found, conditions in proofs
         for model in _instances(found, options)
     ]
     looked: list[_Looked] = []
-    for one in side_by_side(tasks, options.jobs):
+    for one in run_in_parallel(tasks, options.jobs):
         looked.append(one)
         if isinstance(one.answer, FailedAnswer):
             errors.append(one.answer)
@@ -95,7 +100,7 @@ def run_bounded(options: Options) -> int:
     return int(code)
 
 
-def _taken_apart(found: FoundProof, options: Options) -> Conditions:
+def _taken_apart(found: FoundProof, options: Options) -> VerificationConditions:
     """Generate the proof obligations. **Errors** UsageError for an unknown obligation or candidate;
     SpecError."""
     proof = found.proof
@@ -107,7 +112,7 @@ def _taken_apart(found: FoundProof, options: Options) -> Conditions:
         if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
         raise
-    conditions.selected(options.cells)
+    conditions.select_obligations(options.cells)
     return conditions
 
 
@@ -122,24 +127,26 @@ def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
     return [m for m in every if options.every_model or not m.slow] or every
 
 
-def _look(found: FoundProof, conditions: Conditions, model: Model, options: Options) -> _Looked:
+def _look(
+    found: FoundProof, conditions: VerificationConditions, model: Model, options: Options
+) -> _Looked:
     """Check one instance. **Errors** InternalError if engines disagree."""
     start_s = time.process_time()
     try:
-        made = bounded_proof(
+        made = check_proof_on_instance(
             conditions,
             model,
             solver=Name(options.solver),
             resources=options.resources,
-            cells=tuple(conditions.selected(options.cells)) if options.cells else None,
+            cells=tuple(conditions.select_obligations(options.cells)) if options.cells else None,
             ctis=options.ctis,
             effort=_effort(options),
         )
-        if made.outcome is Outcome.INDUCTIVE:
+        if made.outcome is InstanceOutcome.INDUCTIVE:
             _cross_check(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = describe(error)
-        return _Looked(found.identity, code, said, failed(found, error, code, model))
+        return _Looked(found.identity, code, said, failure_answer(found, error, code, model))
     code = CODES[made.outcome]
     seconds = time.process_time() - start_s
     head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
@@ -147,10 +154,10 @@ def _look(found: FoundProof, conditions: Conditions, model: Model, options: Opti
     text = "\n".join([paint("action", head), *made.text(paint), ""])
     if options.quiet:
         text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.proviso}"
-    return _Looked(found.identity, code, text, instance(found, made, code, seconds))
+    return _Looked(found.identity, code, text, instance_answer(found, made, code, seconds))
 
 
-def _cross_check(conditions: Conditions, made: BoundedProof) -> None:
+def _cross_check(conditions: VerificationConditions, made: BoundedProof) -> None:
     """Validate the translation on the first reachable states of an instance. Induction starts from
     states within the limits on sequences, ints and bags; this search goes beyond them, and a
     violation or an error that it finds is the verdict.
@@ -162,15 +169,19 @@ def _cross_check(conditions: Conditions, made: BoundedProof) -> None:
     try:
         verdict = check(unbounded, engine=Engine.INTERPRET, limits=Limits(states=CROSS_CHECKED))
     except Mistake as mistake:
-        made.seen = Seen(0, 0, False, None, {}, mistake)
+        made.seen = InstanceExploration(0, 0, False, None, {}, mistake)
         return
     made.cross_checked = verdict.evidence.cross_checked
     if isinstance(verdict, Violated):
         found = verdict.violations[0].counterexample
-        made.seen = Seen(verdict.evidence.states, max(found.steps - 1, 0), False, found, {})
+        made.seen = InstanceExploration(
+            verdict.evidence.states, max(found.steps - 1, 0), False, found, {}
+        )
 
 
-def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) -> BoundedProofAnswer:
+def _answer(
+    found: FoundProof, conditions: VerificationConditions, looked: list[_Looked]
+) -> BoundedProofAnswer:
     own = [one for one in looked if one.proof == found.identity]
     return BoundedProofAnswer(
         module=found.module,
@@ -182,9 +193,9 @@ def _answer(found: FoundProof, conditions: Conditions, looked: list[_Looked]) ->
     )
 
 
-def _effort(options: Options) -> Effort:
+def _effort(options: Options) -> ReachabilityLimits:
     """The limits of the search for the states of counterexamples to induction."""
-    made = Effort(solver=Name(options.solver), steps=options.steps)
+    made = ReachabilityLimits(solver=Name(options.solver), steps=options.steps)
     if options.max_states is not None:
         made = replace(made, states=min(made.states, options.max_states), more=options.max_states)
     return made if options.resources is None else replace(made, resources=options.resources)

@@ -267,12 +267,12 @@ def run_bound(options: Options) -> int:
 
 def bounding(options: Options) -> Run:
     """``bound``, not begun."""
-    from ..bound import bound, expected_within  # noqa: PLC0415  # brings Z3
+    from ..bound import check_bounded, expectation_within_bound  # noqa: PLC0415  # brings Z3
 
     steps = options.steps
 
     def verdict(model: Model, progress: Progress) -> Verdict:
-        return bound(
+        return check_bounded(
             model,
             steps,
             solver=options.solver,
@@ -283,7 +283,7 @@ def bounding(options: Options) -> Run:
         )
 
     run = Run("bound", options, verdict, shortest=True)
-    run.expected = lambda expect, verdict: expected_within(expect, steps, verdict)
+    run.expected = lambda expect, verdict: expectation_within_bound(expect, steps, verdict)
     return run
 
 

@@ -17,9 +17,9 @@ from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..backends.fol.solver import z3_version
 from ..frontend.discover import FoundProof, find, find_proofs
-from ..induction.prover import Settings
-from ..induction.suggestion.repair import Effort, Suggested, Suggester
-from ..induction.suggestion.text import Candidate, imports, method_of
+from ..induction.prover import ProverSettings
+from ..induction.suggestion.candidates import Candidate, invariant_source, missing_imports
+from ..induction.suggestion.houdini import InferenceLimits, LemmaSuggester, Suggestions
 from .attempts import attempted
 from .common import say, say_json
 
@@ -46,15 +46,15 @@ class SuggestOptions:
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
     found = {f.identity: f for target in options.targets for f in proofs_of(target)}
-    effort = Effort() if options.states is None else Effort(states=options.states)
-    settings = Settings(resources=options.resources or RESOURCES)
+    effort = InferenceLimits() if options.states is None else InferenceLimits(states=options.states)
+    settings = ProverSettings(resources=options.resources or RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
     answers: list[SuggestedAnswer] = []
 
-    def work(one: FoundProof) -> Suggested:
-        return Suggester(one.proof, effort, settings, lambda x: progress.text(lambda: x)).run()
+    def work(one: FoundProof) -> Suggestions:
+        return LemmaSuggester(one.proof, effort, settings, lambda x: progress.text(lambda: x)).run()
 
     for number, attempt in enumerate(attempted(list(found.values()), work, code_of, progress)):
         codes.append(attempt.code)
@@ -94,17 +94,17 @@ def proofs_of(target: str) -> list[FoundProof]:
         return list(made.values())
 
 
-def code_of(made: Suggested) -> ExitCode:
+def code_of(made: Suggestions) -> ExitCode:
     """The exit code for one proof."""
     if made.broken:
         return ExitCode.SAFETY
-    if made.failing and (made.left or made.open or not made.closing):
+    if made.failing and (made.left or made.unproved_obligations or not made.closing):
         return ExitCode.INCONCLUSIVE
     return ExitCode.HOLDS
 
 
 # ----------------------------------------------------------------------------------------- text
-def text(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
+def text(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """Report the failing obligations, the proposed lemmas, and how far these were proved."""
     instance = f"`{min(one.proof.instances, key=lambda m: m.slow).name}`"
     head = f"{one.identity} ({one.proof.protocol.__name__})"
@@ -129,10 +129,10 @@ def text(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
     yield from proposal(one, made, paint)
 
 
-def proposal(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
+def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """List the lemmas, starting with those that close a proof obligation."""
     if made.closing:
-        if made.open:
+        if made.unproved_obligations:
             yield paint("open", "with these no condition fails in the instance")
         else:
             yield paint("good", "with these every condition is proved for every size")
@@ -140,8 +140,10 @@ def proposal(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
         yield from pasted(one, made, made.closing)
     if made.left:
         yield paint("open", f"no candidates close {', '.join(made.left)}")
-    elif made.open:
-        some = ", ".join(made.open[:6]) + (", ..." if len(made.open) > 6 else "")
+    elif made.unproved_obligations:
+        some = ", ".join(made.unproved_obligations[:6]) + (
+            ", ..." if len(made.unproved_obligations) > 6 else ""
+        )
         yield paint("open", f"not proved for every size: {some}")
     certain = {x: c for x, c in made.others.items() if made.proved[x]}
     bounded = {x: c for x, c in made.others.items() if not made.proved[x]}
@@ -156,15 +158,15 @@ def proposal(one: FoundProof, made: Suggested, paint: Paint) -> Iterator[str]:
             yield from pasted(one, made, dict(list(chosen.items())[:SHOWN]))
 
 
-def pasted(one: FoundProof, made: Suggested, chosen: dict[str, Candidate]) -> Iterator[str]:
+def pasted(one: FoundProof, made: Suggestions, chosen: dict[str, Candidate]) -> Iterator[str]:
     """Format lemmas as methods of the proof's class, preceded by the imports that they need."""
     helpers = {h.name: h for c in chosen.values() for h in c.helpers}
-    lines = [line for h in helpers.values() for line in (*h.text(), "")]
+    lines = [line for h in helpers.values() for line in (*h.source_lines(), "")]
     for name, c in chosen.items():
         why = made.needed.get(name)
         doc = f"Without it {why} fails." if why else ""
-        lines += [*method_of(c, name, doc), ""]
-    needed = imports(one.proof, lines)
+        lines += [*invariant_source(c, name, doc), ""]
+    needed = missing_imports(one.proof, lines)
     yield from (f"    {line}" for line in needed)
     if needed:
         yield ""
@@ -208,13 +210,15 @@ class SuggestAnswer(msgspec.Struct, frozen=True, kw_only=True):
     versions: dict[str, str]
 
 
-def answer(one: FoundProof, made: Suggested) -> SuggestedAnswer:
+def answer(one: FoundProof, made: Suggestions) -> SuggestedAnswer:
     """Convert the suggestions for ``--json``."""
     lemmas = [
         LemmaAnswer(
             name=name,
-            claim=c.said,
-            text="\n".join([*(x for h in c.helpers for x in h.text()), *method_of(c, name)]),
+            claim=c.one_line,
+            text="\n".join(
+                [*(x for h in c.helpers for x in h.source_lines()), *invariant_source(c, name)]
+            ),
             closes=name in made.closing,
             needed_for=made.needed.get(name),
             proved=made.proved[name],
@@ -227,7 +231,7 @@ def answer(one: FoundProof, made: Suggested) -> SuggestedAnswer:
         exit_code=int(code_of(made)),
         failing=made.failing,
         left=made.left,
-        open=made.open,
+        open=made.unproved_obligations,
         broken=list(made.broken),
         states=sum(len(m.states) for m in made.met),
         candidates=made.candidates,

@@ -21,7 +21,7 @@ from ..answers.progress import Progress, duration
 from ..answers.summary import columns
 from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
-from ..bound import only_for_check
+from ..bound import unsupported_properties
 from ..explore.resources import processors
 from ..frontend.discover import (
     SPEC,
@@ -33,8 +33,8 @@ from ..frontend.discover import (
     shipped_proofs,
 )
 from ..frontend.specifications import specifications
-from ..induction.prover import Settings
-from ..prove import Proved
+from ..induction.prover import ProverSettings
+from ..prove import ProofResult
 from .abreast import Judged, judged
 from .attempts import Attempt
 from .common import note_slow, say
@@ -54,7 +54,7 @@ class Row:
 
     explored: list[Judged] = field(default_factory=list)
     bounded: list[Judged] = field(default_factory=list)
-    proofs: list[Attempt[Proved]] = field(default_factory=list)
+    proofs: list[Attempt[ProofResult]] = field(default_factory=list)
 
 
 def run_survey(options: Options) -> int:
@@ -77,7 +77,7 @@ def run_survey(options: Options) -> int:
         pass_on(result, told_of)
     announce(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
     if not interrupted(table):
-        asked = [f for f in found if not only_for_check(f.model)]
+        asked = [f for f in found if not unsupported_properties(f.model)]
         for result in judged(bounding(options), asked, jobs):
             table[result.module].bounded.append(result)
             pass_on(result, told_of)
@@ -127,10 +127,10 @@ def row_of(one: FoundProof) -> str:
     return home.removeprefix(f"{SPEC}.") if not one.module.endswith(".py") else one.module
 
 
-def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt[Proved]]:
+def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt[ProofResult]]:
     quiet = ProveOptions(cache=options.cache, quiet=True)
     progress = Progress(sys.stderr, quiet=options.quiet)
-    return proving(proofs, Settings(jobs=processors()), quiet, progress)
+    return proving(proofs, ProverSettings(jobs=processors()), quiet, progress)
 
 
 def interrupted(table: Mapping[str, Row]) -> bool:
@@ -161,7 +161,7 @@ def announce(text: str, options: Options, paint: Paint) -> None:
         say(paint("action", text))
 
 
-def tell(attempt: Attempt[Proved], options: Options, paint: Paint) -> None:
+def tell(attempt: Attempt[ProofResult], options: Options, paint: Paint) -> None:
     """Print one line for a proof that holds, and the full report for one that fails."""
     if attempt.made is None:
         return
@@ -195,10 +195,10 @@ def shown(table: Mapping[str, Row], steps: int) -> list[str]:
     return columns(rows)
 
 
-def is_limited(attempt: Attempt[Proved]) -> bool:
+def is_limited(attempt: Attempt[ProofResult]) -> bool:
     """Whether an assumption or a restriction keeps the proof from being for every size."""
     scope = None if attempt.made is None else attempt.made.scope
-    return scope is not None and bool(scope.limits or scope.restricted)
+    return scope is not None and bool(scope.limits or scope.is_restricted)
 
 
 def verdicts(results: Sequence[Judged]) -> str:
@@ -208,7 +208,7 @@ def verdicts(results: Sequence[Judged]) -> str:
     return said + "!" * any(r.code is not ExitCode.HOLDS for r in results)
 
 
-def closed(attempt: Attempt[Proved]) -> str:
+def closed(attempt: Attempt[ProofResult]) -> str:
     """Format how many of a proof's obligations are proved."""
     if attempt.made is None:
         return "error!"

@@ -23,7 +23,7 @@ from ..check import with_options
 from ..explore.search import Why
 from ..frontend.discover import Found
 from ..frontend.overrides import network_text, read_network
-from ..sweep import Axis, Grid, Point, Swept, grid_of, out_of_reach, sweep
+from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
 from .common import say, say_json
 from .options import Options
 from .run import marks
@@ -41,7 +41,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
-    grid = grid_of(models, given, [network_text(read_network(x)) for x in networks])
+    grid = build_grid(models, given, [network_text(read_network(x)) for x in networks])
     for name in options.properties:
         if name not in (grid.model.properties or ()):
             raise UsageError(
@@ -53,7 +53,9 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     progress.clear()
     missed = []
     if swept.broken is None:
-        missed = out_of_reach(grid.model.protocol, [grid.instance(p) for p in swept.covered])
+        missed = uncovered_known_bugs(
+            grid.model.protocol, [grid.model_at(p) for p in swept.verified_points]
+        )
     code = ending(grid, swept)
     if options.json:
         say_json(document(grid, swept, missed, code))
@@ -62,7 +64,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     if swept.broken is None:
         say([*closing(grid, swept, code), *warnings(grid, missed)])
         return code
-    found = replace(first, model=grid.instance(swept.broken))
+    found = replace(first, model=grid.model_at(swept.broken))
     result = Examined(found, outcome_of(swept.verdicts[swept.broken], None))
     say(told(result, paint_for(sys.stdout), width=width(), marks=marks(options)))
     again = [first.identity, *arguments(grid, swept.broken)]
@@ -84,17 +86,17 @@ def axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     return Axis(kind, name, int(low), None if high == "" else int(high or low))
 
 
-def ending(grid: Grid, swept: Swept) -> ExitCode:
+def ending(grid: Grid, swept: SweepResult) -> ExitCode:
     if swept.broken is not None:
         return code_of(swept.verdicts[swept.broken])
     if swept.interrupted:
         return ExitCode.INTERRUPTED
-    if not set(grid.asked()) <= {*swept.covered, *swept.skipped}:
+    if not set(grid.required_points()) <= {*swept.verified_points, *swept.skipped}:
         return ExitCode.LIMIT
-    return ExitCode.HOLDS if swept.covered else ExitCode.INCONCLUSIVE
+    return ExitCode.HOLDS if swept.verified_points else ExitCode.INCONCLUSIVE
 
 
-def arguments(grid: Grid, point: Point) -> Iterator[str]:
+def arguments(grid: Grid, point: GridPoint) -> Iterator[str]:
     for a, value in zip(grid.axes, point.values, strict=True):
         yield from (f"--{a.kind}", str(value) if a.kind == "restarts" else f"{a.name}={value}")
     if point.network:
@@ -106,14 +108,14 @@ def word_of(verdict: Verdict) -> str:
     return "not finished" if postponed else headline(verdict)
 
 
-def table(grid: Grid, swept: Swept) -> Iterator[str]:
+def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
     """Tabulate the results. Of the instances that hold only the largest are listed, since all
     smaller ones hold too or were skipped."""
-    covered = set(swept.covered)
+    covered = set(swept.verified_points)
     rows = [["network" * any(grid.networks), *(a.name for a in grid.axes), "states", "time"]]
     words = [""]
     for point in sorted(swept.verdicts, key=lambda p: (p.network, p.values)):
-        if point not in covered or covered.isdisjoint(grid.beside(point, 1)):
+        if point not in covered or covered.isdisjoint(grid.neighbours(point, 1)):
             seen = swept.verdicts[point].evidence
             figures = [f"{seen.states:,}", f"{seen.seconds:.1f} s"]
             rows.append([point.network, *map(str, point.values), *figures])
@@ -124,12 +126,12 @@ def table(grid: Grid, swept: Swept) -> Iterator[str]:
         yield f"{len(swept.skipped):,} skipped, such as {grid.overrides(point).text()}: {reason}"
 
 
-def closing(grid: Grid, swept: Swept, code: ExitCode) -> Iterator[str]:
-    if swept.covered:
+def closing(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
+    if swept.verified_points:
         claims = count(len(list(grid.model.properties or ())), "safety claim")
         least = ", ".join(f"{a.name}={a.low}" for a in grid.axes)
-        instances = count(len(swept.covered), "instance")
-        seen = [swept.verdicts[point].evidence for point in swept.covered]
+        instances = count(len(swept.verified_points), "instance")
+        seen = [swept.verdicts[point].evidence for point in swept.verified_points]
         bounds = " and ".join(seen[0].bounds.constraints)
         within = f", within {bounds}" if bounds else ""
         yield f"{grid.model.protocol.__name__} keeps {claims} in {instances}{within}."
@@ -137,7 +139,7 @@ def closing(grid: Grid, swept: Swept, code: ExitCode) -> Iterator[str]:
             yield "warning: every step was cut off; only initial states were explored"
         states = count(sum(e.cross_checked for e in seen), "state")
         yield f"{states} cross-checked against plain Python."
-        if len(swept.covered) > 1 and least:
+        if len(swept.verified_points) > 1 and least:
             yield f"The table has the largest; they begin with {least}."
     else:
         yield "No instance was checked to its end."
@@ -161,8 +163,8 @@ def warnings(grid: Grid, missed: Sequence[Found]) -> Iterator[str]:
         yield from (f"  {found.module:{widest}}  {needs(grid, found.model)}" for found in missed)
 
 
-def document(grid: Grid, swept: Swept, missed: Sequence[Found], code: ExitCode) -> object:
-    def where(point: Point) -> dict[str, object]:
+def document(grid: Grid, swept: SweepResult, missed: Sequence[Found], code: ExitCode) -> object:
+    def where(point: GridPoint) -> dict[str, object]:
         values = dict(zip((a.name for a in grid.axes), point.values, strict=True))
         return {"values": values, "network": point.network or None}
 

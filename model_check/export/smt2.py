@@ -11,7 +11,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..backends.fol.signature import Style
 from ..induction.conditions import conditions_of
-from ..induction.question import Lowering, unchanged
+from ..induction.queries import QueryEncoder, is_trivially_preserved
 
 __all__ = ["smt2"]
 
@@ -22,17 +22,17 @@ def smt2(proof: Proof) -> str:
     conditions = conditions_of(proof)
     if not conditions.invariants and not conditions.steps:
         raise UsageError(f"{proof.of.__name__} has no invariant to ask about; add an @invariant")
-    lowering = Lowering(conditions, Style(order=proof.order, tags=False, integers="untagged"))
+    lowering = QueryEncoder(conditions, Style(order=proof.order, tags=False, integers="untagged"))
     lines = [
         f"; The invariants of {proof.protocol.__name__} are inductive if every answer is unsat.",
         "(set-info :smt-lib-version 2.6)",
         "(set-logic ALL)",
     ]
-    for cell in conditions.cells:
-        questions = [] if unchanged(cell) else lowering.questions(cell)
+    for cell in conditions.obligations:
+        questions = [] if is_trivially_preserved(cell) else lowering.queries(cell)
         if not questions:
             lines.append(f"; {cell.name} needs no solver")
         for question in questions:
-            text = lowering.signature.text(lowering.problem(question))
+            text = lowering.signature.text(lowering.named_assertions(question))
             lines.append(f'\n(echo "{question.name}")\n(push 1)\n{text}(check-sat)\n(pop 1)')
     return "\n".join([*lines, ""])

@@ -19,17 +19,23 @@ from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.words import count
 from ..backends.z3.solver import Name
-from .conditions import Cell, Conditions
-from .cti import Cti, cti_of, shrunk
-from .finite import Finite, Standing
-from .matrix import LEGEND, Matrix, matrix_of
-from .reach import Effort, Reach, Reaching, Seen
-from .vacuity import Vacuity, vacuity_of
+from .conditions import ProofObligation, VerificationConditions
+from .cti import Cti, replay_cti, shrink_counterexample
+from .finite_instance import FiniteInstance, ObligationStatus
+from .matrix import LEGEND, ObligationMatrix, check_obligations
+from .reachability import InstanceExploration, Reachability, ReachabilityChecker, ReachabilityLimits
+from .vacuity import Vacuity, check_vacuity
 
-__all__ = ["BoundedProof", "Effort", "Judged", "Outcome", "bounded_proof"]
+__all__ = [
+    "BoundedProof",
+    "DiagnosedCti",
+    "InstanceOutcome",
+    "ReachabilityLimits",
+    "check_proof_on_instance",
+]
 
 
-class Outcome(Enum):
+class InstanceOutcome(Enum):
     """The verdict on a proof for one instance. The values appear in JSON output."""
 
     INDUCTIVE = "inductive on this instance"
@@ -43,7 +49,7 @@ class Outcome(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
+class DiagnosedCti:
     """A counterexample to induction, with what is known about its first state.
 
     ``reach`` is None for an initial state, and if the instance violates an assumption. ``excluded``
@@ -51,7 +57,7 @@ class Judged:
     """
 
     cti: Cti
-    reach: Reach | None = None
+    reach: Reachability | None = None
     excluded: tuple[str, ...] = ()
 
 
@@ -65,10 +71,10 @@ class BoundedProof:
     """
 
     model: Model
-    matrix: Matrix
-    judged: list[Judged] = field(default_factory=list)
+    matrix: ObligationMatrix
+    judged: list[DiagnosedCti] = field(default_factory=list)
     vacuity: Vacuity | None = None
-    seen: Seen | None = None
+    seen: InstanceExploration | None = None
     gates: int = 0
     partial: bool = False
     limits: tuple[str, ...] = ()
@@ -81,35 +87,35 @@ class BoundedProof:
         return [j.cti for j in self.judged]
 
     @property
-    def not_shown(self) -> list[Cell]:
+    def omitted_failures(self) -> list[ProofObligation]:
         """The failing obligations whose counterexamples are not shown."""
         shown = {j.cti.cell for j in self.judged}
-        return [c for c in self.matrix.of(Standing.FAILS) if c not in shown]
+        return [c for c in self.matrix.with_status(ObligationStatus.FAILS) if c not in shown]
 
     @property
-    def outcome(self) -> Outcome:
+    def outcome(self) -> InstanceOutcome:
         if self.seen is not None and self.seen.mistake is not None:
-            return Outcome.MISTAKEN
+            return InstanceOutcome.MISTAKEN
         if self.seen is not None and self.seen.broken is not None:
-            return Outcome.REFUTED
+            return InstanceOutcome.REFUTED
         if any(j.reach is not None and j.reach.way is not None for j in self.judged):
-            return Outcome.REFUTED
-        if self.matrix.of(Standing.FAILS):
-            return Outcome.NOT_INDUCTIVE
-        if self.matrix.of(Standing.UNKNOWN):
-            return Outcome.UNKNOWN
+            return InstanceOutcome.REFUTED
+        if self.matrix.with_status(ObligationStatus.FAILS):
+            return InstanceOutcome.NOT_INDUCTIVE
+        if self.matrix.with_status(ObligationStatus.UNKNOWN):
+            return InstanceOutcome.UNKNOWN
         if self.partial:
-            return Outcome.IN_PART
+            return InstanceOutcome.IN_PART
         if self.vacuity is not None and self.vacuity.laws:
-            return Outcome.FALSE_LAW
-        if self.vacuity is not None and self.vacuity.found:
-            return Outcome.VACUOUS
-        return Outcome.INDUCTIVE
+            return InstanceOutcome.FALSE_LAW
+        if self.vacuity is not None and self.vacuity.is_vacuous:
+            return InstanceOutcome.VACUOUS
+        return InstanceOutcome.INDUCTIVE
 
     @property
     def proviso(self) -> str:
         """The qualification that follows an inductive verdict if the pre-states were limited."""
-        limited = self.limits and self.outcome is Outcome.INDUCTIVE
+        limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
@@ -118,15 +124,15 @@ class BoundedProof:
         lines += [*self.matrix.text(paint), "", f"  {paint('dim', LEGEND)}", ""]
         for j in self.judged:
             lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.text(paint)]
-            lines += [*self._of_state(j, paint), ""]
-        more = self.not_shown
+            lines += [*self._describe_reachability(j, paint), ""]
+        more = self.omitted_failures
         if more:
             some = ", ".join(c.name for c in more[:6]) + ", ..." * (len(more) > 6)
             fail = "fail" if len(more) > 1 else "fails"
             lines += [f"  {len(more)} more {fail}: {some}", ""]
         if self.seen is not None:
-            lines += [*self._in_general(self.seen, paint), ""]
-            if not self.matrix.of(Standing.FAILS):
+            lines += [*self._describe_exploration(self.seen, paint), ""]
+            if not self.matrix.with_status(ObligationStatus.FAILS):
                 within = " and ".join(self.limits) or "the model's `lengths` and `integers`"
                 lines.append(
                     f"  The obligations hold only from states within the limits: {within}."
@@ -137,7 +143,7 @@ class BoundedProof:
             lines.append(
                 f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
             )
-        good = self.outcome is Outcome.INDUCTIVE
+        good = self.outcome is InstanceOutcome.INDUCTIVE
         said = f"{self.matrix.summary()}: {self.outcome.value}{self.proviso}"
         lines.append(paint("good" if good else "bad", said))
         if good:
@@ -146,7 +152,7 @@ class BoundedProof:
             )
         return lines
 
-    def _of_state(self, j: Judged, paint: Paint) -> Iterator[str]:
+    def _describe_reachability(self, j: DiagnosedCti, paint: Paint) -> Iterator[str]:
         """Say whether the first state is reachable, and which candidates exclude it."""
         if j.reach is None:
             return
@@ -171,9 +177,9 @@ class BoundedProof:
                 f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
                 "longer behaviours were not checked."
             )
-        yield from self._candidates(j)
+        yield from self._describe_candidates(j)
 
-    def _candidates(self, j: Judged) -> Iterator[str]:
+    def _describe_candidates(self, j: DiagnosedCti) -> Iterator[str]:
         """Say which candidate lemmas exclude the state, and whether they are invariants."""
         if self.seen is None or not self.seen.candidates:
             return
@@ -195,7 +201,7 @@ class BoundedProof:
             names = ", ".join(f"`{x}`" for x in self.seen.candidates)
             yield f"No candidate excludes it: {names}."
 
-    def _in_general(self, seen: Seen, paint: Paint) -> list[str]:
+    def _describe_exploration(self, seen: InstanceExploration, paint: Paint) -> list[str]:
         if seen.mistake is not None:
             lines = [
                 paint("bad", "an error is raised in a reachable state"),
@@ -224,15 +230,15 @@ class BoundedProof:
         ]
 
 
-def bounded_proof(
-    conditions: Conditions,
+def check_proof_on_instance(
+    conditions: VerificationConditions,
     model: Model,
     *,
     solver: Name = Name.Z3,
     resources: int | None = None,
-    cells: Sequence[Cell] | None = None,
+    cells: Sequence[ProofObligation] | None = None,
     ctis: int = 3,
-    effort: Effort | None = None,
+    effort: ReachabilityLimits | None = None,
 ) -> BoundedProof:
     """Check the obligations of a proof on one instance, and diagnose the failures.
 
@@ -241,42 +247,44 @@ def bounded_proof(
 
     **Errors** Unsupported when the instance cannot be encoded.
     """
-    finite = Finite(conditions, model, solver=solver, resources=resources)
-    matrix = matrix_of(finite, cells)
+    finite = FiniteInstance(conditions, model, solver=solver, resources=resources)
+    matrix = check_obligations(finite, cells)
     made = BoundedProof(finite.model, matrix, partial=cells is not None)
-    failing = matrix.of(Standing.FAILS)
+    failing = matrix.with_status(ObligationStatus.FAILS)
     made.judged = [
-        Judged(cti_of(finite, shrunk(finite, cell)))
-        for cell in _worth_showing(failing)[:ctis]
-        if finite.stands(cell) is Standing.FAILS
+        DiagnosedCti(replay_cti(finite, shrink_counterexample(finite, cell)))
+        for cell in _order_for_display(failing)[:ctis]
+        if finite.check_obligation(cell) is ObligationStatus.FAILS
     ]
     laws = laws_of(finite.model.protocol, finite.codec.universe)
     if failing and (all(laws.values()) or not model.assume):
-        judge(made, conditions, effort or Effort(solver=solver))
+        diagnose_failures(made, conditions, effort or ReachabilityLimits(solver=solver))
     if cells is None:
-        made.vacuity = vacuity_of(finite)
+        made.vacuity = check_vacuity(finite)
     made.limits = tuple(sorted(finite.free.typable.own_limits))
     made.gates = len(finite.circuit)
     return made
 
 
-def judge(made: BoundedProof, conditions: Conditions, effort: Effort) -> None:
+def diagnose_failures(
+    made: BoundedProof, conditions: VerificationConditions, effort: ReachabilityLimits
+) -> None:
     """Search for reachable violations of the failing properties, and for each CTI's first state."""
-    failing = made.matrix.of(Standing.FAILS)
-    reaching = Reaching(conditions, made.model, effort)
+    failing = made.matrix.with_status(ObligationStatus.FAILS)
+    reaching = ReachabilityChecker(conditions, made.model, effort)
     states = {i: j.cti.state for i, j in enumerate(made.judged) if j.cti.state is not None}
-    claims = [c.claim for c in failing if c.claim]
-    found = reaching.explored([*claims, *conditions.goals], list(states.values()))
+    claims = [c.property_name for c in failing if c.property_name]
+    found = reaching.check_states([*claims, *conditions.goals], list(states.values()))
     made.seen = found.seen
     for (i, state), reach in zip(states.items(), found.reach, strict=True):
-        excluded = reaching.excluded_by(state)
-        made.judged[i] = Judged(made.judged[i].cti, reach, excluded)
+        excluded = reaching.candidates_excluding(state)
+        made.judged[i] = DiagnosedCti(made.judged[i].cti, reach, excluded)
 
 
-def _worth_showing(failing: Sequence[Cell]) -> list[Cell]:
+def _order_for_display(failing: Sequence[ProofObligation]) -> list[ProofObligation]:
     """Order the failures with one obligation of each property first, followed by the rest."""
-    by_claim: dict[str, Cell] = {}
+    by_claim: dict[str, ProofObligation] = {}
     for cell in failing:
-        by_claim.setdefault(cell.claim or cell.name, cell)
+        by_claim.setdefault(cell.property_name or cell.name, cell)
     first = list(by_claim.values())
     return [*first, *(c for c in failing if c not in first)]

@@ -21,17 +21,17 @@ from ..backends.fol.signature import Style
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
 from ..native.machine.cache import Cache, folder, key
-from .conditions import Cell, Conditions
+from .conditions import ProofObligation, VerificationConditions
 
-__all__ = ["Kept", "Known", "Memory", "ProofMemory", "digest", "elements_of"]
+__all__ = ["CachedProof", "CachedProofs", "JsonCache", "ProofCache", "query_digest", "universe_key"]
 
 T = TypeVar("T")
 
-KEPT = 4
+PROOFS_PER_OBLIGATION = 4
 """Several proofs are kept for each obligation, so that undoing an edit needs no new proof."""
 
 
-class Known(msgspec.Struct, frozen=True, kw_only=True):
+class CachedProof(msgspec.Struct, frozen=True, kw_only=True):
     """How an obligation was proved. ``work`` is in Z3's resource units."""
 
     digest: str
@@ -45,11 +45,11 @@ class Known(msgspec.Struct, frozen=True, kw_only=True):
     """The version of cvc5 that confirmed the proof, if any did."""
 
 
-Memory = dict[str, list[Known]]
+CachedProofs = dict[str, list[CachedProof]]
 """The cached proofs of each obligation, newest first."""
 
 
-class Kept(Generic[T]):
+class JsonCache(Generic[T]):
     """Values of one type, stored by name as JSON in a subfolder of the cache."""
 
     def __init__(self, what: str, kind: type[T], *, enabled: bool) -> None:
@@ -70,58 +70,66 @@ class Kept(Generic[T]):
         self._cache.put(name, msgspec.json.encode(value))
 
 
-class ProofMemory:
+class ProofCache:
     """The cache entry of one proof."""
 
-    def __init__(self, conditions: Conditions, *, enabled: bool = True) -> None:
+    def __init__(self, conditions: VerificationConditions, *, enabled: bool = True) -> None:
         protocol = conditions.proof.protocol
         self._name = key([protocol.__module__, protocol.__qualname__, conditions.proof.name])
-        self._kept = Kept("proofs", Memory, enabled=enabled)
+        self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
 
-    def read(self) -> Memory:
+    def read(self) -> CachedProofs:
         return self._kept.get(self._name) or {}
 
-    def write(self, found: Mapping[str, Known]) -> None:
+    def write(self, found: Mapping[str, CachedProof]) -> None:
         """Add newly proved obligations to the entry."""
         memory = self.read()
         for cell, known in found.items():
             others = [k for k in memory.get(cell, []) if k.digest != known.digest]
-            memory[cell] = [known, *others][:KEPT]
+            memory[cell] = [known, *others][:PROOFS_PER_OBLIGATION]
         self._kept.put(self._name, memory)
 
 
-def elements_of(model: Model) -> str:
+def universe_key(model: Model) -> str:
     """Serialise the elements, quorums and constants of an instance, for use in a cache key."""
     universe = model.universe()
     pools = sorted((s.__name__, tuple(map(repr, p))) for s, p in universe.elements.items())
     return repr((pools, sorted((x, repr(v)) for x, v in universe.constants.items())))
 
 
-def digest(
-    conditions: Conditions, cell: Cell, lemmas: Iterable[str], how: tuple[Style, bool]
+def query_digest(
+    conditions: VerificationConditions,
+    cell: ProofObligation,
+    lemmas: Iterable[str],
+    how: tuple[Style, bool],
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
-    made = [encoding(), z3_version(), repr(how), cell.part.value, cell.name]
-    made += [_text(conditions, f) for f in conditions.spec.fields]
-    made += [_text(conditions, p) for p in conditions.assumptions]
+    made = [encoder_source_hash(), z3_version(), repr(how), cell.part.value, cell.name]
+    made += [_serialise_cached(conditions, f) for f in conditions.spec.fields]
+    made += [_serialise_cached(conditions, p) for p in conditions.assumptions]
     if cell.action is not None:
-        made.append(_text(conditions, cell.action))
+        made.append(_serialise_cached(conditions, cell.action))
     if cell.goal is not None:
-        made.append(_text(conditions, cell.goal))
+        made.append(_serialise_cached(conditions, cell.goal))
     for name in sorted(lemmas):
-        made += [name, _text(conditions, conditions.by_name[name.removesuffix("'")])]
+        made += [
+            name,
+            _serialise_cached(conditions, conditions.invariants_by_name[name.removesuffix("'")]),
+        ]
     return key(made)
 
 
-def _text(conditions: Conditions, x: n.FieldDecl | n.Action | n.Property) -> str:
+def _serialise_cached(
+    conditions: VerificationConditions, x: n.FieldDecl | n.Action | n.Property
+) -> str:
     """Serialise a field, an action or a property, only once for all queries."""
-    found = conditions.texts.get(id(x))
+    found = conditions.serialised_nodes.get(id(x))
     if found is None:
-        found = conditions.texts[id(x)] = (x, _written(x))
+        found = conditions.serialised_nodes[id(x)] = (x, _serialise_node(x))
     return found[1]
 
 
-def _written(x: n.FieldDecl | n.Action | n.Property) -> str:
+def _serialise_node(x: n.FieldDecl | n.Action | n.Property) -> str:
     match x:
         case n.FieldDecl():
             return repr((x.name, x.sort))
@@ -134,7 +142,7 @@ def _written(x: n.FieldDecl | n.Action | n.Property) -> str:
 
 
 @cache
-def encoding() -> str:
+def encoder_source_hash() -> str:
     """Hash the source of the modules that turn obligations into queries, and of those they use."""
     here = Path(__file__).resolve().parents[1]
     folders = [here / "backends" / "fol", here / "induction", here / "passes", here / "ir"]

@@ -41,15 +41,21 @@ from ..passes.inline_effects import inline_effects
 from ..passes.seal import Seal, sealable
 from .ghosts import check_ghosts
 
-__all__ = ["Cell", "Conditions", "Part", "conditions_of", "specification"]
+__all__ = [
+    "ObligationKind",
+    "ProofObligation",
+    "VerificationConditions",
+    "conditions_of",
+    "read_specification",
+]
 
-NAMED = re.compile(r"`(\w+)`")
+BACKQUOTED_NAME = re.compile(r"`(\w+)`")
 
 RESTARTS = "restarts"
 """The field in which the front end counts restarts. A proof allows any number of restarts."""
 
 
-class Part(Enum):
+class ObligationKind(Enum):
     """The kind of a proof obligation; the module docstring defines each."""
 
     INITIATION = "initiation"
@@ -60,7 +66,7 @@ class Part(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class ProofObligation:
     """One proof obligation: a cell in the matrix of actions and properties.
 
     ``action`` is None if the obligation only evaluates a property, and ``goal`` is None if it only
@@ -72,43 +78,43 @@ class Cell:
     ``restart`` can), or an action is called ``init``, which denotes the initial states.
     """
 
-    part: Part
+    part: ObligationKind
     action: n.Action | None
     goal: n.Property | None
     defined: str = "defined"
     namesake: bool = False
 
     @property
-    def row(self) -> str:
+    def action_label(self) -> str:
         """The label of the action in the matrix and in the obligation's name."""
         if self.action is None:
             return "any state"
-        return f"{'action ' * self.namesake}{self.method}"
+        return f"{'action ' * self.namesake}{self.action_name}"
 
     @property
-    def method(self) -> str:
+    def action_name(self) -> str:
         """The name of the action's method; empty if there is no action."""
         return "" if self.action is None else self.action.name
 
     @property
-    def column(self) -> str:
+    def property_label(self) -> str:
         """The label of the property, or of definedness, in the matrix."""
-        return self.defined if self.part is Part.DEFINED else self.claim
+        return self.defined if self.part is ObligationKind.DEFINED else self.property_name
 
     @property
-    def claim(self) -> str:
+    def property_name(self) -> str:
         return "" if self.goal is None else self.goal.name
 
     @property
     def name(self) -> str:
         """The unique name, such as ``accept/agreement`` or ``accept/defined``."""
-        if self.part is Part.DEFINED and self.action is None:
-            return f"{'claim ' * self.namesake}{self.claim}/{self.defined}"
-        return f"{self.row}/{self.column}"
+        if self.part is ObligationKind.DEFINED and self.action is None:
+            return f"{'claim ' * self.namesake}{self.property_name}/{self.defined}"
+        return f"{self.action_label}/{self.property_label}"
 
 
 @dataclass(frozen=True)
-class Conditions:
+class VerificationConditions:
     """All proof obligations of one proof, with the specification that they refer to.
 
     ``spec`` has its helpers inlined, no limit on restarts and no search bounds. ``invariants`` are
@@ -126,36 +132,50 @@ class Conditions:
     candidates: tuple[n.Property, ...] = ()
 
     @cached_property
-    def cells(self) -> tuple[Cell, ...]:
+    def obligations(self) -> tuple[ProofObligation, ...]:
         """All proof obligations, ordered by action and then by property.
 
         **Errors** Unsupported when their names would be ambiguous.
         """
-        made = [Cell(Part.INITIATION, self.spec.init, p) for p in self.invariants]
-        made.append(Cell(Part.DEFINED, self.spec.init, None, self.defined))
+        made = [
+            ProofObligation(ObligationKind.INITIATION, self.spec.init, p) for p in self.invariants
+        ]
+        made.append(
+            ProofObligation(ObligationKind.DEFINED, self.spec.init, None, self.definedness_label)
+        )
         for action in self.spec.actions:
-            cell = partial(Cell, defined=self.defined, namesake=action.name == self.spec.init.name)
-            made += [cell(Part.CONSECUTION, action, p) for p in self.invariants]
-            made += [cell(Part.STEP, action, p) for p in self.steps]
-            made.append(cell(Part.DEFINED, action, None))
+            cell = partial(
+                ProofObligation,
+                defined=self.definedness_label,
+                namesake=action.name == self.spec.init.name,
+            )
+            made += [cell(ObligationKind.CONSECUTION, action, p) for p in self.invariants]
+            made += [cell(ObligationKind.STEP, action, p) for p in self.steps]
+            made.append(cell(ObligationKind.DEFINED, action, None))
         taken = {a.name for a in (self.spec.init, *self.spec.actions)}
         made += [
-            Cell(Part.DEFINED, None, p, self.defined, p.name in taken) for p in self.invariants
+            ProofObligation(
+                ObligationKind.DEFINED, None, p, self.definedness_label, p.name in taken
+            )
+            for p in self.invariants
         ]
-        _check_names([*made, *map(self.implication, self.invariants)])
+        _check_unique_names([*made, *map(self.implication, self.invariants)])
         return tuple(made)
 
-    def is_initial(self, cell: Cell) -> bool:
+    def is_initial(self, cell: ProofObligation) -> bool:
         """Return whether an obligation is about the initial states, where no invariant is
         assumed."""
-        return cell.part in (Part.INITIATION, Part.DEFINED) and cell.row == self.spec.init.name
+        return (
+            cell.part in (ObligationKind.INITIATION, ObligationKind.DEFINED)
+            and cell.action_label == self.spec.init.name
+        )
 
     @cached_property
-    def defined(self) -> str:
+    def definedness_label(self) -> str:
         """The word that stands for definedness in the names of obligations."""
-        return _defined(self.spec)
+        return _unused_definedness_label(self.spec)
 
-    def selected(self, names: Sequence[str]) -> Sequence[Cell]:
+    def select_obligations(self, names: Sequence[str]) -> Sequence[ProofObligation]:
         """Return the obligations with these names, or all if ``names`` is empty.
 
         The name of an action or a property selects all its obligations.
@@ -163,45 +183,53 @@ class Conditions:
         **Errors** UsageError for an unknown name.
         """
         if not names:
-            return self.cells
-        known = {x for c in self.cells for x in (c.name, c.row, c.claim, c.column)}
+            return self.obligations
+        known = {
+            x
+            for c in self.obligations
+            for x in (c.name, c.action_label, c.property_name, c.property_label)
+        }
         for name in names:
             if name not in known:
                 near = get_close_matches(name, known, n=1)
                 hint = f"; did you mean {near[0]}?" if near else ""
-                example = self.cells[-1].name
+                example = self.obligations[-1].name
                 raise UsageError(
                     f"there is no proof obligation {name!r}{hint}; names look like {example}"
                 )
         wanted = set(names)
-        return [c for c in self.cells if wanted & {c.name, c.row, c.claim, c.column}]
+        return [
+            c
+            for c in self.obligations
+            if wanted & {c.name, c.action_label, c.property_name, c.property_label}
+        ]
 
     @cached_property
-    def texts(self) -> dict[int, tuple[n.Node, str]]:
+    def serialised_nodes(self) -> dict[int, tuple[n.Node, str]]:
         """A cache of serialised IR nodes for :mod:`.cache`. It is keyed by identity, so each entry
         keeps its node alive."""
         return {}
 
     @cached_property
-    def order(self) -> dict[str, int]:
+    def proof_order(self) -> dict[str, int]:
         """The position of each invariant in the proof: lemmas in source order, then the goals.
 
         The consecution of an invariant may assume earlier invariants in the post-state, because
         their own consecution does not assume this one there.
         """
-        names = [x for x in self.by_name if x not in self.goals]
-        names += [x for x in self.by_name if x in self.goals]
+        names = [x for x in self.invariants_by_name if x not in self.goals]
+        names += [x for x in self.invariants_by_name if x in self.goals]
         return {x: i for i, x in enumerate(names)}
 
-    def reasons(self, claim: str) -> tuple[str, ...]:
+    def cited_lemmas(self, claim: str) -> tuple[str, ...]:
         """Return the invariants that a property's docstring cites in backquotes."""
         found = next((p for p in (*self.invariants, *self.steps) if p.name == claim), None)
-        named = NAMED.findall(found.doc) if found is not None else []
-        return tuple(dict.fromkeys(x for x in named if x in self.by_name and x != claim))
+        named = BACKQUOTED_NAME.findall(found.doc) if found is not None else []
+        return tuple(dict.fromkeys(x for x in named if x in self.invariants_by_name and x != claim))
 
-    def implication(self, p: n.Property) -> Cell:
+    def implication(self, p: n.Property) -> ProofObligation:
         """Return the obligation that an invariant follows from other invariants."""
-        return Cell(Part.IMPLIED, None, p)
+        return ProofObligation(ObligationKind.IMPLIED, None, p)
 
     @cached_property
     def seal(self) -> Seal:
@@ -210,44 +238,44 @@ class Conditions:
         return Seal(sealable(spec.records, (*spec.fields, spec.init, *spec.actions, *claims)))
 
     @cached_property
-    def by_name(self) -> dict[str, n.Property]:
+    def invariants_by_name(self) -> dict[str, n.Property]:
         """The invariants by name."""
         return {p.name: p for p in self.invariants}
 
 
-def conditions_of(proof: Proof) -> Conditions:
+def conditions_of(proof: Proof) -> VerificationConditions:
     """Generate the proof obligations of a proof, after checking that its ghost state is erasable.
 
     **Errors** SpecError for an error in the protocol or in the proof.
     """
     proof.check()
-    extended = specification(proof, proof.protocol)
-    original = specification(proof, proof.of)
+    extended = read_specification(proof, proof.protocol)
+    original = read_specification(proof, proof.of)
     if not issubclass(proof.protocol, proof.of):
         raise Diagnostic.PROOF_NOT_EXTENSION.error(
             proof.at("protocol"), name=proof.protocol.__name__, of=proof.of.__name__
         )
     if proof.protocol is not proof.of:
         check_ghosts(proof, original, extended)
-    candidates = _candidates(proof, original, extended)
+    candidates = _candidate_invariants(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
     invariants = extended.of_kind(n.PropertyKind.INVARIANT)
     steps = extended.of_kind(n.PropertyKind.STEP_INVARIANT)
-    goals = _goals(proof, original)
-    _check_lemmas(proof, extended, (*invariants, *candidates), steps)
-    return Conditions(
+    goals = _goal_names(proof, original)
+    _check_lemma_hints(proof, extended, (*invariants, *candidates), steps)
+    return VerificationConditions(
         proof=proof,
         spec=extended,
         invariants=invariants,
-        steps=tuple(p for p in steps if p.name in goals or not _belongs(p, original)),
+        steps=tuple(p for p in steps if p.name in goals or not _is_property_of(p, original)),
         assumptions=extended.of_kind(n.PropertyKind.ASSUMPTION),
         goals=goals,
         candidates=candidates,
     )
 
 
-def _check_names(cells: Sequence[Cell]) -> None:
+def _check_unique_names(cells: Sequence[ProofObligation]) -> None:
     """Refuse ambiguous obligation names.
 
     Methods added with ``setattr`` can have names that are not identifiers. In an obligation's name
@@ -263,17 +291,19 @@ def _check_names(cells: Sequence[Cell]) -> None:
         seen.add(cell.name)
 
 
-def _defined(spec: n.Spec) -> str:
+def _unused_definedness_label(spec: n.Spec) -> str:
     word = "defined"
     while any(p.name == word for p in spec.properties):
         word += "_"
     return word
 
 
-def _candidates(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[n.Property, ...]:
+def _candidate_invariants(
+    proof: Proof, original: n.Spec, extended: n.Spec
+) -> tuple[n.Property, ...]:
     """Return the invariants that the proof or the command line marks as candidates."""
     own = extended.of_kind(n.PropertyKind.INVARIANT)
-    possible = {p.name: p for p in own if not _belongs(p, original)}
+    possible = {p.name: p for p in own if not _is_property_of(p, original)}
     for name in proof.candidates:
         if name not in possible:
             raise Diagnostic.PROOF_CANDIDATE.error(
@@ -285,11 +315,11 @@ def _candidates(proof: Proof, original: n.Spec, extended: n.Spec) -> tuple[n.Pro
     return tuple(p for p in own if p.name in set(proof.candidates))
 
 
-def _belongs(p: n.Property, spec: n.Spec) -> bool:
+def _is_property_of(p: n.Property, spec: n.Spec) -> bool:
     return any(q.name == p.name for q in spec.properties)
 
 
-def _goals(proof: Proof, original: n.Spec) -> tuple[str, ...]:
+def _goal_names(proof: Proof, original: n.Spec) -> tuple[str, ...]:
     """Return the names of the protocol's properties that the proof is to establish."""
     kinds = (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
     claimed = [p.name for p in original.properties if p.kind in kinds]
@@ -307,7 +337,7 @@ def _goals(proof: Proof, original: n.Spec) -> tuple[str, ...]:
     return goals
 
 
-def _check_lemmas(
+def _check_lemma_hints(
     proof: Proof,
     extended: n.Spec,
     invariants: tuple[n.Property, ...],
@@ -317,7 +347,7 @@ def _check_lemmas(
     candidates."""
     known = {p.name for p in invariants}
     actions = {extended.init.name, *(a.name for a in extended.actions)}
-    claims = known | {p.name for p in steps} | {"defined", _defined(extended)}
+    claims = known | {p.name for p in steps} | {"defined", _unused_definedness_label(extended)}
     for cell, names in proof.lemmas.items():
         action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
@@ -328,7 +358,7 @@ def _check_lemmas(
             )
 
 
-def specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
+def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
 
     **Errors** SpecError when the protocol cannot be read.
@@ -342,27 +372,29 @@ def specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     )
     spec = inline(inline_effects(read(protocol, model)))
     if proof.restarts:
-        spec = _unlimited(spec)
+        spec = _remove_restart_limit(spec)
     wellformed(spec, Stage.INLINED)
     return spec
 
 
-def _unlimited(spec: n.Spec) -> n.Spec:
+def _remove_restart_limit(spec: n.Spec) -> n.Spec:
     """Return the specification without the field that counts restarts."""
 
-    def without(a: n.Action) -> n.Action:
-        body = tuple(s for s in a.body if not _counts(s))
+    def without_restart_counter(a: n.Action) -> n.Action:
+        body = tuple(s for s in a.body if not _counts_restarts(s))
         return replace(a, body=body)
 
     return replace(
         spec,
         fields=tuple(f for f in spec.fields if f.name != RESTARTS),
-        init=without(spec.init),
-        actions=tuple(without(a) if a.added == RESTARTS else a for a in spec.actions),
+        init=without_restart_counter(spec.init),
+        actions=tuple(
+            without_restart_counter(a) if a.added == RESTARTS else a for a in spec.actions
+        ),
     )
 
 
-def _counts(s: n.Stmt) -> bool:
+def _counts_restarts(s: n.Stmt) -> bool:
     """Return whether a statement generated by the front end counts or limits restarts."""
     match s:
         case n.Assign():

@@ -15,9 +15,15 @@ from dataclasses import replace
 from ...spec.lang.model import Model
 from ..backends.z3.solver import Name, version
 from ..native.machine.cache import key
-from .cache import Kept, elements_of
-from .conditions import Cell, Conditions, Part
-from .finite import Finite, Standing, instance_of, laid_out, quickest
+from .cache import JsonCache, universe_key
+from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .finite_instance import (
+    FiniteInstance,
+    ObligationStatus,
+    fastest_solver,
+    proof_instance,
+    try_encode_instance,
+)
 
 __all__ = ["Cores", "NotInductive", "OnDemand", "cores", "cores_on"]
 
@@ -36,32 +42,32 @@ class OnDemand:
     Each core is cached under a hash of its inputs, so editing one action keeps the other cores.
     """
 
-    def __init__(self, conditions: Conditions, *, cache: bool = True) -> None:
+    def __init__(self, conditions: VerificationConditions, *, cache: bool = True) -> None:
         self.conditions = conditions
-        self.solver = quickest()
-        self._store = Kept("cores", tuple[str, ...], enabled=cache)
-        self._finite: Finite | None = None
+        self.solver = fastest_solver()
+        self._store = JsonCache("cores", tuple[str, ...], enabled=cache)
+        self._finite: FiniteInstance | None = None
         self._impossible = not conditions.proof.instances
 
-    def core(self, cell: Cell) -> tuple[str, ...] | None:
+    def core(self, cell: ProofObligation) -> tuple[str, ...] | None:
         """Return the lemmas that suffice for an obligation; None if they cannot be determined.
 
         **Errors** NotInductive when the obligation fails on the instance.
         """
-        if self._impossible or cell.part in (Part.INITIATION, Part.IMPLIED):
+        if self._impossible or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
-        name = self._name(cell)
+        name = self._cache_key(cell)
         if (found := self._store.get(name)) is not None:
             return found
         finite = self.finite()
         if finite is None:
             return None
-        match finite.stands(cell):
-            case Standing.HOLDS:
-                made = _fewer(finite, cell, finite.core(cell))
+        match finite.check_obligation(cell):
+            case ObligationStatus.HOLDS:
+                made = _minimise_core(finite, cell, finite.unsat_core(cell))
                 self._store.put(name, made)
                 return made
-            case Standing.FAILS:
+            case ObligationStatus.FAILS:
                 raise NotInductive(
                     f"false of the instance `{finite.model.name}`; "
                     f"`prove --bounded --cell {cell.name}` shows the step"
@@ -69,16 +75,16 @@ class OnDemand:
             case _:
                 return None
 
-    def finite(self) -> Finite | None:
+    def finite(self) -> FiniteInstance | None:
         """Return the instance, encoding it on first use; None if it cannot be encoded."""
         if self._finite is None and not self._impossible:
-            self._finite = laid_out(
+            self._finite = try_encode_instance(
                 self.conditions, self.conditions.proof.instances[0], self.solver
             )
             self._impossible = self._finite is None
         return self._finite
 
-    def _name(self, cell: Cell) -> str:
+    def _cache_key(self, cell: ProofObligation) -> str:
         c = self.conditions
         return key(
             [
@@ -88,14 +94,14 @@ class OnDemand:
                 "" if cell.action is None else repr((cell.action.parameters, cell.action.body)),
                 "" if cell.goal is None else repr(replace(cell.goal, doc="")),
                 cell.name,
-                _instance(c, c.proof.instances[0]),
+                _instance_key(c, c.proof.instances[0]),
                 f"{self.solver.value} {version(self.solver)}",
             ]
         )
 
 
 def cores(
-    conditions: Conditions,
+    conditions: VerificationConditions,
     *,
     solver: Name = Name.Z3,
     resources: int | None = None,
@@ -111,71 +117,82 @@ def cores(
     quick = [m for m in conditions.proof.instances if not m.slow]
     made: Cores = {}
     for model in quick:
-        for cell, lemmas in _kept(conditions, model, solver, resources, cache=cache).items():
+        for cell, lemmas in _cached_cores(
+            conditions, model, solver, resources, cache=cache
+        ).items():
             before = made.get(cell, ())
             if before is None or lemmas is None:
                 made[cell] = None
             else:
-                made[cell] = _in_order(conditions, {*before, *lemmas})
+                made[cell] = _in_source_order(conditions, {*before, *lemmas})
     return made
 
 
-def _kept(
-    conditions: Conditions, model: Model, solver: Name, resources: int | None, *, cache: bool
+def _cached_cores(
+    conditions: VerificationConditions,
+    model: Model,
+    solver: Name,
+    resources: int | None,
+    *,
+    cache: bool,
 ) -> Cores:
-    store = Kept("cores", Cores, enabled=cache)
+    store = JsonCache("cores", Cores, enabled=cache)
     name = key(
         [
             "cores 1",
             repr(conditions.spec),
             repr([p.name for p in (*conditions.invariants, *conditions.steps)]),
-            _instance(conditions, model),
+            _instance_key(conditions, model),
             repr(resources),
             f"{solver.value} {version(solver)}",
         ]
     )
     if (found := store.get(name)) is not None:
         return found
-    made = cores_on(Finite(conditions, model, solver=solver, resources=resources))
+    made = cores_on(FiniteInstance(conditions, model, solver=solver, resources=resources))
     store.put(name, made)
     return made
 
 
-def _instance(conditions: Conditions, model: Model) -> str:
+def _instance_key(conditions: VerificationConditions, model: Model) -> str:
     """Serialise everything that determines an instance, for use in a cache key."""
-    instance = instance_of(conditions.proof, model)
-    return repr((elements_of(instance), instance.lengths, instance.integers, str(instance.network)))
+    instance = proof_instance(conditions.proof, model)
+    return repr(
+        (universe_key(instance), instance.lengths, instance.integers, str(instance.network))
+    )
 
 
-def cores_on(finite: Finite, cells: Iterable[Cell] | None = None) -> Cores:
+def cores_on(finite: FiniteInstance, cells: Iterable[ProofObligation] | None = None) -> Cores:
     """Return the cores on one instance.
 
     **Cost** per obligation, up to one query for each lemma of its core; most are easy.
     """
     made: Cores = {}
-    for cell in finite.conditions.cells if cells is None else cells:
-        if cell.part is Part.INITIATION:
+    for cell in finite.conditions.obligations if cells is None else cells:
+        if cell.part is ObligationKind.INITIATION:
             continue
-        if cell.part is Part.CONSECUTION and finite.untouched(cell):
-            made[cell.name] = (cell.claim,)
-        elif finite.stands(cell) is Standing.HOLDS:
-            made[cell.name] = _fewer(finite, cell, finite.core(cell))
+        if cell.part is ObligationKind.CONSECUTION and finite.is_unaffected(cell):
+            made[cell.name] = (cell.property_name,)
+        elif finite.check_obligation(cell) is ObligationStatus.HOLDS:
+            made[cell.name] = _minimise_core(finite, cell, finite.unsat_core(cell))
         else:
             made[cell.name] = None
     return made
 
 
-def _fewer(finite: Finite, cell: Cell, core: frozenset[str]) -> tuple[str, ...]:
+def _minimise_core(
+    finite: FiniteInstance, cell: ProofObligation, core: frozenset[str]
+) -> tuple[str, ...]:
     """Drop lemmas one at a time, last in the source first, while the rest suffice."""
-    left = _in_order(finite.conditions, core)
+    left = _in_source_order(finite.conditions, core)
     for name in reversed(left):
         if name in left:
             rest = tuple(x for x in left if x != name)
-            if finite.stands(cell, rest) is Standing.HOLDS:
-                left = _in_order(finite.conditions, finite.core(cell, rest))
+            if finite.check_obligation(cell, rest) is ObligationStatus.HOLDS:
+                left = _in_source_order(finite.conditions, finite.unsat_core(cell, rest))
     return left
 
 
-def _in_order(conditions: Conditions, names: Iterable[str]) -> tuple[str, ...]:
+def _in_source_order(conditions: VerificationConditions, names: Iterable[str]) -> tuple[str, ...]:
     chosen = set(names)
     return tuple(p.name for p in conditions.invariants if p.name in chosen)

@@ -25,10 +25,10 @@ from ..backends.z3.values import Guarded
 from ..explore.claims import Kind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
-from .conditions import Cell, Part
-from .finite import Finite, Found, Standing
+from .conditions import ObligationKind, ProofObligation
+from .finite_instance import FiniteInstance, ObligationStatus, SolverCounterexample
 
-__all__ = ["Cti", "cti_of", "shrunk"]
+__all__ = ["Cti", "replay_cti", "shrink_counterexample"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +40,7 @@ class Cti:
     undefined value is read.
     """
 
-    cell: Cell
+    cell: ProofObligation
     state: State | None
     behaviour: Behaviour
     claim: Claim | None
@@ -57,10 +57,18 @@ class Cti:
             changed = differences(self.behaviour.initial, steps[0].state)
             lines += [f"    {line}" for line in changed or ["(nothing changes)"]]
         if self.mistake is not None:
-            where = f"evaluating {self.cell.claim or self.cell.row} raises an error"
+            where = (
+                f"evaluating {self.cell.property_name or self.cell.action_label} raises an error"
+            )
             return [*lines, paint("bad", where), *(f"  {x}" for x in str(self.mistake).split("\n"))]
         assert self.claim is not None
-        kind = "of this step" if self.cell.part is Part.STEP else "afterwards" if steps else "there"
+        kind = (
+            "of this step"
+            if self.cell.part is ObligationKind.STEP
+            else "afterwards"
+            if steps
+            else "there"
+        )
         lines.append(paint("bad", f"{self.claim.name} is false {kind}"))
         if self.claim.doc:
             lines.append(f"  {self.claim.doc}")
@@ -69,56 +77,58 @@ class Cti:
 
 
 # ------------------------------------------------------------------------------------ shrinking
-def shrunk(finite: Finite, cell: Cell) -> Found:
+def shrink_counterexample(finite: FiniteInstance, cell: ProofObligation) -> SolverCounterexample:
     """Shrink the counterexample to an obligation. Call this directly after the obligation failed.
 
     **Cost** a few dozen solver queries, each easier than the first.
     """
-    first = finite.found(cell)
+    first = finite.read_counterexample(cell)
     if first.before is None:
         return first
-    return _Shrinking(finite, cell, first).run()
+    return _Shrinker(finite, cell, first).run()
 
 
-class _Shrinking:
+class _Shrinker:
     """Simplifies a counterexample for as long as it remains one.
 
     Each decision is added as a clause guarded by the activation literal ``here``, so that every
     query has few assumptions.
     """
 
-    def __init__(self, finite: Finite, cell: Cell, found: Found) -> None:
+    def __init__(
+        self, finite: FiniteInstance, cell: ProofObligation, found: SolverCounterexample
+    ) -> None:
         self.finite = finite
         self.cell = cell
         self.found = found
         self.here = finite.circuit.input()
         self.simplest = _initial_values(finite)
 
-    def run(self) -> Found:
+    def run(self) -> SolverCounterexample:
         for f in self.finite.spec.fields:
-            self._out(list(self._absent(self.finite.before[f.name], f.sort)))
+            self._remove_elements(list(self._absence_literals(self.finite.before[f.name], f.sort)))
         for f in self.finite.spec.fields:
-            self._values(self.finite.before[f.name], f.sort, self.simplest.get(f.name))
-        if self._left():
-            self.found = self.finite.found(self.cell)
+            self._simplify_values(self.finite.before[f.name], f.sort, self.simplest.get(f.name))
+        if self._still_fails():
+            self.found = self.finite.read_counterexample(self.cell)
         return self.found
 
-    def _left(self, *literals: Literal) -> bool:
+    def _still_fails(self, *literals: Literal) -> bool:
         """Return whether there is still a counterexample in which these literals are true."""
         if FALSE in literals:
             return False
-        asked = self.finite.stands(self.cell, extra=[self.here, *literals])
-        return asked is Standing.FAILS
+        asked = self.finite.check_obligation(self.cell, extra=[self.here, *literals])
+        return asked is ObligationStatus.FAILS
 
-    def _settle(self, literals: Sequence[Literal]) -> None:
+    def _commit_literals(self, literals: Sequence[Literal]) -> None:
         no = self.finite.circuit.no
         self.finite.solver.require([[no(self.here), x] for x in literals])
 
-    def _true(self, x: Literal) -> bool:
+    def _is_true_in_model(self, x: Literal) -> bool:
         return x == TRUE or (x != FALSE and self.finite.solver.true(x))
 
     # Sets: remove the elements that are not needed.
-    def _absent(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
+    def _absence_literals(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
         """Yield, for each possible element, the literal that says that it is absent."""
         match sort:
             case SetSort():
@@ -127,63 +137,65 @@ class _Shrinking:
                 yield from (cases[0] for cases in x.values())
             case MapSort():
                 for entry in x:
-                    yield from self._absent(entry, sort.value)
+                    yield from self._absence_literals(entry, sort.value)
             case _:
                 pass
 
-    def _out(self, absent: list[Literal]) -> None:
+    def _remove_elements(self, absent: list[Literal]) -> None:
         """Make as many of the literals true as possible, by bisection: most succeed together."""
         if not absent:
             return
-        self._left()
-        there = [x for x in absent if not self._true(x)]
+        self._still_fails()
+        there = [x for x in absent if not self._is_true_in_model(x)]
         some = set(there)
-        self._settle([x for x in absent if x not in some])
+        self._commit_literals([x for x in absent if x not in some])
         work = [there] if there else []
         while work:
             part = work.pop()
-            if self._all_out(part):
-                self._settle(part)
+            if self._can_remove_all(part):
+                self._commit_literals(part)
             elif len(part) > 1:
                 middle = len(part) // 2
                 work += [part[middle:], part[:middle]]
             else:
-                self._settle([self.finite.circuit.no(part[0])])
+                self._commit_literals([self.finite.circuit.no(part[0])])
 
-    def _all_out(self, part: Sequence[Literal]) -> bool:
+    def _can_remove_all(self, part: Sequence[Literal]) -> bool:
         """Return whether the literals can all be true, using one new literal that implies them."""
         if len(part) == 1:
-            return self._left(part[0])
+            return self._still_fails(part[0])
         together = self.finite.circuit.input()
         self.finite.solver.require([[self.finite.circuit.no(together), x] for x in part])
-        return self._left(together)
+        return self._still_fails(together)
 
     # Scalars: prefer the initial value, and then the first value of the sort.
-    def _values(self, x: Guarded, sort: Sort, simple: Value) -> None:
+    def _simplify_values(self, x: Guarded, sort: Sort, simple: Value) -> None:
         match sort:
             case SetSort() | BagSort():
                 pass
             case MapSort():
                 entries = [None] * len(x) if simple is None else simple
                 for entry, value in zip(x, entries, strict=True):
-                    self._values(entry, sort.value, value)
+                    self._simplify_values(entry, sort.value, value)
             case BoolSort():
                 want = x if simple else self.finite.circuit.no(x)
-                self._settle([want if self._left(want) else self.finite.circuit.no(want)])
+                self._commit_literals(
+                    [want if self._still_fails(want) else self.finite.circuit.no(want)]
+                )
             case _:
-                self._simplest(x, simple)
+                self._choose_simplest_value(x, simple)
 
-    def _simplest(self, cases: dict[Value, Literal], simple: Value) -> None:
+    def _choose_simplest_value(self, cases: dict[Value, Literal], simple: Value) -> None:
         wanted = [v for v in (simple, next(iter(cases))) if v in cases]
         for v in dict.fromkeys(wanted):
-            if self._left(cases[v]):
-                self._settle([cases[v]])
+            if self._still_fails(cases[v]):
+                self._commit_literals([cases[v]])
                 return
-        self._left()
-        self._settle([c for c in cases.values() if self._true(c)][:1])
+        self._still_fails()
+        self._commit_literals([c for c in cases.values() if self._is_true_in_model(c)][:1])
 
 
-def _initial_values(finite: Finite) -> dict[str, Value]:
+def _initial_values(finite: FiniteInstance) -> dict[str, Value]:
     """Return the fields' values in the first initial state, as far as they are constant."""
     outcomes = finite.evaluator.initial()
     finite.evaluator.mistakes.clear()
@@ -192,13 +204,13 @@ def _initial_values(finite: Finite) -> dict[str, Value]:
     state = outcomes[0].state
     made: dict[str, Value] = {}
     for f in finite.spec.fields:
-        cases = _certain(state[f.name], f.sort)
+        cases = _constant_value(state[f.name], f.sort)
         if cases is not None:
             made[f.name] = cases
     return made
 
 
-def _certain(x: Guarded, sort: Sort) -> Value | None:
+def _constant_value(x: Guarded, sort: Sort) -> Value | None:
     """Return the value of a guarded value if it is unconditional, else None."""
     match sort:
         case BoolSort():
@@ -206,100 +218,104 @@ def _certain(x: Guarded, sort: Sort) -> Value | None:
         case SetSort() | BagSort():
             return None
         case MapSort():
-            return tuple(_certain(entry, sort.value) for entry in x)
+            return tuple(_constant_value(entry, sort.value) for entry in x)
         case _:
             return next((v for v, c in x.items() if c == TRUE), None)
 
 
 # --------------------------------------------------------------------------------------- replay
-def cti_of(finite: Finite, found: Found) -> Cti:
+def replay_cti(finite: FiniteInstance, found: SolverCounterexample) -> Cti:
     """Replay a solver's counterexample in plain Python: run the action, evaluate the property.
 
     **Errors** InternalError when Python disagrees with the formula.
     """
-    return _Replay(finite).cti(found)
+    return _CtiReplayer(finite).replay(found)
 
 
-class _Replay:
+class _CtiReplayer:
     """Replays the counterexamples of one finite instance in plain Python."""
 
-    def __init__(self, finite: Finite) -> None:
+    def __init__(self, finite: FiniteInstance) -> None:
         self.finite = finite
         self.model = replace(finite.model, lengths=None, integers=None)
         self.system = PlainPython(self.model)
         self.system.universe = self.system.execution.universe = finite.codec.universe
 
-    def cti(self, found: Found) -> Cti:
+    def replay(self, found: SolverCounterexample) -> Cti:
         cell = found.cell
         if found.before is None:
-            return self._initial(found)
+            return self._replay_initiation(found)
         state = self.finite.codec.decode_state(found.before)
         if self.system.execution.counts_restarts:
             state = (*state, 0)
-        if cell.action is None or cell.part is Part.DEFINED:
-            return self._mistake(found, state)
-        arguments = self._arguments(found)
-        for step in self.system.execution.steps_of(cell.method, state):
+        if cell.action is None or cell.part is ObligationKind.DEFINED:
+            return self._replay_error(found, state)
+        arguments = self._decode_arguments(found)
+        for step in self.system.execution.steps_of(cell.action_name, state):
             if step.arguments == arguments:
                 taken = Transition(step.action, step.arguments, step.state)
                 called = self.system.show_arguments(taken)
-                shown = Step(step.action, called, self._show(step.state))
-                behaviour = Behaviour(self._show(state), (shown,))
-                return self._broken(found, behaviour, state, step.state)
-        raise self._disagree(found)
+                shown = Step(step.action, called, self._display_state(step.state))
+                behaviour = Behaviour(self._display_state(state), (shown,))
+                return self._confirm_violation(found, behaviour, state, step.state)
+        raise self._disagreement_error(found)
 
-    def _show(self, state: Snapshot) -> dict[str, object]:
+    def _display_state(self, state: Snapshot) -> dict[str, object]:
         shown = dict(self.system.show(state))
         if self.system.execution.counts_restarts:
             del shown["restarts"]
         return shown
 
-    def _initial(self, found: Found) -> Cti:
+    def _replay_initiation(self, found: SolverCounterexample) -> Cti:
         """Find the initial state that violates the property. **Errors** SpecError from ``init``."""
         for state in list(self.system.execution.initial()):
-            behaviour = Behaviour(self._show(state), ())
+            behaviour = Behaviour(self._display_state(state), ())
             try:
-                if not self.system.execution.holds(found.cell.claim, state):
-                    return self._broken(found, behaviour, state, state)
+                if not self.system.execution.holds(found.cell.property_name, state):
+                    return self._confirm_violation(found, behaviour, state, state)
             except SpecError:
-                return self._broken(found, behaviour, state, state)
-        raise self._disagree(found)
+                return self._confirm_violation(found, behaviour, state, state)
+        raise self._disagreement_error(found)
 
-    def _broken(self, found: Found, behaviour: Behaviour, before: Snapshot, after: Snapshot) -> Cti:
+    def _confirm_violation(
+        self, found: SolverCounterexample, behaviour: Behaviour, before: Snapshot, after: Snapshot
+    ) -> Cti:
         """Build the CTI after checking that plain Python also finds the property violated."""
         cell = found.cell
         execution = self.system.execution
         try:
-            if cell.part is Part.STEP:
-                true = execution.holds(cell.claim, before, after)
+            if cell.part is ObligationKind.STEP:
+                true = execution.holds(cell.property_name, before, after)
             else:
-                true = execution.holds(cell.claim, after)
+                true = execution.holds(cell.property_name, after)
         except SpecError as error:
             return Cti(cell, found.before, behaviour, None, error)
         if true:
-            raise self._disagree(found)
-        kind = Kind.STEP_INVARIANT if cell.part is Part.STEP else Kind.INVARIANT
-        claim = claim_of(self.model, self.finite.codec.universe, kind, cell.claim, behaviour)
+            raise self._disagreement_error(found)
+        kind = Kind.STEP_INVARIANT if cell.part is ObligationKind.STEP else Kind.INVARIANT
+        claim = claim_of(
+            self.model, self.finite.codec.universe, kind, cell.property_name, behaviour
+        )
         return Cti(cell, found.before, behaviour, claim)
 
-    def _mistake(self, found: Found, state: Snapshot) -> Cti:
-        behaviour = Behaviour(self._show(state), ())
+    def _replay_error(self, found: SolverCounterexample, state: Snapshot) -> Cti:
+        behaviour = Behaviour(self._display_state(state), ())
         try:
             if found.cell.goal is not None:
-                self.system.execution.holds(found.cell.claim, state)
+                self.system.execution.holds(found.cell.property_name, state)
             else:
-                list(self.system.execution.steps_of(found.cell.method, state))
+                list(self.system.execution.steps_of(found.cell.action_name, state))
         except SpecError as error:
             return Cti(found.cell, found.before, behaviour, None, error)
-        raise self._disagree(found)
+        raise self._disagreement_error(found)
 
-    def _arguments(self, found: Found) -> tuple[object, ...]:
+    def _decode_arguments(self, found: SolverCounterexample) -> tuple[object, ...]:
         assert found.cell.action is not None
         given = zip(found.cell.action.parameters, found.arguments, strict=True)
         with self.finite.codec.universe:
             return tuple(self.finite.codec.decode(p.sort, v) for p, v in given)
 
-    def _disagree(self, found: Found) -> InternalError:
+    def _disagreement_error(self, found: SolverCounterexample) -> InternalError:
         return InternalError(
             f"engines disagree: the formula breaks {found.cell.name}, and running it does not"
         )

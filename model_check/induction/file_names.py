@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-__all__ = ["file_names"]
+__all__ = ["unique_file_names"]
 
 
-def file_names(names: Iterable[str], simplified: Callable[[str], str]) -> dict[str, str]:
+def unique_file_names(names: Iterable[str], simplified: Callable[[str], str]) -> dict[str, str]:
     """Give each name a file name of its own, also on file systems that ignore case.
 
-    >>> file_names(["a/safe", "a/Safe", "a safe"], lambda x: x.replace("/", " "))
+    >>> unique_file_names(["a/safe", "a/Safe", "a safe"], lambda x: x.replace("/", " "))
     {'a/safe': 'a safe', 'a/Safe': 'a Safe~2', 'a safe': 'a safe~3'}
     """
     made: dict[str, str] = {}

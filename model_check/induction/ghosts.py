@@ -18,7 +18,7 @@ from ...spec.lang.proof import Proof
 from ..ir import nodes as n
 from ..ir import walk
 
-__all__ = ["check_ghosts", "erased", "ghost_fields"]
+__all__ = ["check_ghosts", "erase_ghosts", "ghost_fields"]
 
 Block = tuple[n.Stmt, ...]
 Stays = Callable[[n.Stmt], bool]
@@ -33,24 +33,24 @@ def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     """Check that an extension adds only ghost state. Both specifications have helpers inlined.
 
     Actions must be equal once the assignments to ghost fields are erased, up to the names of
-    locals. An action that the extension adds may write ghost fields only. Claims and assumptions
-    of the protocol must be there unchanged, and no assumption be added.
+    locals. An action that the extension adds may write ghost fields only. The protocol's properties
+    and assumptions must be unchanged, and no assumption may be added.
 
     **Errors** SpecError (BP80x) at the first difference.
     """
     ghosts = ghost_fields(of, extended)
-    _same_fields(proof, of, extended)
+    _check_same_fields(proof, of, extended)
     old = {a.name: a for a in of.actions}
     new = {a.name: a for a in extended.actions}
     for name, action in old.items():
         if name not in new:
             at = proof.at("protocol")
             raise Diagnostic.GHOST_CHANGES_ACTION.error(at, action=name, protocol=of.name)
-        _same_action(action, new[name], ghosts, of)
-    _same_action(of.init, extended.init, ghosts, of)
+        _check_same_action(action, new[name], ghosts, of)
+    _check_same_action(of.init, extended.init, ghosts, of)
     for name, action in new.items():
         if name not in old:
-            written = walk.fields_written(erased(action.body, ghosts))
+            written = walk.fields_written(erase_ghosts(action.body, ghosts))
             if written:
                 raise Diagnostic.PROOF_ACTION_ADDED.error(
                     _first_assignment(action.body, written) or action.span,
@@ -58,10 +58,10 @@ def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
                     protocol=of.name,
                     field=min(written),
                 )
-    _same_claims(proof, of, extended)
+    _check_same_properties(proof, of, extended)
 
 
-def _same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
+def _check_same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     given = {f.name: f for f in extended.fields}
     for f in of.fields:
         if f.name not in given or given[f.name].sort != f.sort:
@@ -69,7 +69,7 @@ def _same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
             raise Diagnostic.PROOF_FIELD.error(span, name=f.name, protocol=of.name)
 
 
-def _same_claims(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
+def _check_same_properties(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     """Check that the extension keeps the protocol's properties and adds no assumption."""
     claims = (
         n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT, n.PropertyKind.ASSUMPTION,
@@ -79,38 +79,42 @@ def _same_claims(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     for name, p in old.items():
         if name not in new:
             raise Diagnostic.PROOF_CLAIM.error(proof.at("protocol"), name=name, protocol=of.name)
-        if new[name].kind is not p.kind or _canonical(new[name].body) != _canonical(p.body):
+        if new[name].kind is not p.kind or _alpha_normalise(new[name].body) != _alpha_normalise(
+            p.body
+        ):
             raise Diagnostic.PROOF_CLAIM.error(new[name].span, name=name, protocol=of.name)
     for name, p in new.items():
         if p.kind is n.PropertyKind.ASSUMPTION and name not in old:
             raise Diagnostic.PROOF_ASSUMPTION.error(p.span, name=name, protocol=of.name)
 
 
-def _same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:
-    needed = _unused_but_fallible(old.body)
-    body = erased(new.body, ghosts, needed)
+def _check_same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:
+    needed = _unused_fallible_expressions(old.body)
+    body = erase_ghosts(new.body, ghosts, needed)
     for e in walk.everything_in(body):
         if isinstance(e, n.Field) and e.name in ghosts:
             raise Diagnostic.GHOST_READ.error(e.span, name=e.name, action=new.name)
     # Parameters keep their names, which no local may take.
     own = {p.name: p.name for p in old.parameters}
     heads = [[(p.name, p.sort, p.drawn) for p in a.parameters] for a in (old, new)]
-    original = erased(old.body, ghosts, needed)
-    if heads[0] != heads[1] or _canonical(body, own) != _canonical(original, own):
+    original = erase_ghosts(old.body, ghosts, needed)
+    if heads[0] != heads[1] or _alpha_normalise(body, own) != _alpha_normalise(original, own):
         raise Diagnostic.GHOST_CHANGES_ACTION.error(new.span, action=new.name, protocol=of.name)
 
 
-def _unused_but_fallible(body: Block) -> tuple[n.Expr, ...]:
+def _unused_fallible_expressions(body: Block) -> tuple[n.Expr, ...]:
     """Return the expressions whose values are unused, but that may raise an error.
 
     The extension must evaluate them too, since definedness is proved only for the extension.
     """
 
-    def evaluated(block: Block) -> list[n.Expr]:
+    def evaluated_expressions(block: Block) -> list[n.Expr]:
         return [e for s in walk.statements_in(block) for e in walk.expressions_of(s)]
 
-    every = evaluated(body)
-    lost = Counter(map(id, every)) - Counter(map(id, evaluated(erased(body, frozenset()))))
+    every = evaluated_expressions(body)
+    lost = Counter(map(id, every)) - Counter(
+        map(id, evaluated_expressions(erase_ghosts(body, frozenset())))
+    )
     return tuple(e for e in every if id(e) in lost and walk.may_fail(e))
 
 
@@ -123,25 +127,28 @@ def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
 
 
 # ------------------------------------------------------------------------------------ erasure
-def erased(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr] = ()) -> Block:
+def erase_ghosts(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr] = ()) -> Block:
     """Remove the assignments to ghost fields from a block, and the code that only served them.
 
     Statements that evaluate one of the ``needed`` expressions are kept.
     """
     places = {e.span for e in needed} - {n.NOWHERE}  # expanding a helper renames its locals
 
-    def stays(s: n.Stmt) -> bool:
+    def must_keep(s: n.Stmt) -> bool:
         return any(e in needed or e.span in places for e in walk.expressions_of(s))
 
     while True:
-        made = _without_unused(_without_repetition(_without_ghosts(body, ghosts, stays)), stays)
+        made = _without_unused_locals(
+            _without_redundant_guards(_without_ghost_assignments(body, ghosts, must_keep)),
+            must_keep,
+        )
         if made == body:
             return made
         body = made
 
 
-def _without_ghosts(body: Block, ghosts: frozenset[str], stays: Stays) -> Block:
-    def kept(s: n.Stmt) -> n.Stmt | None:
+def _without_ghost_assignments(body: Block, ghosts: frozenset[str], stays: Stays) -> Block:
+    def filter_statement(s: n.Stmt) -> n.Stmt | None:
         match s:
             case n.Assign() if s.field in ghosts:
                 return None
@@ -150,10 +157,10 @@ def _without_ghosts(body: Block, ghosts: frozenset[str], stays: Stays) -> Block:
             case _:
                 return s
 
-    return walk.rewritten(kept, body)
+    return walk.rewritten(filter_statement, body)
 
 
-def _without_repetition(body: Block) -> Block:
+def _without_redundant_guards(body: Block) -> Block:
     """Remove the guards that repeat how a parameter was drawn.
 
     An extension that reads the parameter first has to write ``require(m in ...)`` itself, and the
@@ -180,7 +187,7 @@ def _without_repetition(body: Block) -> Block:
     return tuple(made)
 
 
-def _without_unused(body: Block, stays: Stays) -> Block:
+def _without_unused_locals(body: Block, stays: Stays) -> Block:
     """Remove the assignments to locals that are never read."""
     used = walk.variables(body)
     return walk.rewritten(
@@ -188,28 +195,34 @@ def _without_unused(body: Block, stays: Stays) -> Block:
     )
 
 
-def _canonical(body: Block, names: Mapping[str, str] | None = None) -> Block:
+def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Block:
     """Rename all bound names of a block canonically, in order of appearance."""
     renaming = dict(names or {})
     for name in walk.names_bound(body):
         renaming.setdefault(name, f"local {len(renaming)}")
 
-    def new(name: str) -> str:
+    def canonical_name(name: str) -> str:
         return renaming.get(name, name)
 
-    def renamed(e: n.Expr) -> n.Expr:
-        match e := walk.map_children(renamed, e):
+    def rename_in_expression(e: n.Expr) -> n.Expr:
+        match e := walk.map_children(rename_in_expression, e):
             case n.Var() | n.Bind():
-                return replace(e, name=new(e.name))
+                return replace(e, name=canonical_name(e.name))
             case n.Fold():
-                generators = tuple(replace(g, name=new(g.name)) for g in e.generators)
+                generators = tuple(replace(g, name=canonical_name(g.name)) for g in e.generators)
                 return replace(e, generators=generators)
             case n.MapOf():
-                return replace(e, names=tuple(map(new, e.names)))
+                return replace(e, names=tuple(map(canonical_name, e.names)))
             case _:
                 return e
 
-    def statement(s: n.Stmt) -> n.Stmt:
-        return replace(s, name=new(s.name)) if isinstance(s, n.Let | n.Choose | n.Loop) else s
+    def rename_in_statement(s: n.Stmt) -> n.Stmt:
+        return (
+            replace(s, name=canonical_name(s.name))
+            if isinstance(s, n.Let | n.Choose | n.Loop)
+            else s
+        )
 
-    return walk.rewritten(statement, (walk.map_statement(renamed, s) for s in body))
+    return walk.rewritten(
+        rename_in_statement, (walk.map_statement(rename_in_expression, s) for s in body)
+    )

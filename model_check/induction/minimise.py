@@ -16,20 +16,20 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from ...spec.lang.classes import dataclass
-from .cache import Known, Memory
-from .conditions import Cell, Conditions, Part, specification
+from .cache import CachedProof, CachedProofs
+from .conditions import ObligationKind, ProofObligation, VerificationConditions, read_specification
 from .cores import NotInductive, OnDemand
-from .finite import Finite, Standing
-from .prover import CellResult, Prover, Settings
+from .finite_instance import FiniteInstance, ObligationStatus
+from .prover import ObligationResult, Prover, ProverSettings
 
-__all__ = ["Minimal", "Minimiser", "OnInstance", "minimise", "restricted"]
+__all__ = ["LemmaMinimiser", "MinimalProof", "SubproofCores", "minimise", "without_lemmas"]
 
 Report = Callable[[int, int, str], None]
 """A progress callback. It gets the number of finished lemmas, the total, and the next name."""
 
 
 @dataclass(frozen=True, slots=True)
-class Minimal:
+class MinimalProof:
     """A proof without its redundant lemmas.
 
     ``dropped`` maps each redundant lemma, in order of removal, to the lemmas that were removed with
@@ -37,18 +37,20 @@ class Minimal:
     without it. ``results`` are the obligations of the reduced proof, all of them proved.
     """
 
-    conditions: Conditions
+    conditions: VerificationConditions
     dropped: Mapping[str, tuple[str, ...]]
     needed: Mapping[str, str]
-    results: Mapping[str, CellResult]
+    results: Mapping[str, ObligationResult]
 
     @property
-    def left_out(self) -> list[str]:
+    def removed_lemmas(self) -> list[str]:
         """All lemmas that were removed."""
         return [x for name, others in self.dropped.items() for x in (name, *others)]
 
 
-def restricted(conditions: Conditions, without: Iterable[str]) -> Conditions:
+def without_lemmas(
+    conditions: VerificationConditions, without: Iterable[str]
+) -> VerificationConditions:
     """Return the proof without the named invariants and step invariants."""
     gone = set(without)
     return replace(
@@ -58,35 +60,35 @@ def restricted(conditions: Conditions, without: Iterable[str]) -> Conditions:
     )
 
 
-class OnInstance(OnDemand):
+class SubproofCores(OnDemand):
     """Unsat cores for a subset of a proof's invariants, reusing the whole proof's encoding."""
 
-    def __init__(self, whole: OnDemand, part: Conditions) -> None:
+    def __init__(self, whole: OnDemand, part: VerificationConditions) -> None:
         super().__init__(part, cache=False)
         self._whole = whole
 
-    def finite(self) -> Finite | None:
+    def finite(self) -> FiniteInstance | None:
         return self._whole.finite()
 
-    def core(self, cell: Cell) -> tuple[str, ...] | None:
+    def core(self, cell: ProofObligation) -> tuple[str, ...] | None:
         """Return the unsat core. **Errors** NotInductive when the obligation fails on the
         instance."""
         finite = self.finite()
-        if finite is None or cell.part in (Part.INITIATION, Part.IMPLIED):
+        if finite is None or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
-        names = tuple(self.conditions.by_name)
-        match finite.stands(cell, names):
-            case Standing.HOLDS:
-                found = finite.core(cell, names)
+        names = tuple(self.conditions.invariants_by_name)
+        match finite.check_obligation(cell, names):
+            case ObligationStatus.HOLDS:
+                found = finite.unsat_core(cell, names)
                 return tuple(x for x in names if x in found)
-            case Standing.FAILS:
+            case ObligationStatus.FAILS:
                 raise NotInductive(f"false of the instance `{finite.model.name}`")
-            case Standing.UNKNOWN:
+            case ObligationStatus.UNKNOWN:
                 return None
 
 
 @dataclass
-class Minimiser:
+class LemmaMinimiser:
     """Removes redundant lemmas one at a time.
 
     ``memory`` holds earlier proofs of the obligations, and gains each new proof from fewer lemmas.
@@ -94,86 +96,90 @@ class Minimiser:
     checked.
     """
 
-    conditions: Conditions
-    settings: Settings
-    memory: Memory
+    conditions: VerificationConditions
+    settings: ProverSettings
+    memory: CachedProofs
     cores: OnDemand
     kept: frozenset[str]
     bounded: bool = False
     _why: str = field(default="", init=False)
 
-    def proved(self, conditions: Conditions) -> tuple[Conditions, Mapping[str, CellResult]] | None:
+    def largest_provable_subset(
+        self, conditions: VerificationConditions
+    ) -> tuple[VerificationConditions, Mapping[str, ObligationResult]] | None:
         """Return the largest provable part of a proof with its results; None if a property that
         must stay is lost."""
         while True:
-            small = self.on_instance(conditions)
+            small = self.inductive_subset_on_instance(conditions)
             if small is None:
                 return None
             conditions = small
             if self.bounded:
                 return conditions, {}
-            results = self.for_every_size(conditions)
-            open_cells = (c for c in conditions.cells if not results[c.name].status.holds)
-            lost = self.lost(open_cells, "is not proved")
+            results = self.prove_unbounded(conditions)
+            open_cells = (c for c in conditions.obligations if not results[c.name].status.holds)
+            lost = self.lemmas_to_drop(open_cells, "is not proved")
             if lost is None:
                 return None
             if not lost:
                 return conditions, results
-            conditions = restricted(conditions, lost)
+            conditions = without_lemmas(conditions, lost)
 
-    def on_instance(self, conditions: Conditions) -> Conditions | None:
+    def inductive_subset_on_instance(
+        self, conditions: VerificationConditions
+    ) -> VerificationConditions | None:
         """Return the largest part of a proof that is inductive on the finite instance; None if a
         property that must stay is lost."""
         finite = self.cores.finite()
         if finite is None:
             return conditions
         while True:
-            names = tuple(conditions.by_name)
+            names = tuple(conditions.invariants_by_name)
             failing = (
                 c
-                for c in conditions.cells
-                if c.part is not Part.INITIATION
-                and not self.known(conditions, c)
-                and finite.stands(c, names) is Standing.FAILS
+                for c in conditions.obligations
+                if c.part is not ObligationKind.INITIATION
+                and not self.has_cached_proof(conditions, c)
+                and finite.check_obligation(c, names) is ObligationStatus.FAILS
             )
-            lost = self.lost(itertools.islice(failing, 1), "fails in the instance")
+            lost = self.lemmas_to_drop(itertools.islice(failing, 1), "fails in the instance")
             if lost is None:
                 return None
             if not lost:
                 return conditions
-            conditions = restricted(conditions, lost)
+            conditions = without_lemmas(conditions, lost)
 
-    def known(self, conditions: Conditions, cell: Cell) -> bool:
+    def has_cached_proof(self, conditions: VerificationConditions, cell: ProofObligation) -> bool:
         """Return whether an obligation has a proof from lemmas that are all still present."""
-        names = conditions.by_name
+        names = conditions.invariants_by_name
         return any(
             all(x.removesuffix("'") in names for x in known.lemmas)
             for known in self.memory.get(cell.name, ())
         )
 
-    def for_every_size(self, conditions: Conditions) -> Mapping[str, CellResult]:
+    def prove_unbounded(self, conditions: VerificationConditions) -> Mapping[str, ObligationResult]:
         """Prove all obligations of a part of the proof for every size, and remember the proofs."""
-        cores = OnInstance(self.cores, conditions)
+        cores = SubproofCores(self.cores, conditions)
         prover = Prover(conditions, self.settings, self.memory, cores)
-        results = prover.prove(conditions.cells)
-        remember(self.memory, results.values())
+        results = prover.prove(conditions.obligations)
+        remember_proofs(self.memory, results.values())
         return results
 
-    def lost(self, open_cells: Iterable[Cell], said: str) -> set[str] | None:
+    def lemmas_to_drop(self, open_cells: Iterable[ProofObligation], said: str) -> set[str] | None:
         """Return the lemmas whose obligations failed; None if a failure concerns a property that
         must stay, or the definedness of an action."""
         found: set[str] = set()
         for cell in open_cells:
-            if cell.claim in self.kept or not cell.claim:
+            if cell.property_name in self.kept or not cell.property_name:
                 self._why = f"{cell.name} {said}"
                 return None
-            found.add(cell.claim)
+            found.add(cell.property_name)
         return found
 
-    def run(self, report: Report | None = None) -> Minimal:
+    def run(self, report: Report | None = None) -> MinimalProof:
         """Minimise the proof. **Cost** for each lemma, the obligations that were proved from it."""
         conditions = self.conditions
-        results: Mapping[str, CellResult] | None = None
+        results: Mapping[str, ObligationResult] | None = None
         dropped: dict[str, tuple[str, ...]] = {}
         needed: dict[str, str] = {}
         names = [p.name for p in (*conditions.invariants, *conditions.steps)]
@@ -183,43 +189,43 @@ class Minimiser:
                 continue
             if report is not None:
                 report(done, len(lemmas), name)
-            found = self.proved(restricted(conditions, [name]))
+            found = self.largest_provable_subset(without_lemmas(conditions, [name]))
             if found is None:
                 needed[name] = self._why
                 continue
             left, results = found
-            there = {*left.by_name, *(p.name for p in left.steps)}
+            there = {*left.invariants_by_name, *(p.name for p in left.steps)}
             before = [p.name for p in (*conditions.invariants, *conditions.steps)]
             dropped[name] = tuple(x for x in before if x not in there and x != name)
             conditions = left
         if results is None:
-            results = {} if self.bounded else self.for_every_size(conditions)
-        return Minimal(conditions, dropped, needed, results)
+            results = {} if self.bounded else self.prove_unbounded(conditions)
+        return MinimalProof(conditions, dropped, needed, results)
 
 
 def minimise(
-    conditions: Conditions,
-    results: Mapping[str, CellResult],
-    settings: Settings,
-    memory: Memory,
+    conditions: VerificationConditions,
+    results: Mapping[str, ObligationResult],
+    settings: ProverSettings,
+    memory: CachedProofs,
     cores: OnDemand,
     report: Report | None = None,
-) -> Minimal:
+) -> MinimalProof:
     """Remove the lemmas that the protocol's properties do not need.
 
     **In** the obligations of a proof, and their results, all proved.
     """
-    original = specification(conditions.proof, conditions.proof.of)
+    original = read_specification(conditions.proof, conditions.proof.of)
     kept = frozenset({*conditions.goals, *(p.name for p in original.properties)})
-    made: Memory = {name: list(known) for name, known in memory.items()}
-    remember(made, results.values())
+    made: CachedProofs = {name: list(known) for name, known in memory.items()}
+    remember_proofs(made, results.values())
     plain = replace(settings, seeds=0, smtlib=None, solver="z3")
-    return Minimiser(conditions, plain, made, cores, kept).run(report)
+    return LemmaMinimiser(conditions, plain, made, cores, kept).run(report)
 
 
-def remember(memory: Memory, results: Iterable[CellResult]) -> None:
+def remember_proofs(memory: CachedProofs, results: Iterable[ObligationResult]) -> None:
     """Add new proofs to ``memory``, ahead of the older ones."""
     for r in results:
         if r.known is not None:
-            others: Sequence[Known] = memory.get(r.name, ())
+            others: Sequence[CachedProof] = memory.get(r.name, ())
             memory[r.name] = [r.known, *(k for k in others if k.digest != r.known.digest)]

@@ -19,13 +19,13 @@ from ..backends.fol.signature import Style
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import everything_in
-from .absence import absences
-from .conditions import Cell, Conditions, Part
-from .question import Lowering, Question
+from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .message_absence import find_absence_dependencies
+from .queries import Query, QueryEncoder
 
 __all__ = ["Scope", "relies_on_stuttering", "scope_of"]
 
-TRIED = 10
+MAX_SIZE_TRIED = 10
 """Assumptions are tested on sorts of up to this many elements."""
 
 RESOURCES = 300_000
@@ -71,7 +71,7 @@ class Scope:
         return said
 
     @property
-    def restricted(self) -> bool:
+    def is_restricted(self) -> bool:
         """Whether the protocol declares that it represents only some instances."""
         return bool(self.fixed or self.restrictions)
 
@@ -85,7 +85,7 @@ class Scope:
             yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
-def scope_of(conditions: Conditions) -> Scope:
+def scope_of(conditions: VerificationConditions) -> Scope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
@@ -97,16 +97,18 @@ def scope_of(conditions: Conditions) -> Scope:
     sends = any(f.network is not None for f in spec.fields)
     found: tuple[n.Node, ...] = ()
     if sends and keeps:
-        found = absences(spec, conditions.goals) or tuple(_against_standing_still(conditions))
-    left_out = dict(_left_out(conditions))
+        found = find_absence_dependencies(spec, conditions.goals) or tuple(
+            _step_invariants_without_stuttering(conditions)
+        )
+    left_out = dict(_omitted_properties(conditions))
     if sends and keeps and not found:
-        left_out |= dict.fromkeys(_true_only_without_loss(conditions), "invariant")
+        left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
     fixed, restrictions = restrictions_of(proof.of, proof.protocol)
     return Scope(
         fixed=fixed,
         restrictions=restrictions,
         assumptions=(*(["quorums intersect"] if quorums else []), *declared),
-        limits=_limits(conditions, declared) | _refuted_sizes(conditions),
+        limits=_size_limits(conditions, declared) | _refuted_sizes(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
@@ -114,14 +116,14 @@ def scope_of(conditions: Conditions) -> Scope:
     )
 
 
-def relies_on_stuttering(conditions: Conditions, scope: Scope) -> bool:
+def relies_on_stuttering(conditions: VerificationConditions, scope: Scope) -> bool:
     """Return whether a proof covers lossy networks, which requires its step invariants to hold for
     stuttering steps."""
     sends = any(f.network is not None for f in conditions.spec.fields)
     return sends and scope.network is None and not scope.absences
 
 
-def _against_standing_still(conditions: Conditions) -> Iterator[n.Property]:
+def _step_invariants_without_stuttering(conditions: VerificationConditions) -> Iterator[n.Property]:
     """Yield the step invariants that cannot be proved for a stuttering step.
 
     Other networks have steps that lose or duplicate a message. These map to stuttering steps of the
@@ -129,22 +131,29 @@ def _against_standing_still(conditions: Conditions) -> Iterator[n.Property]:
     """
     from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
 
-    lowering = Lowering(conditions, Style())
+    lowering = QueryEncoder(conditions, Style())
     still = replace(conditions.spec.init, parameters=(), body=())
 
-    def shown(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
-        problems = map(lowering.problem, lowering.questions(Cell(Part.STEP, still, p), lemmas))
+    def holds_when_stuttering(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
+        problems = map(
+            lowering.named_assertions,
+            lowering.queries(ProofObligation(ObligationKind.STEP, still, p), lemmas),
+        )
         replies = (ask_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
         return all(reply.answer is Answer.UNSATISFIABLE for reply in replies)
 
     for p in conditions.steps:
         with suppress(Unsupported):
-            if p.name not in conditions.goals or shown(p, ()) or shown(p, None):
+            if (
+                p.name not in conditions.goals
+                or holds_when_stuttering(p, ())
+                or holds_when_stuttering(p, None)
+            ):
                 continue
         yield p
 
 
-def _left_out(conditions: Conditions) -> Iterator[tuple[str, str]]:
+def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
     part = {p.name for p in (*conditions.invariants, *conditions.steps)}
     bounds = (n.PropertyKind.ASSUMPTION, n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL)
     for p in conditions.spec.properties:
@@ -154,23 +163,29 @@ def _left_out(conditions: Conditions) -> Iterator[tuple[str, str]]:
         yield r.name, "refinement"
 
 
-def _true_only_without_loss(conditions: Conditions) -> Iterator[str]:
+def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[str]:
     """Yield the protocol's invariants that are not goals and that message loss may violate.
 
     They are proved as lemmas, for the set network only.
     """
     for name in methods_of(conditions.proof.of, "invariant"):
-        if name not in conditions.goals and absences(conditions.spec, (name,)):
+        if name not in conditions.goals and find_absence_dependencies(conditions.spec, (name,)):
             yield name
 
 
-def _limits(conditions: Conditions, assumptions: tuple[str, ...]) -> dict[str, int]:
+def _size_limits(
+    conditions: VerificationConditions, assumptions: tuple[str, ...]
+) -> dict[str, int]:
     """Return the sorts whose size an assumption limits, with the limits.
 
     Assumptions about quorums or constants are skipped, since a suitable choice of those may satisfy
     them at any size.
     """
-    chosen = {p.name for p in conditions.assumptions if any(map(_chosen, everything_in(p.body)))}
+    chosen = {
+        p.name
+        for p in conditions.assumptions
+        if any(map(_is_instance_parameter, everything_in(p.body)))
+    }
     assumptions = tuple(name for name in assumptions if name not in chosen)
     if not assumptions:
         return {}
@@ -180,29 +195,33 @@ def _limits(conditions: Conditions, assumptions: tuple[str, ...]) -> dict[str, i
     start = given or Model(name="", protocol=protocol, sizes=dict.fromkeys(sorts, 1))
     found = {}
     for sort in sorts:
-        true = [size for size in range(1, TRIED + 1) if _true(start, sort, size, assumptions)]
-        if true and max(true) < TRIED:
+        true = [
+            size
+            for size in range(1, MAX_SIZE_TRIED + 1)
+            if _assumptions_hold_at_size(start, sort, size, assumptions)
+        ]
+        if true and max(true) < MAX_SIZE_TRIED:
             found[sort.__name__] = max(true)
     return found
 
 
-def _refuted_sizes(conditions: Conditions) -> dict[str, int]:
+def _refuted_sizes(conditions: VerificationConditions) -> dict[str, int]:
     """Return the size limits that hold for every choice of quorums and constants.
 
     The solver shows that the assumptions contradict the existence of N distinct elements.
     """
     said = [e for p in conditions.assumptions for e in everything_in(p.body)]
-    if not any(map(_chosen, said)) or not any(map(_tells_apart, said)):
+    if not any(map(_is_instance_parameter, said)) or not any(map(_can_distinguish_elements, said)):
         return {}
     from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
 
-    lowering = Lowering(conditions, Style(tags=False))
+    lowering = QueryEncoder(conditions, Style(tags=False))
     signature = lowering.signature
 
-    def refuted(sort: ElementSort, size: int) -> bool:
+    def is_size_impossible(sort: ElementSort, size: int) -> bool:
         some = [signature.constant("element", signature.sort(sort)) for _ in range(size)]
         two_alike = t.either(t.equal(a, b) for a, b in combinations(some, 2))
-        problem = lowering.problem(Question("size", {}, lowering.assumptions, two_alike))
+        problem = lowering.named_assertions(Query("size", {}, lowering.assumptions, two_alike))
         reply = ask_z3(signature, problem, resources=RESOURCES, models=True)
         return reply.answer is Answer.UNSATISFIABLE
 
@@ -210,13 +229,15 @@ def _refuted_sizes(conditions: Conditions) -> dict[str, int]:
     with suppress(Unsupported):  # no obligation used an assumption that has no formula
         for sort in conditions.spec.sorts:
             if isinstance(sort, ElementSort):
-                most = next((k for k in range(1, TRIED) if refuted(sort, k + 1)), None)
+                most = next(
+                    (k for k in range(1, MAX_SIZE_TRIED) if is_size_impossible(sort, k + 1)), None
+                )
                 if most is not None:
                     found[sort.name] = most
     return found
 
 
-def _tells_apart(e: n.Expr) -> bool:
+def _can_distinguish_elements(e: n.Expr) -> bool:
     """Return whether an expression uses more than logic and quorum membership.
 
     If the assumptions use only those, any element can be duplicated within the same quorums, so
@@ -227,12 +248,14 @@ def _tells_apart(e: n.Expr) -> bool:
     return not isinstance(e, n.Var | n.All | n.Members | n.In | n.Not | n.And | n.Or | n.Implies)
 
 
-def _chosen(e: n.Expr) -> bool:
+def _is_instance_parameter(e: n.Expr) -> bool:
     """Return whether an expression is a constant or a quorum system, which an instance chooses."""
     return isinstance(e, n.Constant) or (isinstance(e, n.All) and isinstance(e.of, SubsetSort))
 
 
-def _true(start: Model, sort: type[Sort], size: int, assumptions: tuple[str, ...]) -> bool:
+def _assumptions_hold_at_size(
+    start: Model, sort: type[Sort], size: int, assumptions: tuple[str, ...]
+) -> bool:
     """Return whether the assumptions hold after resizing one sort of an instance.
 
     Also return True if that cannot be evaluated because the quorums or constants fit only one size.

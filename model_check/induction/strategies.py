@@ -14,27 +14,27 @@ from dataclasses import replace
 from ...spec.lang.classes import dataclass
 from ..backends.fol.signature import Style
 from ..ir import walk
-from .conditions import Cell, Conditions, Part
+from .conditions import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
-    "FIRST",
-    "Hint",
+    "FIRST_TRY_RESOURCES",
+    "LemmaHint",
     "Strategy",
-    "attempts",
+    "abstracting_strategies",
+    "alternative_styles",
+    "assumes_own_invariant",
+    "escalating_strategies",
     "first_style",
-    "guesses",
-    "keeps",
-    "light",
+    "guess_lemma_sets",
     "main_style",
-    "other_styles",
 ]
 
-FIRST = 200_000
+FIRST_TRY_RESOURCES = 200_000
 """The limit for a first attempt, in Z3's resource units: one or two tenths of a second."""
 
 
 @dataclass(frozen=True, slots=True)
-class Hint:
+class LemmaHint:
     """A set of lemmas that may prove an obligation. ``name`` says where it comes from; ``style`` is
     the encoding in which it succeeded before, if any."""
 
@@ -56,17 +56,17 @@ class Strategy:
     split: bool = False
 
 
-def main_style(conditions: Conditions) -> Style:
+def main_style(conditions: VerificationConditions) -> Style:
     """Return the encoding style that works best overall."""
     return Style(order=conditions.proof.order, integers="looked up", named=True)
 
 
-def first_style(conditions: Conditions) -> Style:
+def first_style(conditions: VerificationConditions) -> Style:
     """Return the main style with records sealed where possible, which is faster but proves less."""
     return replace(main_style(conditions), sealed=bool(conditions.seal.records))
 
 
-def other_styles(main: Style) -> dict[str, Style]:
+def alternative_styles(main: Style) -> dict[str, Style]:
     """Return the fallback encoding styles, by the label that reports show for each."""
     other = "axioms" if main.order == "int" else "int"
     return {
@@ -78,8 +78,8 @@ def other_styles(main: Style) -> dict[str, Style]:
     }
 
 
-def attempts(
-    main: Style, hints: Iterable[Hint], limits: Sequence[int], *, styles: int | None = None
+def escalating_strategies(
+    main: Style, hints: Iterable[LemmaHint], limits: Sequence[int], *, styles: int | None = None
 ) -> Iterator[Strategy]:
     """Yield, for each limit, every distinct set of lemmas in the main style and then in others.
 
@@ -92,7 +92,7 @@ def attempts(
     for limit in limits:
         for lemmas, name in sets.items():
             yield Strategy(name, lemmas, main, limit)
-        for said, style in list(other_styles(main).items())[:styles]:
+        for said, style in list(alternative_styles(main).items())[:styles]:
             for lemmas, name in sets.items():
                 yield Strategy(f"{name}, {said}", lemmas, style, limit)
         if styles is None:
@@ -100,7 +100,9 @@ def attempts(
                 yield Strategy(f"{name}, by cases", lemmas, main, limit, split=True)
 
 
-def light(main: Style, hints: Iterable[Hint], most: int) -> Iterator[Strategy]:
+def abstracting_strategies(
+    main: Style, hints: Iterable[LemmaHint], most: int
+) -> Iterator[Strategy]:
     """Yield strategies that give the solver less: subformulas made opaque, or quorum axioms
     omitted.
 
@@ -109,7 +111,7 @@ def light(main: Style, hints: Iterable[Hint], most: int) -> Iterator[Strategy]:
     bare = replace(main, named=False, laws=False)
     for h in hints:
         if h.lemmas:
-            little, more = min(most, FIRST), min(most, 5 * FIRST)
+            little, more = min(most, FIRST_TRY_RESOURCES), min(most, 5 * FIRST_TRY_RESOURCES)
             for said, style, limit in (
                 ("closed", replace(bare, closed="all"), little),
                 ("quorums closed", replace(bare, closed="quorums"), more),
@@ -119,23 +121,29 @@ def light(main: Style, hints: Iterable[Hint], most: int) -> Iterator[Strategy]:
                 yield Strategy(f"{h.name}, {said}", h.lemmas, style, limit)
 
 
-def keeps(cell: Cell) -> bool:
+def assumes_own_invariant(cell: ProofObligation) -> bool:
     """Return whether an obligation has its own property as a hypothesis."""
-    return cell.part is Part.CONSECUTION or (cell.part is Part.DEFINED and cell.action is None)
+    return cell.part is ObligationKind.CONSECUTION or (
+        cell.part is ObligationKind.DEFINED and cell.action is None
+    )
 
 
-def guesses(conditions: Conditions, cell: Cell, own: tuple[str, ...]) -> Mapping[str, list[str]]:
+def guess_lemma_sets(
+    conditions: VerificationConditions, cell: ProofObligation, own: tuple[str, ...]
+) -> Mapping[str, list[str]]:
     """Return heuristic sets of lemmas: none, those over the same fields, and all."""
-    fields = fields_of(cell)
-    near = [x for x, p in conditions.by_name.items() if walk.fields_read(p.body) <= fields]
+    fields = fields_involved(cell)
+    near = [
+        x for x, p in conditions.invariants_by_name.items() if walk.fields_read(p.body) <= fields
+    ]
     return {
         "goal only": list(own),
         "shared fields": [*own, *near],
-        "all lemmas": list(conditions.by_name),
+        "all lemmas": list(conditions.invariants_by_name),
     }
 
 
-def fields_of(cell: Cell) -> set[str]:
+def fields_involved(cell: ProofObligation) -> set[str]:
     """Return the fields that the property reads, and those that the action reads or writes."""
     found: set[str] = set()
     if cell.action is not None:

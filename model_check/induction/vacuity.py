@@ -11,9 +11,9 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.model import laws_of
 from ..backends.z3.circuit import FALSE
 from ..backends.z3.solver import Answer
-from .finite import Finite
+from .finite_instance import FiniteInstance
 
-__all__ = ["Vacuity", "vacuity_of"]
+__all__ = ["Vacuity", "check_vacuity"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ class Vacuity:
     initial: bool
 
     @property
-    def found(self) -> bool:
+    def is_vacuous(self) -> bool:
         """Whether any check failed. An undecided action counts: it was never seen enabled."""
         return bool(self.laws or self.contradiction or self.dead or self.open or not self.initial)
 
@@ -49,19 +49,19 @@ class Vacuity:
         return lines
 
 
-def vacuity_of(finite: Finite) -> Vacuity:
+def check_vacuity(finite: FiniteInstance) -> Vacuity:
     """Run the vacuity checks on an instance."""
     laws = laws_of(finite.model.protocol, finite.codec.universe)
     hypotheses = list(finite.hypotheses.values())
     contradiction = finite.solver.ask(*hypotheses) is Answer.UNSATISFIABLE
     dead, unknown = [], []
     for action in finite.spec.actions:
-        answer = finite.enabled(action)
+        answer = finite.check_enabled(action)
         if answer is Answer.UNSATISFIABLE:
             dead.append(action.name)
         elif answer is Answer.UNKNOWN:
             unknown.append(action.name)
-    start = finite.initial().taken
+    start = finite.encoded_initial_states().taken
     initial = start != FALSE and finite.solver.ask(start) is Answer.SATISFIABLE
     false = tuple(name for name, true in laws.items() if not true)
     return Vacuity(false, contradiction, tuple(dead), tuple(unknown), initial)

@@ -20,7 +20,7 @@ from ..explore.reachable import ReachableStates
 from ..explore.search import Path
 from ..explore.system import State, Transition
 from ..frontend.read import read
-from .conditions import Conditions
+from .conditions import VerificationConditions
 
 __all__ = ["Broken", "Witnesses", "witnesses"]
 
@@ -67,7 +67,7 @@ class Witnesses:
         return bool(self.instances) and not (self.false or self.dead or self.broken)
 
 
-def witnesses(conditions: Conditions) -> Witnesses:
+def witnesses(conditions: VerificationConditions) -> Witnesses:
     """Look for everything in the instances of the proof, smallest first.
 
     **Errors** SpecError when an instance makes a mistake at run time.
@@ -85,7 +85,7 @@ def witnesses(conditions: Conditions) -> Witnesses:
         if wanted <= found.fired.keys() or found.false or found.broken:
             break
         system = Interpreter(read(model.protocol, model), model)
-        _Walker(system, model, wanted, frozenset(conditions.by_name), found).walk()
+        _Walker(system, model, wanted, frozenset(conditions.invariants_by_name), found).walk()
     found.dead = tuple(sorted(wanted - found.fired.keys()))
     return found
 

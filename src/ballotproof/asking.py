@@ -285,7 +285,7 @@ def check_history(
         UnknownOperation,
     )
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
-    from .model_check.observed.history.weaker import judge  # noqa: PLC0415  # likewise
+    from .model_check.observed.history.weak_consistency import check_consistency  # noqa: PLC0415  # likewise
 
     _check_limits(timeout=timeout)
     if model in get_args(Consistency):
@@ -300,7 +300,7 @@ def check_history(
     try:
         if consistency == "linearizable":
             return HistoryResult(history, shared, linearize(history, shared, budget))
-        judgement = judge(history, shared, consistency, budget)
+        judgement = check_consistency(history, shared, consistency, budget)
     except UnknownOperation as error:
         raise UsageError(str(error)) from None
     return HistoryResult(history, shared, judgement, consistency)

@@ -11,7 +11,7 @@ from .model_check.observed.history.linearize import Linearizable, NotLinearizabl
 from .model_check.observed.history.objects import SharedObject
 from .model_check.observed.history.operation import History
 from .model_check.observed.history.picture import picture
-from .model_check.observed.history.weaker import Judgement
+from .model_check.observed.history.weak_consistency import ConsistencyVerdict
 from .spec.lang.errors import UsageError
 
 __all__ = ["HistoryResult"]
@@ -27,7 +27,7 @@ class HistoryResult:
         self,
         history: History,
         shared: SharedObject,
-        verdict: Verdict | Judgement,
+        verdict: Verdict | ConsistencyVerdict,
         consistency: str = "linearizable",
     ) -> None:
         self.history = history
@@ -38,7 +38,7 @@ class HistoryResult:
     @property
     def ok(self) -> bool:
         """Whether some order explains all that the clients saw."""
-        if isinstance(self.verdict, Judgement):
+        if isinstance(self.verdict, ConsistencyVerdict):
             return self.verdict.allowed is True
         answered = any(not op.pending for op in self.history)
         return answered and isinstance(self.verdict, Linearizable)
@@ -49,8 +49,8 @@ class HistoryResult:
     def __str__(self) -> str:
         many = f"{len(self.history)} operations of {len(self.history.clients)} clients"
         lines = [f"{many}, on a {self.shared.name}", ""]
-        if isinstance(self.verdict, Judgement):
-            lines += self.verdict.lines(self.consistency)
+        if isinstance(self.verdict, ConsistencyVerdict):
+            lines += self.verdict.report_lines(self.consistency)
         elif isinstance(self.verdict, NotLinearizable):
             lines += _told(self.verdict, self.shared)
         elif self.ok:
@@ -64,7 +64,7 @@ class HistoryResult:
     def save(self, path: str | PathLike[str]) -> None:
         """Draw what cannot be explained, as an HTML page. **Errors** UsageError when every answer
         can be explained, or the file cannot be written."""
-        if isinstance(self.verdict, Judgement):
+        if isinstance(self.verdict, ConsistencyVerdict):
             raise UsageError(
                 f"{path}: only what is not linearizable is drawn; leave out consistency"
             )

@@ -147,9 +147,9 @@ class ProofItem(_Item):
         from .model_check.answers.paint import PLAIN  # noqa: PLC0415  # see above
         from .model_check.commands.options import ProveOptions  # noqa: PLC0415  # likewise
         from .model_check.commands.prove import told  # noqa: PLC0415  # likewise
-        from .model_check.induction.prover import Settings  # noqa: PLC0415  # likewise
+        from .model_check.induction.prover import ProverSettings  # noqa: PLC0415  # likewise
         from .model_check.prove import prove  # noqa: PLC0415  # likewise
 
-        proved = prove(self.proof.proof, Settings())
+        proved = prove(self.proof.proof, ProverSettings())
         if proved.code:
             raise Refuted("\n".join(told(self.proof, proved, ProveOptions(), PLAIN)))

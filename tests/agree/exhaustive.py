@@ -1,7 +1,7 @@
 """Induction decided by exhaustion: plain Python in every state that the types of an instance allow.
 
-The slow half of the comparison with :mod:`ballotproof.model_check.induction.finite`: it knows no
-formulas, and asks each method in each state.
+The slow half of the comparison with :mod:`ballotproof.model_check.induction.finite_instance`: it
+knows no formulas, and asks each method in each state.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.z3.free import Typable
-from ballotproof.model_check.induction.conditions import Conditions
-from ballotproof.model_check.induction.finite import instance_of
+from ballotproof.model_check.induction.conditions import VerificationConditions
+from ballotproof.model_check.induction.finite_instance import proof_instance
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Execution, Snapshot
 from ballotproof.spec.lang.model import Model
@@ -24,9 +24,9 @@ __all__ = ["Exhaustive"]
 class Exhaustive:
     """All states of one instance, and which cells of a proof some of them breaks."""
 
-    def __init__(self, conditions: Conditions, model: Model) -> None:
+    def __init__(self, conditions: VerificationConditions, model: Model) -> None:
         self.conditions = conditions
-        bounded = instance_of(conditions.proof, model)
+        bounded = proof_instance(conditions.proof, model)
         self.codec = Codec(conditions.spec, bounded)
         self.typable = Typable(self.codec, bounded)
         unbounded = replace(bounded, lengths=None, integers=None)

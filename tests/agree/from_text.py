@@ -23,7 +23,7 @@ from ballotproof.model_check.backends.run import PlainPython
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction import witnesses
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir.wellformed import Stage, wellformed
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.model_check.prove import prove
@@ -51,7 +51,7 @@ NATIVELY = 40
 SIZES = (1, 2, 3, 4)
 LONGEST = 4_500
 """Shipped specifications with more characters of code take too long to be mutated here."""
-PROVING = Settings(resources=50_000)
+PROVING = ProverSettings(resources=50_000)
 
 
 def text_of(seed: int) -> tuple[str, bool]:

@@ -26,7 +26,7 @@ from ballotproof.model_check.backends.z3.circuit import FALSE, TRUE, Circuit, Li
 from ballotproof.model_check.backends.z3.evaluate import Evaluator
 from ballotproof.model_check.backends.z3.solver import Z3, Answer, Name, solver_of
 from ballotproof.model_check.backends.z3.unroll import Unrolling
-from ballotproof.model_check.bound import bound
+from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
@@ -377,7 +377,7 @@ def test_finds_nothing_where_breadth_first_finds_nothing(found: Found) -> None:
 def test_an_assumption_that_is_false_is_named_by_both(found: Found) -> None:
     expect = found.model.expect
     assert isinstance(expect, AssumptionFails)
-    for verdict in (bound(found.model, 0), check(found.model)):
+    for verdict in (check_bounded(found.model, 0), check(found.model)):
         assert isinstance(verdict, AssumptionFalse)
         assert verdict.assumption == expect.assumption
 

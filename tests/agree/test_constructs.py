@@ -20,7 +20,7 @@ from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import everything_in, statements_in
 from ballotproof.model_check.native.lower import write
@@ -130,9 +130,9 @@ def text_of(example: str) -> str:
 def has_formulas(model: Model) -> bool:
     conditions = conditions_of(Proof(name="p", protocol=model.protocol, of=model.protocol))
     try:
-        lowering = Lowering(conditions, Style())
-        for cell in conditions.selected(["example"]):
-            lowering.questions(cell)
+        lowering = QueryEncoder(conditions, Style())
+        for cell in conditions.select_obligations(["example"]):
+            lowering.queries(cell)
     except Unsupported:
         return False
     return True

@@ -19,7 +19,7 @@ from ballotproof.model_check.backends.fol.solver import Answer, ask_z3
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.induction.strategies import first_style
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.proof import Proof
@@ -186,7 +186,7 @@ def refuted(system):
 def proved(lowering, cell):
     """By patterns; without tags by a search for models, which finds more instances."""
     models = not lowering.style.tags
-    problems = map(lowering.problem, lowering.questions(cell, ()))
+    problems = map(lowering.named_assertions, lowering.queries(cell, ()))
     replies = (ask_z3(lowering.signature, p, resources=20_000, models=models) for p in problems)
     return all(reply.answer is Answer.UNSATISFIABLE for reply in replies)
 
@@ -203,12 +203,12 @@ def judged(a, b, use, network=None):
         assert by_formulas(spec, model, system) != "no formula"
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol, network=model.network)
         conditions = conditions_of(proof)
-        cells = conditions.selected(["written", "unknown"])
+        cells = conditions.select_obligations(["written", "unknown"])
         try:
             for style in (replace(first_style(conditions), order="int"), Style(tags=False)):
-                shown = partial(proved, Lowering(conditions, style))
-                assert not [c.name for c in cells if c.column in false and shown(c)], (a, b)
-            true = (c for c in cells if c.goal is not None and c.column not in false)
+                shown = partial(proved, QueryEncoder(conditions, style))
+                assert not [c.name for c in cells if c.property_label in false and shown(c)], (a, b)
+            true = (c for c in cells if c.goal is not None and c.property_label not in false)
             return PROVES if any(map(shown, true)) else "proves nothing"
         except Unsupported:
             return "no first-order form"

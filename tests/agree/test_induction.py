@@ -13,9 +13,9 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.backends.z3.solver import Answer, Name
-from ballotproof.model_check.induction.conditions import Part, conditions_of
-from ballotproof.model_check.induction.cti import cti_of, shrunk
-from ballotproof.model_check.induction.finite import Finite, Standing
+from ballotproof.model_check.induction.conditions import ObligationKind, conditions_of
+from ballotproof.model_check.induction.cti import replay_cti, shrink_counterexample
+from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
 from ballotproof.proofs.commit.two_phase import PROOFS as TWO_PHASE
 from ballotproof.proofs.paxos.single_decree import PROOFS as SINGLE_DECREE
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -34,8 +34,12 @@ SEEDS = range(100)
 FEW = 700  # states that the types allow; random specifications with more are left out
 
 
-def failing(finite: Finite) -> set[str]:
-    return {c.name for c in finite.conditions.cells if finite.stands(c) is Standing.FAILS}
+def failing(finite: FiniteInstance) -> set[str]:
+    return {
+        c.name
+        for c in finite.conditions.obligations
+        if finite.check_obligation(c) is ObligationStatus.FAILS
+    }
 
 
 @pytest.mark.parametrize("proof", [LOCK, CARELESS, STACK, LOOSE_STACK], ids=lambda p: p.name)
@@ -44,7 +48,8 @@ def test_the_matrix_is_what_exhaustion_finds(proof: Proof, solver: Name) -> None
     conditions = conditions_of(proof)
     (model,) = proof.instances
     assert (
-        failing(Finite(conditions, model, solver=solver)) == Exhaustive(conditions, model).broken()
+        failing(FiniteInstance(conditions, model, solver=solver))
+        == Exhaustive(conditions, model).broken()
     )
 
 
@@ -52,11 +57,11 @@ def test_asking_about_one_of_each_orbit_changes_nothing() -> None:
     for proof in (LOCK, CARELESS):
         conditions = conditions_of(proof)
         (model,) = proof.instances
-        all_choices = Finite(conditions, model, orbits=False)
-        assert failing(all_choices) == failing(Finite(conditions, model))
+        all_choices = FiniteInstance(conditions, model, orbits=False)
+        assert failing(all_choices) == failing(FiniteInstance(conditions, model))
         give = next(a for a in conditions.spec.actions if a.name == "give")
-        assert len(all_choices.encoded(give).choices) == 4
-        assert len(Finite(conditions, model).encoded(give).choices) == 2
+        assert len(all_choices.encoded_action(give).choices) == 4
+        assert len(FiniteInstance(conditions, model).encoded_action(give).choices) == 2
 
 
 def test_two_phase_commit_with_each_lemma_left_out() -> None:
@@ -64,13 +69,13 @@ def test_two_phase_commit_with_each_lemma_left_out() -> None:
     (proof,) = TWO_PHASE
     conditions = conditions_of(proof)
     model = replace(proof.instances[0], sizes={ResourceManager: 1})
-    finite = Finite(conditions, model)
+    finite = FiniteInstance(conditions, model)
     exhaustive = Exhaustive(conditions, model)
     assert failing(finite) == exhaustive.broken() == set()
-    for left_out in conditions.by_name:
+    for left_out in conditions.invariants_by_name:
         kept = tuple(p for p in conditions.invariants if p.name != left_out)
         fewer = replace(conditions, invariants=kept)
-        assert failing(Finite(fewer, model)) == Exhaustive(fewer, model).broken()
+        assert failing(FiniteInstance(fewer, model)) == Exhaustive(fewer, model).broken()
 
 
 def test_random_specifications() -> None:
@@ -88,15 +93,17 @@ def test_random_specifications() -> None:
             exhaustive = Exhaustive(conditions, model)
             if exhaustive.count() > FEW:
                 continue
-            finite = Finite(conditions, model)
+            finite = FiniteInstance(conditions, model)
             expected = exhaustive.broken()
             assert failing(finite) == expected, f"BALLOTPROOF_SEED={seed}"
-            for cell in conditions.cells:
+            for cell in conditions.obligations:
                 if cell.name in expected:
-                    assert finite.stands(cell) is Standing.FAILS
-                    cti_of(finite, shrunk(finite, cell))  # which runs it in plain Python
+                    assert finite.check_obligation(cell) is ObligationStatus.FAILS
+                    replay_cti(
+                        finite, shrink_counterexample(finite, cell)
+                    )  # which runs it in plain Python
             specs += 1
-            cells += len(conditions.cells)
+            cells += len(conditions.obligations)
             broken += len(expected)
     print(f"specifications: {specs}, cells: {cells}, broken: {broken}")
     assert specs >= 15
@@ -106,7 +113,7 @@ def test_random_specifications() -> None:
 def test_every_state_is_one_assignment() -> None:
     """Each state that the types allow is taken by the solver, and read back as it was."""
     conditions = conditions_of(STACK)
-    finite = Finite(conditions, STACK.instances[0])
+    finite = FiniteInstance(conditions, STACK.instances[0])
     exhaustive = Exhaustive(conditions, STACK.instances[0])
     seen = set()
     for snapshot in exhaustive.states():
@@ -126,22 +133,22 @@ def test_paxos_without_its_lemmas() -> None:
     """What is claimed of Paxos is not inductive by itself: promises are forgotten."""
     proof = Proof(name="as shipped", protocol=SingleDecree, of=SingleDecree)
     model = Model(name="x", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 2, Value: 2})
-    finite = Finite(conditions_of(proof), model)
+    finite = FiniteInstance(conditions_of(proof), model)
     assert failing(finite) == {
         "propose/proposals_safe",
         "promise/promises_truthful",
         "accept/promises_truthful",
     }
     (complete,) = SINGLE_DECREE
-    assert failing(Finite(conditions_of(complete), model)) == set()
+    assert failing(FiniteInstance(conditions_of(complete), model)) == set()
 
 
 def test_a_core_is_enough() -> None:
     (proof,) = SINGLE_DECREE
     model = replace(proof.instances[0], sizes={Acceptor: 3, Ballot: 2, Value: 2})
-    finite = Finite(conditions_of(proof), model)
-    for cell in finite.conditions.cells:
-        if cell.part is Part.CONSECUTION:
-            assert finite.stands(cell) is Standing.HOLDS
-            core = finite.core(cell)
-            assert finite.stands(cell, core) is Standing.HOLDS
+    finite = FiniteInstance(conditions_of(proof), model)
+    for cell in finite.conditions.obligations:
+        if cell.part is ObligationKind.CONSECUTION:
+            assert finite.check_obligation(cell) is ObligationStatus.HOLDS
+            core = finite.unsat_core(cell)
+            assert finite.check_obligation(cell, core) is ObligationStatus.HOLDS

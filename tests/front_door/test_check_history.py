@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof import check_history, read_history
 from ballotproof.asking import Consistency
-from ballotproof.model_check.observed.history.weaker import WEAKER
+from ballotproof.model_check.observed.history.weak_consistency import WEAK_MODELS
 from ballotproof.spec.lang.errors import UsageError
 
 WRITTEN: list[dict[str, object]] = [
@@ -57,10 +57,10 @@ def test_mistakes_are_told() -> None:
         check_history(FRESH).save("never.html")
 
 
-@pytest.mark.parametrize("model", WEAKER)
+@pytest.mark.parametrize("model", WEAK_MODELS)
 def test_the_weaker_models_are_those_of_the_command(model) -> None:
     """Another client may miss a write, but not for ever; its own client may not miss it."""
-    assert get_args(Consistency) == ("linearizable", *WEAKER)
+    assert get_args(Consistency) == ("linearizable", *WEAK_MODELS)
     found = check_history(STALE, consistency=model)
     assert bool(found) == (model != "eventual") == (f"{model} consistency holds" in str(found))
     own = check_history([x | {"process": 0} for x in STALE], consistency=model)

@@ -2,7 +2,7 @@
 
 from ballotproof.model_check.answers.summary import warnings
 from ballotproof.model_check.answers.verdict import ExitCode, Unknown, code_of
-from ballotproof.model_check.bound import bound
+from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.explore.search import Why
 from ballotproof.spec.lang import Model, Protocol, action, eventually, invariant
 
@@ -32,13 +32,13 @@ NOTE = "note: not judged: green; `ballotproof check` judges all claims"
 
 
 def test_only_claims_about_the_long_run() -> None:
-    verdict = bound(Model(name="one light", protocol=Light), 2)
+    verdict = check_bounded(Model(name="one light", protocol=Light), 2)
     assert isinstance(verdict, Unknown)
     assert (verdict.why, code_of(verdict)) == (Why.NOTHING, ExitCode.INCONCLUSIVE)
     assert warnings(verdict) == [NOTE]
 
 
 def test_the_others_are_judged() -> None:
-    verdict = bound(Model(name="one light", protocol=Signal), 2)
+    verdict = check_bounded(Model(name="one light", protocol=Signal), 2)
     assert verdict
     assert warnings(verdict) == [NOTE]

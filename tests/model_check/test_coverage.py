@@ -15,7 +15,7 @@ from ballotproof.model_check import examination
 from ballotproof.model_check.answers.summary import warnings
 from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.backends.run import PlainPython
-from ballotproof.model_check.bound import bound
+from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.coverage import coverage_of, table, whole_coverage
 from ballotproof.model_check.engine import Engine
@@ -270,7 +270,8 @@ class Stuck(Dial):
 
 def test_bound_tells_of_a_constraint_that_cuts_off_all() -> None:
     none, one, two = (
-        bound(Model(name="stuck", protocol=Stuck, constants={"limit": k}), 3) for k in (1, 2, 3)
+        check_bounded(Model(name="stuck", protocol=Stuck, constants={"limit": k}), 3)
+        for k in (1, 2, 3)
     )
     assert isinstance(none, Unknown)
     assert "near cuts off every step" in str(one.evidence.warnings)

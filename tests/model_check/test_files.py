@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.files import lines_of, text_of
-from ballotproof.model_check.observed.entries import Objects
+from ballotproof.model_check.observed.json_objects import JsonObjectReader
 from ballotproof.spec.lang.errors import UsageError
 
 TEXT = '{"a": "Zürich", "b": [1, {"c": "]}"}]}\n\n{"a": 2}\n{"a": 3}\n'
@@ -41,7 +41,7 @@ def test_one_text_in_other_bytes(tmp_path: Path, data: bytes) -> None:
     path.write_bytes(data)
     assert text_of(path).rstrip() == TEXT.rstrip()
     assert b"".join(lines_of(path)).decode().split() == TEXT.split()
-    assert list(Objects(path, dict[str, Any])) == OBJECTS
+    assert list(JsonObjectReader(path, dict[str, Any])) == OBJECTS
 
 
 @pytest.mark.parametrize(
@@ -61,7 +61,10 @@ def test_one_text_in_other_bytes(tmp_path: Path, data: bytes) -> None:
 def test_objects_stand_as_they_like(tmp_path: Path, text: str, lines: list[int]) -> None:
     path = tmp_path / "file"
     path.write_text(text, encoding="utf-8")
-    assert list(Objects(path, dict[str, int])) == [(lines[0], {"a": 1}), (lines[1], {"a": 2})]
+    assert list(JsonObjectReader(path, dict[str, int])) == [
+        (lines[0], {"a": 1}),
+        (lines[1], {"a": 2}),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -85,7 +88,7 @@ def test_what_is_wrong_is_named(tmp_path: Path, data: bytes, said: str) -> None:
     path = tmp_path / "file"
     path.write_bytes(data)
     with pytest.raises(UsageError) as error:
-        list(Objects(path, dict[str, Any]))
+        list(JsonObjectReader(path, dict[str, Any]))
     assert str(error.value).startswith(f"{path}{said}")
 
 
@@ -99,6 +102,6 @@ def test_a_code_page_is_not_guessed(tmp_path: Path) -> None:
 def test_an_object_that_is_cut_off_is_left_out(tmp_path: Path) -> None:
     path = tmp_path / "file"
     path.write_bytes(b'[\n{"a": 1},\n{"a": "\xc3')
-    found = Objects(path, dict[str, Any])
+    found = JsonObjectReader(path, dict[str, Any])
     assert list(found) == [(2, {"a": 1})]
     assert found.cut == 3

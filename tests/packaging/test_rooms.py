@@ -13,7 +13,7 @@ from .test_imports import PACKAGE, imports
 ROAD = (
     "files",
     "ir",
-    "induction.absence",  # an analysis of the IR alone
+    "induction.message_absence",  # an analysis of the IR alone
     "explore",
     "frontend",
     "passes",
@@ -31,7 +31,7 @@ ROAD = (
     "blind_spots",
     "examination",
     "check",
-    "keys",
+    "cache_keys",
     "compare",
     "sweep",
     "bound",

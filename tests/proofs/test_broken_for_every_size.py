@@ -15,16 +15,16 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.mutation.mutant import Kind
-from ballotproof.model_check.induction.mutation.mutants import mutants_of
-from ballotproof.model_check.induction.prover import Prover, Settings
+from ballotproof.model_check.induction.mutation.mutant import MutationKind
+from ballotproof.model_check.induction.mutation.mutants import generate_mutants
+from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft.replication import PROOFS
 
 from .broken_raft import BROKEN, Broken
 
 HERE = str(Path(__file__).with_name("broken_raft.py"))
-QUICK = Settings(resources=1_000_000)
+QUICK = ProverSettings(resources=1_000_000)
 
 OPEN = {
     "AnyLog": {"choosable_voted"},
@@ -57,7 +57,7 @@ def test_to_vote_twice_is_refuted_by_a_behaviour() -> None:
 def test_a_broken_rule_leaves_its_own_conditions_open(broken: Broken) -> None:
     made = prove(broken.proof, QUICK, selection=[broken.action], cache=False)
     assert made.code is ExitCode.INCONCLUSIVE
-    assert {r.name for r in made.open} == {
+    assert {r.name for r in made.unproved} == {
         f"{broken.action}/{claim}" for claim in OPEN[broken.of.__name__]
     }
     for claim in (
@@ -70,11 +70,11 @@ def test_a_broken_rule_leaves_its_own_conditions_open(broken: Broken) -> None:
 def test_quorums_that_need_not_meet_leave_two_leaders_possible() -> None:
     """The law of quorums is taken out of the proof: that who wins is the first does not follow."""
     conditions = conditions_of(PROOFS[0])
-    (loose,) = [m for m in mutants_of(conditions) if m.kind is Kind.LAW]
+    (loose,) = [m for m in generate_mutants(conditions) if m.kind is MutationKind.LAW]
     one = [conditions.implication(p) for p in conditions.invariants if p.name == "winners_first"]
     other = [loose.conditions.implication(p) for p in loose.conditions.invariants]
     (mine,) = one
-    (theirs,) = [c for c in other if c.claim == "winners_first"]
-    reasons = list(conditions.reasons("winners_first"))
-    assert Prover(conditions, QUICK).cell(mine, reasons).status.holds
-    assert not Prover(loose.conditions, QUICK).cell(theirs, reasons).status.holds
+    (theirs,) = [c for c in other if c.property_name == "winners_first"]
+    reasons = list(conditions.cited_lemmas("winners_first"))
+    assert Prover(conditions, QUICK).prove_obligation(mine, reasons).status.holds
+    assert not Prover(loose.conditions, QUICK).prove_obligation(theirs, reasons).status.holds

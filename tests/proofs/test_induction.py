@@ -14,9 +14,9 @@ import pytest
 
 from ballotproof.model_check.backends.z3.solver import Name
 from ballotproof.model_check.frontend.discover import shipped_proofs
-from ballotproof.model_check.induction.conditions import Conditions, conditions_of
-from ballotproof.model_check.induction.finite import Finite, Standing
-from ballotproof.model_check.induction.matrix import Matrix, matrix_of
+from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
+from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
+from ballotproof.model_check.induction.matrix import ObligationMatrix, check_obligations
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.flexible import FlexibleProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
@@ -47,25 +47,25 @@ SLOW = ("multi", "fast", "replication", "history")
 """Proofs whose instances take more than a few seconds."""
 
 
-def cells_of(proof: Proof, model: Model) -> Matrix:
-    return matrix_of(Finite(conditions_of(proof), model, solver=Name.CADICAL))
+def cells_of(proof: Proof, model: Model) -> ObligationMatrix:
+    return check_obligations(FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL))
 
 
 def failing(protocol: type[Protocol], model: Model) -> set[str]:
     """The cells that fail, of a variant taken as it is."""
     model = replace(model, protocol=protocol)
     proof = Proof(name="broken", protocol=protocol, of=protocol, instances=[model])
-    return {cell.name for cell in cells_of(proof, model).of(Standing.FAILS)}
+    return {cell.name for cell in cells_of(proof, model).with_status(ObligationStatus.FAILS)}
 
 
 @cache
-def whole(name: str) -> Finite:
+def whole(name: str) -> FiniteInstance:
     """A protocol as it should be, by the name of its class, on its instance here."""
     protocol = next(c for c in INSTANCES if c.__name__ == name)
     model = INSTANCES[protocol]
     restarts = protocol is RaftProof
     proof = Proof(name="whole", protocol=protocol, of=protocol, restarts=restarts)
-    return Finite(conditions_of(proof), model, solver=Name.CADICAL)
+    return FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -90,14 +90,16 @@ def failing_where_changed(
     assert said(conditions) == said(before)
     bodies = {a.name: (a.parameters, a.body) for a in before.spec.actions}
     changed = {a.name for a in conditions.spec.actions if (a.parameters, a.body) != bodies[a.name]}
-    asked = [c for c in conditions.cells if c.row in changed]
+    asked = [c for c in conditions.obligations if c.action_label in changed]
     made: dict[str, set[str]] = {name: set() for name in changed}
-    for cell in matrix_of(finite.varied(conditions), asked).of(Standing.FAILS):
-        made[cell.row].add(cell.column)
+    for cell in check_obligations(finite.for_modified_proof(conditions), asked).with_status(
+        ObligationStatus.FAILS
+    ):
+        made[cell.action_label].add(cell.property_label)
     return made
 
 
-def said(conditions: Conditions) -> dict[str, object]:
+def said(conditions: VerificationConditions) -> dict[str, object]:
     """What is claimed, and where it begins."""
     claims = {p.name: p.body for p in (*conditions.invariants, *conditions.steps)}
     return {**claims, "init": conditions.spec.init.body}
@@ -120,14 +122,14 @@ def said(conditions: Conditions) -> dict[str, object]:
 )
 def test_inductive_on_its_instances(proof: Proof, model: Model) -> None:
     matrix = cells_of(proof, model)
-    assert set(matrix.standing.values()) == {Standing.HOLDS}
+    assert set(matrix.standing.values()) == {ObligationStatus.HOLDS}
 
 
 def test_raft_is_inductive_on_a_small_instance() -> None:
     """Its claims are kept there by every action, restarts among them."""
-    matrix = matrix_of(whole(RaftProof.__name__))
+    matrix = check_obligations(whole(RaftProof.__name__))
     assert "restart/votes_remembered" in matrix.standing
-    assert set(matrix.standing.values()) == {Standing.HOLDS}
+    assert set(matrix.standing.values()) == {ObligationStatus.HOLDS}
 
 
 # ------------------------------------------------------------------------------ broken rules
@@ -250,10 +252,16 @@ def test_raft_where_quorums_do_not_meet() -> None:
     """Asked are the cells that fail, and all of the actions that count votes or copies."""
     model = replace(SMALL_RAFT, quorums={election.Quorum: explicit({1}, {2})})
     proof = Proof(name="broken", protocol=RaftProof, of=RaftProof, instances=[model])
-    finite = Finite(conditions_of(proof), model, solver=Name.CADICAL)
+    finite = FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL)
     counting = ("become_leader", "advance_commit")
-    asked = [c for c in finite.conditions.cells if c.row in counting or c.name in RAFT_MEETING]
-    assert {c.name for c in matrix_of(finite, asked).of(Standing.FAILS)} == RAFT_MEETING
+    asked = [
+        c
+        for c in finite.conditions.obligations
+        if c.action_label in counting or c.name in RAFT_MEETING
+    ]
+    assert {
+        c.name for c in check_obligations(finite, asked).with_status(ObligationStatus.FAILS)
+    } == RAFT_MEETING
 
 
 @pytest.mark.slow

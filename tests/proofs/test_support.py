@@ -10,13 +10,13 @@ import pytest
 
 from ballotproof.model_check.frontend.discover import FoundProof, shipped_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Settings
-from ballotproof.model_check.induction.support import Support, read
+from ballotproof.model_check.induction.lemma_graph import LemmaGraph, decode_graphs
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 
 from ..docs.pages import DOCS
 
-RECORDED = {s.proof: s for s in read((DOCS / "reference" / "support.json").read_bytes())}
+RECORDED = {s.proof: s for s in decode_graphs((DOCS / "reference" / "support.json").read_bytes())}
 
 PROOFS = [pytest.param(f, id=f.module) for f in shipped_proofs()]
 
@@ -30,9 +30,9 @@ def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
     conditions = conditions_of(found.proof)
     recorded = RECORDED[found.identity]
     assert recorded.goals == conditions.goals
-    claims = [*conditions.by_name, *(p.name for p in conditions.steps)]
+    claims = [*conditions.invariants_by_name, *(p.name for p in conditions.steps)]
     assert sorted(set(recorded.claims) - {"defined"}) == sorted(claims)
-    cells = {c.name for c in conditions.cells} | {f"any state/{x}" for x in claims}
+    cells = {c.name for c in conditions.obligations} | {f"any state/{x}" for x in claims}
     assert set(recorded.conditions) <= cells
     assert {x for lemmas in recorded.conditions.values() for x in lemmas} <= set(claims)
 
@@ -41,7 +41,9 @@ def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
 @pytest.mark.parametrize("found", PROOFS)
 def test_it_is_what_the_solver_used(found: FoundProof) -> None:
     """Proved anew, from nothing that is remembered."""
-    made = prove(found.proof, Settings(), cache=False)
-    assert not made.open
+    made = prove(found.proof, ProverSettings(), cache=False)
+    assert not made.unproved
     lemmas = {name: r.lemmas for name, r in made.results.items()}
-    assert Support.of(found.identity, made.conditions, lemmas) == RECORDED[found.identity]
+    assert (
+        LemmaGraph.from_lemmas(found.identity, made.conditions, lemmas) == RECORDED[found.identity]
+    )

@@ -177,7 +177,7 @@ def test_conjuncts_are_true_where_the_protocol_can_get(model: Model) -> None:
 def test_ghosts_change_nothing(found: FoundProof) -> None:
     conditions = conditions_of(found.proof)
     assert set(conditions.goals) <= {p.name for p in (*conditions.invariants, *conditions.steps)}
-    assert len(conditions.cells) > len(conditions.invariants) * len(conditions.spec.actions)
+    assert len(conditions.obligations) > len(conditions.invariants) * len(conditions.spec.actions)
 
 
 @pytest.mark.parametrize("found", PROOFS)

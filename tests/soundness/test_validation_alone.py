@@ -17,8 +17,8 @@ from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.examination import Examination
-from ballotproof.model_check.induction import question
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction import queries
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
     Map,
@@ -74,12 +74,12 @@ def test_a_search_is_stopped(name):
 
 def closes(proof):
     """Whether every proof obligation is discharged."""
-    proved = proving.prove(proof, Settings(resources=50_000), cache=False)
-    return bool(proved.results) and not proved.open
+    proved = proving.prove(proof, ProverSettings(resources=50_000), cache=False)
+    return bool(proved.results) and not proved.unproved
 
 
 def unvalidated():
-    return patch.object(proving, "_validated", return_value=proving.NOT_VALIDATED)
+    return patch.object(proving, "_validate_encodings", return_value=proving.NOT_VALIDATED)
 
 
 def test_proofs_are_stopped():
@@ -281,11 +281,11 @@ ENCODING = {
     ),
     "framing ignores a write": (
         Dormant,
-        lambda: rewritten(question, "unchanged", "walk.fields_written(cell.action.body)", "set()"),
+        lambda: rewritten(queries, "unchanged", "walk.fields_written(cell.action.body)", "set()"),
     ),
     "the changed part of a goal is dropped": (
         Dormant,
-        lambda: rewritten(question.Lowering, "_changed", "t.renamed(f) not in before", "False"),
+        lambda: rewritten(queries.QueryEncoder, "_changed", "t.renamed(f) not in before", "False"),
     ),
     "the order axioms contradict each other": (
         Rounds,

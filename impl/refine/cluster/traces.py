@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from ....model_check.commands.conform import model_of
 from ....model_check.files import lines_of
 from ....model_check.observed.logs import read
-from ....model_check.observed.logs.explain import Unexplained, explain
+from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ....spec.lang.errors import UsageError
 from ...cluster.trace import Asked, Event, Page, Step
 from ...core import NodeId
@@ -110,9 +110,9 @@ def explained(logs: Mapping[str, list[Line]]) -> Counter[str]:
     """How often each action was taken. **Errors** Nonconforming."""
     taken: Counter[str] = Counter()
     for name, (head, *lines) in logs.items():
-        model = model_of(msgspec.convert(head, read.Head), None)
-        found = explain(model, msgspec.convert(lines, list[read.Line]), 0, ())
-        if isinstance(found, Unexplained):
+        model = model_of(msgspec.convert(head, read.LogHeader), None)
+        found = validate_trace(model, msgspec.convert(lines, list[read.LogLine]), 0, ())
+        if isinstance(found, TraceRejected):
             why = "; ".join(found.why)
             raise Nonconforming(f"{name}:{found.number + 1}: {lines[found.number - 1]}: {why}")
         taken += found.taken

@@ -11,7 +11,7 @@ from __future__ import annotations
 import zlib
 from typing import Any
 
-from ....model_check.observed.logs.plain import plain
+from ....model_check.observed.logs.json_values import encode_value
 from ....spec.lang import Model
 from ....spec.raft.election import Server, Term
 from ....spec.raft.replication import Value
@@ -66,7 +66,7 @@ class LiveLog(RaftLog):
     def state_of(self, x: Observed) -> dict[str, Any]:
         """**Cost** O(1), but for a start."""
         cluster, after = self.cluster, x.after
-        s = plain(cluster.server[x.node])
+        s = encode_value(cluster.server[x.node])
         voted_for = after.voted_for
         known = {
             "term": cluster.term[after.term],
@@ -76,4 +76,4 @@ class LiveLog(RaftLog):
         }
         if x.crashed is not None:
             known["log"] = tuple(map(cluster.entry, after.log.entries))
-        return {name: {s: plain(value)} for name, value in known.items()}
+        return {name: {s: encode_value(value)} for name, value in known.items()}

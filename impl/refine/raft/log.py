@@ -13,7 +13,7 @@ from typing import Any
 
 import msgspec
 
-from ....model_check.observed.logs.plain import plain
+from ....model_check.observed.logs.json_values import encode_value
 from ....spec.raft import replication as text
 from ...core import Receive, TimerExpired
 from ...host.simulator.simulator import Observed
@@ -23,7 +23,7 @@ from ..stepwise import messages_of
 from ..world import Packet
 from .replication import ReplicationCluster
 
-__all__ = ["RaftLog", "UNSEEN"]
+__all__ = ["UNSEEN", "RaftLog"]
 
 UNSEEN = ("become_leader", "client_request", "advance_commit")
 """What a server does without writing a line. The first entry of a leader is a request, to the
@@ -72,36 +72,36 @@ class RaftLog:
                     asks = isinstance(m, text.RequestVote)
                     yield {  # answers are part of the step that they answer
                         "step": "request_vote" if asks else "append_entries",
-                        "with": {"s": plain(s), "r": plain(m.dest)},
-                        "state": {"network": {"has": [plain(m)]}},
+                        "with": {"s": encode_value(s), "r": encode_value(m.dest)},
+                        "state": {"network": {"has": [encode_value(m)]}},
                     }
         if x.crashed is not None:
-            yield {"step": "restart", "with": {"node": plain(s)}}
+            yield {"step": "restart", "with": {"node": encode_value(s)}}
 
     def given(self, x: Observed) -> Iterator[dict[str, Any]]:
         cluster = self.cluster
-        s = plain(cluster.server[x.node])
+        s = encode_value(cluster.server[x.node])
         match x.given:
             case TimerExpired(Timer.ELECTION) if x.before.role is not Role.LEADER:
                 term = cluster.term[x.before.term + 1]
-                yield {"step": "timeout", "with": {"s": s, "t": plain(term)}}
+                yield {"step": "timeout", "with": {"s": s, "t": encode_value(term)}}
             case requests.Propose(command) if x.before.role is Role.LEADER:
-                value = plain(cluster.value(command))
+                value = encode_value(cluster.value(command))
                 yield {"step": "client_request", "with": {"s": s, "v": value}}
             case Receive(sender, message):
                 m = cluster.message(Packet(sender, x.node, message))
                 step = HANDLERS[type(m).__name__]
-                yield {"step": step, "with": {"m": plain(m)}}
+                yield {"step": step, "with": {"m": encode_value(m)}}
             case _:
                 pass
 
     def state_of(self, x: Observed) -> dict[str, Any]:
         """What the server knows of itself, as far as it is worth a line."""
-        s = plain(self.cluster.server[x.node])
+        s = encode_value(self.cluster.server[x.node])
         known: Sequence[Any] = self.cluster.local(x.after)
         names = ("term", "voted_for", "log", "role", "commit")
         return {
-            name: {s: plain(value)}
+            name: {s: encode_value(value)}
             for name, value in zip(names, known, strict=False)
             if name in SEEN_OF
         }

@@ -9,7 +9,7 @@ from typing import Any
 
 from .checker import BOOL, INT, TRUE, Terms
 
-__all__ = ["FUNCTIONS", "Congruence"]
+__all__ = ["FUNCTIONS", "CongruenceClosure"]
 
 FUNCTIONS = frozenset({"apply", "forall", "witness", "+", "*", "div", "mod"})
 """The operators that are treated as functions; the others are defined by clauses."""
@@ -18,7 +18,7 @@ CONGRUENT = 0
 """The reason for merging two applications with equal arguments. Other reasons are literals."""
 
 
-class Congruence:
+class CongruenceClosure:
     """Classes of equal terms. A formula is in the class of true or of false once it is assigned.
 
     ``implied`` collects literals that follow, each with two terms whose equality explains it.
@@ -54,7 +54,7 @@ class Congruence:
             elif self.root[arguments[0]] == self.root[arguments[1]]:
                 self.implied.append((term, arguments[0], arguments[1]))
 
-    def mark(self) -> int:
+    def backtrack_mark(self) -> int:
         return len(self._undo)
 
     def undo(self, mark: int) -> None:
@@ -84,7 +84,7 @@ class Congruence:
             larger = len(self._members[small]) > len(self._members[large])
             if small in self._values or (larger and large not in self._values):
                 a, b, small, large = b, a, large, small
-            self._link(a, b, reason)
+            self._add_proof_edge(a, b, reason)
             if small in self._values:
                 self._undo.append((a, b, small, small, []))
                 return self.explain(small, large)
@@ -129,7 +129,7 @@ class Congruence:
         seen: set[int] = set()
         work = [(left, right)]
         while work:
-            first, second = map(self._path, work.pop())
+            first, second = map(self._path_to_root, work.pop())
             for x in set(first).symmetric_difference(second) - seen:
                 seen.add(x)
                 y, reason = self._edges[x]
@@ -140,7 +140,7 @@ class Congruence:
                     literals[reason] = None
         return list(literals)
 
-    def _path(self, x: int) -> list[int]:
+    def _path_to_root(self, x: int) -> list[int]:
         """The terms from this one up to the root of its proof tree, without that root."""
         path = []
         while x in self._edges:
@@ -148,7 +148,7 @@ class Congruence:
             x = self._edges[x][0]
         return path
 
-    def _link(self, a: int, b: int, reason: int) -> None:
+    def _add_proof_edge(self, a: int, b: int, reason: int) -> None:
         """Add an edge from a to b, reversing the path from a to the root of its proof tree."""
         while True:
             old = self._edges.get(a)

@@ -33,7 +33,7 @@ class CertificateDirectory:
         self._entries = {
             name: {"proof": name, "failure": "the run did not finish"} for name in stems
         }
-        with self._writing():
+        with self._reporting_write_errors():
             path.mkdir(parents=True, exist_ok=True)
             earlier = self._earlier_files()
             self._write_manifest()
@@ -41,25 +41,25 @@ class CertificateDirectory:
                 file.unlink()
             (path / CHECKER).write_bytes(Path(checker.__file__).read_bytes())
 
-    def refuse(self, name: str, reason: str) -> None:
+    def record_failure(self, name: str, reason: str) -> None:
         """Record why a proof has no certificate."""
         self._entries[name] = {"proof": name, "failure": reason}
-        with self._writing():
+        with self._reporting_write_errors():
             self._write_manifest()
 
-    def add(self, name: str, certificate: Certificate) -> None:
+    def add_certificate(self, name: str, certificate: Certificate) -> None:
         """Write the files of a proof and, if no obligation is missing, run the checker on them.
 
         **Errors** InternalError when the checker rejects them.
         """
         stem = self._stems[name]
         entry = self._entries[name] = {"proof": name, "files": stem}
-        system = [f"{_compact(k)}:{_compact(v)}" for k, v in certificate.system.items()]
+        system = [f"{_compact_json(k)}:{_compact_json(v)}" for k, v in certificate.system.items()]
         texts = {
             "system": "{\n" + ",\n".join(system) + "\n}\n",
-            "certificate": "[\n" + ",\n".join(map(_compact, certificate.entries)) + "\n]\n",
+            "certificate": "[\n" + ",\n".join(map(_compact_json, certificate.entries)) + "\n]\n",
         }
-        with self._writing():
+        with self._reporting_write_errors():
             for kind, text in texts.items():
                 (self.path / f"{stem}.{kind}.json").write_bytes(text.encode())
                 entry[kind] = hashlib.sha256(text.encode()).hexdigest()
@@ -93,12 +93,12 @@ class CertificateDirectory:
         (self.path / MANIFEST).write_bytes(json.dumps(manifest, indent=1).encode() + b"\n")
 
     @contextmanager
-    def _writing(self) -> Iterator[None]:
+    def _reporting_write_errors(self) -> Iterator[None]:
         try:
             yield
         except OSError as error:
             raise UsageError(f"cannot write to {self.path}: {error.strerror}") from error
 
 
-def _compact(value: Any) -> str:
+def _compact_json(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"))

@@ -17,11 +17,11 @@ from contextlib import contextmanager
 from ...backends.fol import terms as t
 from ...backends.fol.execute import Case
 from ...backends.fol.terms import Function, Term
-from ..conditions import Cell
-from ..question import Lowering, Question
+from ..conditions import ProofObligation
+from ..queries import Query, QueryEncoder
 from .checker import BOOL, INT, TRUE, Terms
 
-__all__ = ["Translator", "Vocabulary"]
+__all__ = ["FormulaTranslator", "Vocabulary"]
 
 
 class Vocabulary:
@@ -48,7 +48,7 @@ class Vocabulary:
         if sort not in (BOOL, INT) and sort not in self.terms.members:
             self.terms.members[sort] = [self.declare(Function(m, (), sort)) for m in members]
 
-    def variable(self, x: Term) -> int:
+    def free_variable_term(self, x: Term) -> int:
         """The term for a variable as long as it is free."""
         if x not in self._variables:
             self._variables[x] = self.terms.make("variable", (len(self._variables), x.sort))
@@ -76,9 +76,9 @@ class Vocabulary:
         inside = frozenset(bound)
         arguments: list[int] = []
 
-        def lifted(term: int) -> int:
+        def lift_subterms(term: int) -> int:
             if term < 0:
-                return -lifted(-term)
+                return -lift_subterms(-term)
             if term in bound:
                 return bound[term]
             operator, label, parts = terms.rows[term]
@@ -86,33 +86,33 @@ class Vocabulary:
             if (sort != BOOL or operator == "variable") and inside.isdisjoint(terms.free[term]):
                 arguments.append(term)
                 return terms.make("parameter", (len(arguments) - 1, sort))
-            return terms.make(operator, label, *map(lifted, parts))
+            return terms.make(operator, label, *map(lift_subterms, parts))
 
-        template = lifted(body)
+        template = lift_subterms(body)
         return terms.make("forall", template, *arguments)
 
 
-class Translator:
+class FormulaTranslator:
     """Translates the formulas of one style. ``meanings`` holds the definitions of extra names."""
 
-    def __init__(self, vocabulary: Vocabulary, lowering: Lowering) -> None:
+    def __init__(self, vocabulary: Vocabulary, lowering: QueryEncoder) -> None:
         self.vocabulary, self.lowering = vocabulary, lowering
         self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
         self._parameters: dict[Function, Function] = {}
         self._done: dict[Term, int] = {}
 
-    def cases(self, cell: Cell) -> list[Case]:
+    def action_cases(self, cell: ProofObligation) -> list[Case]:
         """Return the cases of an obligation's action."""
-        with self._parameters_of(cell.row):
-            return [] if cell.action is None else self.lowering.cases(cell.action)
+        with self._naming_parameters(cell.action_label):
+            return [] if cell.action is None else self.lowering.action_cases(cell.action)
 
-    def questions(self, cell: Cell, lemmas: Iterable[str]) -> list[Question]:
+    def queries(self, cell: ProofObligation, lemmas: Iterable[str]) -> list[Query]:
         """Return the prover's queries for an obligation."""
-        with self._parameters_of(cell.row):
-            return self.lowering.questions(cell, lemmas)
+        with self._naming_parameters(cell.action_label):
+            return self.lowering.queries(cell, lemmas)
 
     @contextmanager
-    def _parameters_of(self, action: str) -> Iterator[None]:
+    def _naming_parameters(self, action: str) -> Iterator[None]:
         """Name the constants made inside by action and position, which all styles agree on."""
         constants = self.lowering.signature.constants
         start = len(constants)
@@ -124,16 +124,16 @@ class Translator:
     def __call__(self, term: Term) -> int:
         found = self._done.get(term)
         if found is None:
-            found = self._done[term] = self._translated(term)
+            found = self._done[term] = self._translate_uncached(term)
         return found
 
-    def at(self, term: Term, values: Mapping[Term, int]) -> int:
+    def translate_with_values(self, term: Term, values: Mapping[Term, int]) -> int:
         """Translate a term, substituting values for its free variables."""
-        variable = self.vocabulary.variable
+        variable = self.vocabulary.free_variable_term
         replaced = {variable(x): values[x] for x in term.free}
         return self.vocabulary.terms.substitute(self(term), replaced)
 
-    def applied(self, f: Function, arguments: Sequence[int]) -> int:
+    def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
         """Translate the application of a function of this style."""
         if _is_hint(f):
             return TRUE
@@ -141,28 +141,28 @@ class Translator:
         meaning = self.meanings.get(f) or (definitions.meanings.get(f) if definitions else None)
         if meaning is not None:
             variables, formula = meaning
-            return self.at(formula, dict(zip(variables, arguments, strict=True)))
+            return self.translate_with_values(formula, dict(zip(variables, arguments, strict=True)))
         for sort in (*f.domain, f.range):
-            self._declare(sort)
+            self._declare_sort(sort)
         name = self.vocabulary.declare(self._parameters.get(f, f))
         return self.vocabulary.terms.make("apply", name, *arguments)
 
-    def _declare(self, sort: str) -> None:
+    def _declare_sort(self, sort: str) -> None:
         self.vocabulary.declare_sort(sort, self.lowering.signature.enums.get(sort, ()))
 
-    def _translated(self, term: Term) -> int:
+    def _translate_uncached(self, term: Term) -> int:
         vocabulary, make = self.vocabulary, self.vocabulary.terms.make
         parts = [self(a) for a in term.args]
         if term.function is not None:
-            return self.applied(term.function, parts)
+            return self.translate_application(term.function, parts)
         match term.op:
             case "true" | "false":
                 return TRUE if term is t.TRUE else -TRUE
             case "var":
-                self._declare(term.sort)
-                return vocabulary.variable(term)
+                self._declare_sort(term.sort)
+                return vocabulary.free_variable_term(term)
             case "member":
-                return self.applied(Function(term.name, (), term.sort), ())
+                return self.translate_application(Function(term.name, (), term.sort), ())
             case "number":
                 return make("number", term.value)
             case "not":

@@ -6,15 +6,15 @@ from collections.abc import Iterable
 from typing import Any
 
 from .checker import Terms
-from .ground import Step
+from .ground_prover import Step
 
-__all__ = ["Numbering"]
+__all__ = ["TermNumbering"]
 
 
-class Numbering:
+class TermNumbering:
     """The rows of a file: terms in the order in which they are first needed."""
 
-    def __init__(self, terms: Terms, base: Numbering | None = None) -> None:
+    def __init__(self, terms: Terms, base: TermNumbering | None = None) -> None:
         self.terms = terms
         self.numbers: dict[int, int] = {} if base is None else dict(base.numbers)
         self.rows: list[list[Any]] = []
@@ -32,9 +32,9 @@ class Numbering:
             self.numbers[term] = len(self.numbers) + 1
         return self.numbers[term]
 
-    def refutation(self, steps: Iterable[Step]) -> dict[str, Any]:
+    def encode_refutation(self, steps: Iterable[Step]) -> dict[str, Any]:
         """Encode proof steps for a certificate, with the terms that they need beyond these rows."""
-        number = Numbering(self.terms, self)
+        number = TermNumbering(self.terms, self)
         rows: list[list[Any]] = []
         for rule, *given in steps:
             match rule:

@@ -14,19 +14,19 @@ from typing import Any
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol.signature import Style
-from ..conditions import Cell, Conditions, Part
-from ..processes import side_by_side
-from ..prover import CellResult, Settings, Status
-from ..question import Lowering
+from ..conditions import ObligationKind, ProofObligation, VerificationConditions
+from ..prover import ObligationResult, ProofStatus, ProverSettings
+from ..queries import QueryEncoder
 from ..scope import Scope, relies_on_stuttering
-from ..strategies import FIRST, first_style, other_styles
+from ..strategies import FIRST_TRY_RESOURCES, alternative_styles, first_style
+from ..worker_pool import run_in_parallel
 from .checker import TRUE, Obligation, Premises, System, title
-from .formulas import Translator
-from .ground import Instance, Step, refute
+from .formulas import FormulaTranslator
+from .ground_prover import Instance, Step, refute
 from .instances import Instantiator
-from .system import Statement
+from .system import CertifiedSystem
 
-__all__ = ["Certificate", "produce"]
+__all__ = ["Certificate", "produce_certificate"]
 
 Refutation = dict[str, Any]
 
@@ -39,19 +39,19 @@ class Certificate:
     refutation was found. ``lowering`` holds the formulas from which the system was built.
     """
 
-    lowering: Lowering
+    lowering: QueryEncoder
     system: Mapping[str, Any]
     entries: Sequence[Mapping[str, Any]]
     obligations: int
     missing: tuple[str, ...]
 
 
-def produce(
+def produce_certificate(
     name: str,
-    conditions: Conditions,
-    results: Mapping[str, CellResult],
+    conditions: VerificationConditions,
+    results: Mapping[str, ObligationResult],
     scope: Scope,
-    settings: Settings,
+    settings: ProverSettings,
     report: Callable[[int, int, str], None] | None = None,
 ) -> Certificate:
     """Produce the certificate of a proof from the results of all its obligations."""
@@ -59,21 +59,23 @@ def produce(
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.goals if relies_on_stuttering(conditions, scope) else ()
-    statement = Statement(name, str(scope), conditions, style, stuttering)
-    producer = _Producer(statement, style, settings.resources)
-    wanted: list[tuple[Obligation, Cell]] = []
+    statement = CertifiedSystem(name, str(scope), conditions, style, stuttering)
+    producer = _RefutationProducer(statement, style, settings.resources)
+    wanted: list[tuple[Obligation, ProofObligation]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []
     covered = 0
     for obligation, cases in System(statement.data).obligations():
         cell = statement.cells[obligation]
         result = None if obligation[0] == "stuttering" else results.get(cell.name)
-        if result is not None and result.status is Status.IMPLIED:
+        if result is not None and result.status is ProofStatus.IMPLIED:
             covered += 1
-        elif result is not None or cell.part is not Part.IMPLIED:
+        elif result is not None or cell.part is not ObligationKind.IMPLIED:
             wanted.append((obligation, cell))
-            tasks.append(partial(producer.refutations, cell, result, cases))
+            tasks.append(partial(producer.refute_obligation, cell, result, cases))
     entries, missing = [], []
-    for i, refutations in enumerate(side_by_side(tasks, settings.jobs if len(tasks) > FEW else 1)):
+    for i, refutations in enumerate(
+        run_in_parallel(tasks, settings.jobs if len(tasks) > MAX_SEQUENTIAL_OBLIGATIONS else 1)
+    ):
         obligation, cell = wanted[i]
         if refutations is None:
             missing.append(title(obligation))
@@ -85,58 +87,62 @@ def produce(
     return Certificate(statement.lowering, statement.data, entries, total, tuple(missing))
 
 
-FEW = 200
+MAX_SEQUENTIAL_OBLIGATIONS = 200
 """Up to this many obligations, further processes cost more than they save."""
 
 
-class _Producer:
-    def __init__(self, statement: Statement, style: Style, resources: int) -> None:
+class _RefutationProducer:
+    def __init__(self, statement: CertifiedSystem, style: Style, resources: int) -> None:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
         self._instantiators: dict[Style, Instantiator] = {}
 
-    def refutations(
-        self, cell: Cell, result: CellResult | None, cases: Sequence[Premises]
+    def refute_obligation(
+        self, cell: ProofObligation, result: ObligationResult | None, cases: Sequence[Premises]
     ) -> list[Refutation] | None:
         """A refutation for each case of an obligation, or None."""
         choices = (
-            [(), tuple(self.statement.conditions.by_name)] if result is None else [result.lemmas]
+            [(), tuple(self.statement.conditions.invariants_by_name)]
+            if result is None
+            else [result.lemmas]
         )
         made = []
         for case, premises in enumerate(cases):
-            attempts = (self.steps(cell, case, premises, lemmas, result) for lemmas in choices)
+            attempts = (
+                self.refute_case(cell, case, premises, lemmas, result) for lemmas in choices
+            )
             steps = next((x for x in attempts if x is not None), None)
             if steps is None:
                 return None
-            made.append(self.statement.numbering.refutation(steps))
+            made.append(self.statement.numbering.encode_refutation(steps))
         return made
 
-    def steps(
+    def refute_case(
         self,
-        cell: Cell,
+        cell: ProofObligation,
         case: int,
         allowed: Premises,
         lemmas: Sequence[str],
-        result: CellResult | None,
+        result: ObligationResult | None,
     ) -> list[Step] | None:
-        own = [cell.claim] if cell.part is Part.CONSECUTION else []
+        own = [cell.property_name] if cell.part is ObligationKind.CONSECUTION else []
         names = ["negated goal"]
         names += [
             f"after {x[:-1]}" if x.endswith("'") else f"invariant {x}" for x in (*own, *lemmas)
         ]
         names += ["guard", *(x for x in allowed if x.startswith("axiom "))]
-        premises = {x: self.term(allowed[x]) for x in names if x in allowed}
+        premises = {x: self.term_for_number(allowed[x]) for x in names if x in allowed}
         if -premises["negated goal"] in (TRUE, *premises.values()):
             return refute(self.terms, premises)
         asked = set()
-        for style, resources, seed, models in self.attempts(result):
+        for style, resources, seed, models in self.solver_configurations(result):
             instantiator = self.instantiator(style)
-            questions = instantiator.translate.questions(cell, lemmas)
+            questions = instantiator.translate.queries(cell, lemmas)
             question = next((q for q in questions if q.case == case), None)
             instances: list[Instance] | None = []
             if question is not None:
-                instances = instantiator.instances(
+                instances = instantiator.find_instances(
                     question, style, resources=resources, seed=seed, models=models
                 )
             if instances is not None and frozenset(instances) not in asked:
@@ -145,7 +151,9 @@ class _Producer:
                     return steps
         return None
 
-    def attempts(self, result: CellResult | None) -> Iterator[tuple[Style, int, int, bool]]:
+    def solver_configurations(
+        self, result: ObligationResult | None
+    ) -> Iterator[tuple[Style, int, int, bool]]:
         """Styles, limits, seeds and whether Z3 builds models: first what proved the obligation."""
         own, work = self.style, 0
         if result is not None and result.known is not None:
@@ -153,11 +161,11 @@ class _Producer:
             work = result.work
         bare = replace(self.style, named=False)
         others = [
-            *(s for s in other_styles(self.style).values() if s.order == own.order),
+            *(s for s in alternative_styles(self.style).values() if s.order == own.order),
             replace(bare, closed="all"),
             replace(bare, closed="quorums"),
         ]
-        little = min(self.resources, 5 * max(work, FIRST))
+        little = min(self.resources, 5 * max(work, FIRST_TRY_RESOURCES))
         for limit, first in ((little, 0), (self.resources, 3)):
             for seed in range(first, first + 3):
                 yield own, limit, seed, False
@@ -169,10 +177,10 @@ class _Producer:
     def instantiator(self, style: Style) -> Instantiator:
         style = replace(style, closed="")
         if style not in self._instantiators:
-            lowering = Lowering(self.statement.conditions, style)
-            translator = Translator(self.statement.vocabulary, lowering)
+            lowering = QueryEncoder(self.statement.conditions, style)
+            translator = FormulaTranslator(self.statement.vocabulary, lowering)
             self._instantiators[style] = Instantiator(translator)
         return self._instantiators[style]
 
-    def term(self, number: int) -> int:
+    def term_for_number(self, number: int) -> int:
         return self._term_of[number] if number > 0 else -self._term_of[-number]

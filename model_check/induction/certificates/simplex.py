@@ -39,7 +39,7 @@ class Simplex:
         self._constraints: dict[tuple[int, int], tuple[int, int, int]] = {}
         self._feasible = True
 
-    def mark(self) -> int:
+    def backtrack_mark(self) -> int:
         return len(self._undo)
 
     def undo(self, mark: int) -> None:
@@ -60,7 +60,7 @@ class Simplex:
     def assume(self, weight: int, fact: int) -> Farkas | None:
         """Add an inequality, or with the weights 1 and -1 the two halves of an equation."""
         if (weight, fact) not in self._constraints:
-            self._constraints[weight, fact] = self._constraint(weight, fact)
+            self._constraints[weight, fact] = self._fact_as_bound(weight, fact)
         x, side, limit = self._constraints[weight, fact]
         if x == CONSTANT:
             return [(weight, fact)] if limit < 0 else None
@@ -74,7 +74,7 @@ class Simplex:
         if side * self.values[x] > side * limit:
             self._feasible = False
             if x not in self._rows:
-                self._move(x, limit - self.values[x])
+                self._update_nonbasic(x, limit - self.values[x])
         return None
 
     def check(self) -> Farkas | None:
@@ -93,7 +93,9 @@ class Simplex:
             for y, coefficient in sorted(self._rows[x].items()):
                 bound = self._bounds.get((y, -side if coefficient > 0 else side))
                 if bound is None or bound[0] != self.values[y]:
-                    self._move(y, _divided(self._bounds[x, side][0] - self.values[x], coefficient))
+                    self._update_nonbasic(
+                        y, _exact_quotient(self._bounds[x, side][0] - self.values[x], coefficient)
+                    )
                     self._pivot(x, y)
                     break
                 blocking.append((max(coefficient, -coefficient), bound))
@@ -102,7 +104,7 @@ class Simplex:
                 return [(int(c * scale) * weight, fact) for c, (_, weight, fact) in blocking]
         return None
 
-    def branch(self, *, plain: bool) -> int | None:
+    def branching_inequality(self, *, plain: bool) -> int | None:
         """An inequality such that both it and its negation exclude the solution, if that is not
         integral. Unless ``plain``, it bounds the unknown less the integral part of its row (the
         split behind Gomory's cut), which also ends where the unknown itself has no bounds."""
@@ -113,14 +115,14 @@ class Simplex:
         form: dict[int, Number] = {x: 1}
         for y, c in () if plain else self._rows[x].items():
             if round(c):
-                _add(form, -round(c), combinations.get(y, {y: 1}))
+                _add_scaled_row(form, -round(c), combinations.get(y, {y: 1}))
         make = self.terms.make
         total = make("number", 0)
         for y, c in form.items():
             total = make("+", None, total, make("*", None, make("number", int(c)), y))
         return make("<=", None, total, make("number", floor(self.value(total))))
 
-    def _constraint(self, weight: int, fact: int) -> tuple[int, int, int]:
+    def _fact_as_bound(self, weight: int, fact: int) -> tuple[int, int, int]:
         """A fact as a bound: the unknown, the side and the limit."""
         total = self.terms.weighted_sum([(weight, fact)])
         limit = -total.pop(CONSTANT)
@@ -128,9 +130,9 @@ class Simplex:
         if not parts:
             return CONSTANT, UPPER, limit
         side = UPPER if parts[0][1] > 0 else LOWER
-        return self._unknown(tuple((x, side * c) for x, c in parts)), side, side * limit
+        return self._variable_for(tuple((x, side * c) for x, c in parts)), side, side * limit
 
-    def _unknown(self, parts: tuple[tuple[int, int], ...]) -> int:
+    def _variable_for(self, parts: tuple[tuple[int, int], ...]) -> int:
         for x, _ in parts:
             self.values.setdefault(x, 0)
         if len(parts) == 1 and parts[0][1] == 1:
@@ -140,11 +142,11 @@ class Simplex:
             self.values[slack] = sum(c * self.values[x] for x, c in parts)
             row: dict[int, Number] = {}
             for x, c in parts:
-                _add(row, c, self._rows.get(x, {x: 1}))
+                _add_scaled_row(row, c, self._rows.get(x, {x: 1}))
             self._rows[slack] = row
         return self._combinations[parts]
 
-    def _move(self, y: int, change: Number) -> None:
+    def _update_nonbasic(self, y: int, change: Number) -> None:
         self.values[y] += change
         for x, row in self._rows.items():
             if y in row:
@@ -153,15 +155,15 @@ class Simplex:
     def _pivot(self, x: int, y: int) -> None:
         row = self._rows.pop(x)
         coefficient = row.pop(y)
-        solved = {z: _divided(-c, coefficient) for z, c in row.items()}
-        solved[x] = _divided(1, coefficient)
+        solved = {z: _exact_quotient(-c, coefficient) for z, c in row.items()}
+        solved[x] = _exact_quotient(1, coefficient)
         for other in self._rows.values():
             if y in other:
-                _add(other, other.pop(y), solved)
+                _add_scaled_row(other, other.pop(y), solved)
         self._rows[y] = solved
 
 
-def _add(row: dict[int, Number], factor: Number, other: Mapping[int, Number]) -> None:
+def _add_scaled_row(row: dict[int, Number], factor: Number, other: Mapping[int, Number]) -> None:
     for x, c in other.items():
         total = row.get(x, 0) + factor * c
         if total:
@@ -170,6 +172,6 @@ def _add(row: dict[int, Number], factor: Number, other: Mapping[int, Number]) ->
             del row[x]
 
 
-def _divided(a: Number, b: Number) -> Number:
+def _exact_quotient(a: Number, b: Number) -> Number:
     """The quotient; an int where possible, which is much faster than a Fraction."""
     return a // b if a % b == 0 else Fraction(a) / b

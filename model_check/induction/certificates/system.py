@@ -15,16 +15,16 @@ from ...backends.fol import terms as t
 from ...backends.fol.signature import Style, plain
 from ...backends.fol.terms import Function
 from ...ir import nodes as n
-from ..conditions import Cell, Conditions, Part
-from ..question import Lowering
+from ..conditions import ObligationKind, ProofObligation, VerificationConditions
+from ..queries import QueryEncoder
 from .checker import TRUE, Obligation
-from .formulas import Translator, Vocabulary
-from .numbering import Numbering
+from .formulas import FormulaTranslator, Vocabulary
+from .numbering import TermNumbering
 
-__all__ = ["Statement"]
+__all__ = ["CertifiedSystem"]
 
 
-class Statement:
+class CertifiedSystem:
     """The transition system of one proof. ``data`` is the content of its file, and ``cells`` maps
     each of the checker's obligations to the prover's.
 
@@ -36,44 +36,50 @@ class Statement:
         self,
         name: str,
         scope: str,
-        conditions: Conditions,
+        conditions: VerificationConditions,
         style: Style,
         stuttering: Collection[str],
     ) -> None:
         self.conditions = conditions
         self.style = Style(order=style.order, sealed=style.sealed)
         self.vocabulary = Vocabulary()
-        self.numbering = Numbering(self.vocabulary.terms)
+        self.numbering = TermNumbering(self.vocabulary.terms)
         self.numbering(TRUE)
-        self.cells = {_obligation(conditions, cell): cell for cell in conditions.cells}
+        self.cells = {
+            _checker_obligation(conditions, cell): cell for cell in conditions.obligations
+        }
         for p in conditions.invariants:
             self.cells["implication", "", p.name] = conditions.implication(p)
         still = replace(conditions.spec.init, parameters=(), body=())
-        resting = [Cell(Part.STEP, still, p) for p in conditions.steps if p.name in stuttering]
-        self.cells |= {("stuttering", "", cell.claim): cell for cell in resting}
-        lowering = self.lowering = Lowering(conditions, self.style)
-        self._translate = Translator(self.vocabulary, lowering)
+        resting = [
+            ProofObligation(ObligationKind.STEP, still, p)
+            for p in conditions.steps
+            if p.name in stuttering
+        ]
+        self.cells |= {("stuttering", "", cell.property_name): cell for cell in resting}
+        lowering = self.lowering = QueryEncoder(conditions, self.style)
+        self._translate = FormulaTranslator(self.vocabulary, lowering)
         stated = {
             "invariants": {
                 x: {
-                    "holds": self._number(lowering.hypothesis(x)),
-                    "defined": self._defined(self.cells["definedness", "", x]),
+                    "holds": self._term_number(lowering.invariant_before(x)),
+                    "defined": self._definedness_term(self.cells["definedness", "", x]),
                 }
-                for x in conditions.by_name
+                for x in conditions.invariants_by_name
             },
             "step_invariants": [p.name for p in conditions.steps],
-            "initial": self._action(self.cells[INITIAL], ()),
+            "initial": self._encode_action(self.cells[INITIAL], ()),
             "actions": {
-                a.name: self._action(self.cells["definedness", a.name, ""], conditions.steps)
+                a.name: self._encode_action(self.cells["definedness", a.name, ""], conditions.steps)
                 for a in conditions.spec.actions
             },
             "stuttering": {
-                cell.claim: self._number(lowering.goal(cell, case))
+                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
                 for cell in resting
-                for case in lowering.cases(still)
+                for case in lowering.action_cases(still)
             },
         }
-        axioms = self._axioms()
+        axioms = self._encode_axioms()
         self.data = {
             "proof": name,
             "goals": list(conditions.goals),
@@ -85,36 +91,42 @@ class Statement:
             "terms": self.numbering.rows,
         }
 
-    def _number(self, formula: t.Term) -> int:
+    def _term_number(self, formula: t.Term) -> int:
         return self.numbering(self._translate(formula))
 
-    def _defined(self, cell: Cell) -> int:
+    def _definedness_term(self, cell: ProofObligation) -> int:
         """Return the term that says that evaluating an action or an invariant raises no error."""
         lowering = self.lowering
         laws = set(lowering.assumptions)
-        return self._number(
+        return self._term_number(
             t.both(
                 t.implies(t.both(f for f in q.facts if f not in laws), q.goal)
-                for q in self._translate.questions(cell, ())
+                for q in self._translate.queries(cell, ())
             )
         )
 
-    def _action(self, definedness: Cell, steps: Iterable[n.Property]) -> dict[str, Any]:
+    def _encode_action(
+        self, definedness: ProofObligation, steps: Iterable[n.Property]
+    ) -> dict[str, Any]:
         lowering = self.lowering
         cases = []
-        for case in self._translate.cases(definedness):
-            after = {x: lowering.after(x, case) for x in self.conditions.by_name}
+        for case in self._translate.action_cases(definedness):
+            after = {
+                x: lowering.invariant_after(x, case) for x in self.conditions.invariants_by_name
+            }
             for p in steps:
-                after[p.name] = lowering.goal(self.cells["step", definedness.method, p.name], case)
+                after[p.name] = lowering.goal_formula(
+                    self.cells["step", definedness.action_name, p.name], case
+                )
             cases.append(
                 {
-                    "guard": self._number(t.both((*case.facts, case.guard))),
-                    "after": {x: self._number(f) for x, f in after.items()},
+                    "guard": self._term_number(t.both((*case.facts, case.guard))),
+                    "after": {x: self._term_number(f) for x, f in after.items()},
                 }
             )
-        return {"defined": self._defined(definedness), "cases": cases}
+        return {"defined": self._definedness_term(definedness), "cases": cases}
 
-    def _axioms(self) -> dict[str, int]:
+    def _encode_axioms(self) -> dict[str, int]:
         """Encode the protocol's assumptions, and the axioms of the symbols that the formulas
         use."""
         lowering = self.lowering
@@ -124,21 +136,25 @@ class Statement:
             for p, f in zip(self.conditions.assumptions, lowering.assumptions, strict=True)
         }
         for f, laws in (*signature.axioms.items(), *signature.laws.items()):
-            grouped.setdefault(_described(f), []).extend(laws)
-        numbers = {name: self._number(t.both(laws)) for name, laws in grouped.items()}
+            grouped.setdefault(_describe_axioms(f), []).extend(laws)
+        numbers = {name: self._term_number(t.both(laws)) for name, laws in grouped.items()}
         return {name: number for name, number in numbers.items() if number != TRUE}
 
 
 INITIAL = ("definedness of initial states", "", "")
 
 
-def _obligation(conditions: Conditions, cell: Cell) -> Obligation:
+def _checker_obligation(conditions: VerificationConditions, cell: ProofObligation) -> Obligation:
     if not conditions.is_initial(cell):
-        return cell.part.value, cell.method, cell.claim
-    return INITIAL if cell.part is Part.DEFINED else (cell.part.value, "", cell.claim)
+        return cell.part.value, cell.action_name, cell.property_name
+    return (
+        INITIAL
+        if cell.part is ObligationKind.DEFINED
+        else (cell.part.value, "", cell.property_name)
+    )
 
 
-def _described(f: Function) -> str:
+def _describe_axioms(f: Function) -> str:
     """Describe the axioms of a function in words."""
     sort, _, suffix = plain(f.name).rpartition(".")
     if f.name.startswith("%"):

@@ -8,12 +8,12 @@ from enum import Enum
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, shown_path
 from ....spec.lang.values import SubsetOf
-from ..conditions import Cell, Conditions
+from ..conditions import ProofObligation, VerificationConditions
 
-__all__ = ["Kind", "Mutant"]
+__all__ = ["Mutant", "MutationKind"]
 
 
-class Kind(Enum):
+class MutationKind(Enum):
     """The kind of a mutation. The values appear in JSON output."""
 
     INITIAL = "initial value altered"
@@ -27,9 +27,9 @@ class Kind(Enum):
     LAW = "law dropped"
 
     @property
-    def of_action(self) -> bool:
+    def changes_behaviour(self) -> bool:
         """Whether the mutation changes the protocol's steps, not its properties or assumptions."""
-        return self not in (Kind.INVARIANT, Kind.CONJUNCT, Kind.LAW)
+        return self not in (MutationKind.INVARIANT, MutationKind.CONJUNCT, MutationKind.LAW)
 
 
 @dataclass(frozen=True)
@@ -41,29 +41,29 @@ class Mutant:
     affect several. ``loose`` are the subset sorts about which nothing is assumed any more.
     """
 
-    kind: Kind
+    kind: MutationKind
     place: str
     what: str
     span: Span
-    conditions: Conditions
+    conditions: VerificationConditions
     actions: frozenset[str] = frozenset()
     claims: frozenset[str] = frozenset()
     loose: tuple[type[SubsetOf], ...] = ()  # type: ignore[type-arg]  # of any sort
 
     @property
-    def where(self) -> str:
+    def location(self) -> str:
         """The location of the mutation, as ``file:line``."""
         return f"{shown_path(self.span.file)}:{self.span.line}"
 
     @property
-    def source(self) -> str:
+    def source_line(self) -> str:
         """The mutated source line without its indentation; empty if there is none."""
         return linecache.getline(self.span.file, self.span.line).strip()
 
     @property
-    def cells(self) -> tuple[Cell, ...]:
+    def affected_obligations(self) -> tuple[ProofObligation, ...]:
         """The obligations that differ from those of the original proof."""
-        every = self.conditions.cells
-        if self.claims or not self.kind.of_action:
+        every = self.conditions.obligations
+        if self.claims or not self.kind.changes_behaviour:
             return every
-        return tuple(c for c in every if c.method in self.actions)
+        return tuple(c for c in every if c.action_name in self.actions)

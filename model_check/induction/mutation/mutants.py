@@ -17,45 +17,51 @@ from ....spec.lang.values import QuorumOf, SubsetOf
 from ...ir import nodes as n
 from ...ir.sorts import SubsetSort
 from ...ir.wellformed import Stage, wellformed
-from ..conditions import Conditions
-from .alterations import Spot, everywhere, of_block, of_claim, of_expression
-from .initial import of_initial
-from .mutant import Kind, Mutant
-from .narrowing import accepted
+from ..conditions import VerificationConditions
+from .initial_values import mutate_initial_state
+from .mutant import Mutant, MutationKind
+from .operators import (
+    MutationSite,
+    drop_each_conjunct,
+    mutate_all_copies,
+    mutate_block,
+    mutate_expression,
+)
+from .type_narrowing import retype_mutant
 
-__all__ = ["mutants_of"]
+__all__ = ["generate_mutants"]
 
 
-def mutants_of(conditions: Conditions) -> Iterator[Mutant]:
+def generate_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
     """Yield every mutant once."""
     plain = replace(conditions, spec=replace(conditions.spec, refinements=()))
-    for a in of_initial(plain.spec.init):
+    for a in mutate_initial_state(plain.spec.init):
         spec = replace(plain.spec, init=a.made)
         wellformed(spec, Stage.INLINED)
         actions = frozenset({a.made.name})
         yield Mutant(a.kind, a.made.name, a.what, a.span, replace(plain, spec=spec), actions)
-    yield from _of_actions(plain)
+    yield from _action_mutants(plain)
     for p in plain.invariants:
-        yield from _of_invariant(plain, p)
-    yield from _of_laws(plain)
+        yield from _invariant_mutants(plain, p)
+    yield from _assumption_mutants(plain)
 
 
-def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
+def _action_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
     """Yield the mutants of actions. A mutated helper changes every action and property using it."""
     spec = conditions.spec
     written = [a for a in spec.actions if a.added is None]
-    every = {a.name: list(of_block(a.body)) for a in written}
+    every = {a.name: list(mutate_block(a.body)) for a in written}
     within = {name: {a.spot for a in found} for name, found in every.items()}
     claimed = [
-        (p, {a.spot for a in of_expression(p.value)})
+        (p, {a.spot for a in mutate_expression(p.value)})
         for p in spec.properties
         if p.kind is not n.PropertyKind.ASSUMPTION
     ]
-    done: set[Spot] = set()
+    done: set[MutationSite] = set()
     for action in written:
         seen: set[object] = {action.body}
         for a in every[action.name]:
-            bodies = {action.name: accepted(a.made, action.body)}
+            bodies = {action.name: retype_mutant(a.made, action.body)}
             claims: dict[str, n.Expr | None] = {}
             if a.spot is not None:
                 if a.spot in done:
@@ -63,13 +69,15 @@ def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
                 done.add(a.spot)
                 for x in written:
                     if a.spot in within[x.name]:
-                        bodies[x.name] = accepted(everywhere(of_block, x.body, a.spot), x.body)
+                        bodies[x.name] = retype_mutant(
+                            mutate_all_copies(mutate_block, x.body, a.spot), x.body
+                        )
                 for p, spots in claimed:
                     if a.spot in spots:
                         before = p.value
-                        after = everywhere(of_expression, before, a.spot)
-                        claims[p.name] = accepted(after, before)
-            made = _altered(conditions, bodies, claims)
+                        after = mutate_all_copies(mutate_expression, before, a.spot)
+                        claims[p.name] = retype_mutant(after, before)
+            made = _apply_mutation(conditions, bodies, claims)
             if made is None or bodies[action.name] in seen:
                 continue
             seen.add(bodies[action.name])
@@ -80,57 +88,61 @@ def _of_actions(conditions: Conditions) -> Iterator[Mutant]:
             )
 
 
-def _altered(
-    conditions: Conditions,
+def _apply_mutation(
+    conditions: VerificationConditions,
     bodies: Mapping[str, tuple[n.Stmt, ...] | None],
     claims: Mapping[str, n.Expr | None],
-) -> Conditions | None:
+) -> VerificationConditions | None:
     """Replace action bodies and properties; return None if one of the replacements is ill-typed."""
 
-    def action(x: n.Action) -> n.Action:
+    def update_action(x: n.Action) -> n.Action:
         body = bodies.get(x.name)
         return x if body is None else replace(x, body=body)
 
-    def changed(properties: tuple[n.Property, ...]) -> tuple[n.Property, ...]:
-        return tuple(claim(p) for p in properties)
+    def update_properties(properties: tuple[n.Property, ...]) -> tuple[n.Property, ...]:
+        return tuple(update_property(p) for p in properties)
 
-    def claim(p: n.Property) -> n.Property:
+    def update_property(p: n.Property) -> n.Property:
         made = claims.get(p.name)
         return p if made is None else replace(p, body=(n.Return(made, span=p.body[0].span),))
 
     if None in bodies.values() or None in claims.values():
         return None
     spec = conditions.spec
-    actions = tuple(map(action, spec.actions))
+    actions = tuple(map(update_action, spec.actions))
     return replace(
         conditions,
-        spec=replace(spec, actions=actions, properties=changed(spec.properties)),
-        invariants=changed(conditions.invariants),
-        steps=changed(conditions.steps),
+        spec=replace(spec, actions=actions, properties=update_properties(spec.properties)),
+        invariants=update_properties(conditions.invariants),
+        steps=update_properties(conditions.steps),
     )
 
 
-def _of_invariant(conditions: Conditions, p: n.Property) -> Iterator[Mutant]:
+def _invariant_mutants(conditions: VerificationConditions, p: n.Property) -> Iterator[Mutant]:
     claims = frozenset({p.name})
     if len(conditions.invariants) + len(conditions.steps) > 1:
-        without = _with(conditions, p, None)
-        yield Mutant(Kind.INVARIANT, p.name, p.name, p.span, without, claims=claims)
+        without = _replace_invariant(conditions, p, None)
+        yield Mutant(MutationKind.INVARIANT, p.name, p.name, p.span, without, claims=claims)
     value = p.value
     seen = {value}
-    for a in of_claim(value):
-        claim = accepted(a.made, value)
+    for a in drop_each_conjunct(value):
+        claim = retype_mutant(a.made, value)
         if claim is None or claim in seen:
             continue
         seen.add(claim)
         made = replace(p, body=(n.Return(claim, span=p.body[0].span),))
         span = p.span if a.span == n.NOWHERE else a.span
-        yield Mutant(a.kind, p.name, a.what, span, _with(conditions, p, made), claims=claims)
+        yield Mutant(
+            a.kind, p.name, a.what, span, _replace_invariant(conditions, p, made), claims=claims
+        )
 
 
-def _with(conditions: Conditions, p: n.Property, made: n.Property | None) -> Conditions:
+def _replace_invariant(
+    conditions: VerificationConditions, p: n.Property, made: n.Property | None
+) -> VerificationConditions:
     """Replace the invariant ``p`` by ``made``, or remove it if ``made`` is None."""
 
-    def changed(properties: tuple[n.Property, ...]) -> tuple[n.Property, ...]:
+    def update_properties(properties: tuple[n.Property, ...]) -> tuple[n.Property, ...]:
         if made is None:
             return tuple(x for x in properties if x.name != p.name)
         return tuple(made if x.name == p.name else x for x in properties)
@@ -138,32 +150,32 @@ def _with(conditions: Conditions, p: n.Property, made: n.Property | None) -> Con
     goals = tuple(x for x in conditions.goals if made is not None or x != p.name)
     return replace(
         conditions,
-        spec=replace(conditions.spec, properties=changed(conditions.spec.properties)),
-        invariants=changed(conditions.invariants),
+        spec=replace(conditions.spec, properties=update_properties(conditions.spec.properties)),
+        invariants=update_properties(conditions.invariants),
         goals=goals,
     )
 
 
 # ------------------------------------------------------------------------------- assumptions
-def _of_laws(conditions: Conditions) -> Iterator[Mutant]:
+def _assumption_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
     """Yield the mutants that drop quorum intersection for one sort, or drop one assumption."""
     classes = {c.__name__: c for c in sorts_of(conditions.proof.protocol)}
     subsets = {name: c for name, c in classes.items() if issubclass(c, SubsetOf)}
     for sort in conditions.spec.sorts:
         if isinstance(sort, SubsetSort) and sort.intersecting:
             loose = replace(sort, intersecting=False)
-            made = Conditions(
+            made = VerificationConditions(
                 conditions.proof,
-                _resorted(conditions.spec, sort, loose),
-                _resorted(conditions.invariants, sort, loose),
-                _resorted(conditions.steps, sort, loose),
-                _resorted(conditions.assumptions, sort, loose),
+                _substitute_sort(conditions.spec, sort, loose),
+                _substitute_sort(conditions.invariants, sort, loose),
+                _substitute_sort(conditions.steps, sort, loose),
+                _substitute_sort(conditions.assumptions, sort, loose),
                 conditions.goals,
             )
             name = f"{sort.name}_intersect"
             what = f"any two of {sort.name} intersect"
-            span, loose_sorts = _declared(classes[sort.name]), (subsets[sort.name],)
-            yield Mutant(Kind.LAW, name, what, span, made, loose=loose_sorts)
+            span, loose_sorts = _class_span(classes[sort.name]), (subsets[sort.name],)
+            yield Mutant(MutationKind.LAW, name, what, span, made, loose=loose_sorts)
     free = tuple(
         c for c in subsets.values() if not issubclass(c, QuorumOf)
     )  # QuorumOf always intersects
@@ -172,10 +184,10 @@ def _of_laws(conditions: Conditions) -> Iterator[Mutant]:
         properties = tuple(x for x in conditions.spec.properties if x.name != p.name)
         spec = replace(conditions.spec, properties=properties)
         made = replace(conditions, spec=spec, assumptions=rest)
-        yield Mutant(Kind.LAW, p.name, p.name, p.span, made, loose=free)
+        yield Mutant(MutationKind.LAW, p.name, p.name, p.span, made, loose=free)
 
 
-def _declared(cls: type) -> Span:
+def _class_span(cls: type) -> Span:
     """Return the location of the first line of a class."""
     import inspect  # noqa: PLC0415  # needed only for the one or two quorum sorts
 
@@ -187,15 +199,15 @@ def _declared(cls: type) -> Span:
     return Span(file, start, 0, start, len(lines[0].rstrip()))
 
 
-def _resorted(x: Any, old: SubsetSort, new: SubsetSort) -> Any:
+def _substitute_sort(x: Any, old: SubsetSort, new: SubsetSort) -> Any:
     """Replace one sort by another throughout a piece of IR."""
     if x == old:
         return new
     if isinstance(x, tuple):
-        return tuple(_resorted(y, old, new) for y in x)
+        return tuple(_substitute_sort(y, old, new) for y in x)
     if is_dataclass(x) and not isinstance(x, type | Span):
         before = {f.name: getattr(x, f.name) for f in fields(x)}
-        after = {name: _resorted(y, old, new) for name, y in before.items()}
+        after = {name: _substitute_sort(y, old, new) for name, y in before.items()}
         changed = {name: y for name, y in after.items() if y is not before[name]}
         return replace(x, **changed) if changed else x
     return x

@@ -31,18 +31,26 @@ from ...explore.claims import Claims, Kind
 from ...explore.search import Exploration, Finding, Limits, MistakeFound, Path
 from ...explore.shorten import shorten
 from ...ir import nodes as n
-from ..cache import elements_of
-from ..conditions import Conditions, specification
-from ..finite import instance_of
+from ..cache import universe_key
+from ..conditions import VerificationConditions, read_specification
+from ..finite_instance import proof_instance
 from ..ghosts import ghost_fields
 from .mutant import Mutant
-from .narrow import forgetful, in_full, without_ghosts
+from .reductions import keep_last_message_only, replay_in_full_system, without_ghosts
 
-__all__ = ["Broken", "Effort", "Search", "Seen", "instances_of", "loosened", "smaller"]
+__all__ = [
+    "MutantSearch",
+    "MutantViolation",
+    "SearchLimits",
+    "SearchSummary",
+    "relax_instance",
+    "search_instances",
+    "shrink_instance",
+]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Effort:
+class SearchLimits:
     """The state limits per instance: ``states`` for the interpreter, and ``deep`` for the native
     engine, which runs if the interpreter finds nothing."""
 
@@ -50,7 +58,7 @@ class Effort:
     deep: int = 300_000
 
 
-class Broken(msgspec.Struct, frozen=True, kw_only=True):
+class MutantViolation(msgspec.Struct, frozen=True, kw_only=True):
     """A behaviour that violates the property ``claim``, which is empty for a run-time error.
 
     ``steps`` is its length, which is minimal if ``shortest``. ``text`` is the formatted
@@ -66,7 +74,7 @@ class Broken(msgspec.Struct, frozen=True, kw_only=True):
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class SearchSummary:
     """The result of searching one instance. ``fired`` are the actions taken, and ``reached`` the
     reachability properties that some state satisfied."""
 
@@ -75,29 +83,29 @@ class Seen:
     complete: bool
     fired: frozenset[str]
     reached: frozenset[str]
-    broken: Broken | None = None
+    broken: MutantViolation | None = None
 
 
-MISTAKES = (IndexError, KeyError, ValueError, TypeError, AttributeError)
+UNDEFINED_VALUE_ERRORS = (IndexError, KeyError, ValueError, TypeError, AttributeError)
 """The exceptions that generated code raises when it reads an undefined value."""
 
 
-class _Mistaken(SpecError):
+class _MutantError(SpecError):
     """A mutant reads an undefined value."""
 
 
-class _Changed(Interpreter):
+class _MutantInterpreter(Interpreter):
     """An interpreter for mutated IR. A mutant has no Python source, so a run-time error cannot be
     explained by running plain Python."""
 
     def _mistake(self, error: Exception, run: object) -> NoReturn:
-        if isinstance(error, SpecError) or not isinstance(error, MISTAKES):
+        if isinstance(error, SpecError) or not isinstance(error, UNDEFINED_VALUE_ERRORS):
             raise error
-        raise _Mistaken("BP000", str(error), "", None) from error
+        raise _MutantError("BP000", str(error), "", None) from error
 
 
 # --------------------------------------------------------------------------------- instances
-def instances_of(proof: Proof, *, slow: bool = False) -> list[Model]:
+def search_instances(proof: Proof, *, slow: bool = False) -> list[Model]:
     """Return the instances to search: the protocol's own models in source order, then the proof's.
 
     ``slow`` selects the slow or the other models. Each appears once, with the proof's network and
@@ -107,14 +115,14 @@ def instances_of(proof: Proof, *, slow: bool = False) -> list[Model]:
     models = getattr(module, "MODELS", ())
     own = [m for m in models if isinstance(m, Model) and m.protocol is proof.of and m.slow == slow]
     kept = [m for m in proof.instances if m.slow == slow]
-    theirs = {elements_of(m): m for m in map(partial(_as_proved, proof), kept)}
-    found = {elements_of(m): m for m in reversed([_as_proved(proof, m) for m in own])}
+    theirs = {universe_key(m): m for m in map(partial(_adapt_to_proof, proof), kept)}
+    found = {universe_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
     return [m for m in every if all(laws_of(m.protocol, m.universe()).values())]
 
 
-def smaller(model: Model, most: int = 2) -> Model | None:
+def shrink_instance(model: Model, most: int = 2) -> Model | None:
     """Limit each sort to ``most`` elements; return None if the result is invalid, is unchanged or
     violates an assumption."""
     sizes = {sort: min(size, most) for sort, size in model.sizes.items()}
@@ -129,16 +137,16 @@ def smaller(model: Model, most: int = 2) -> Model | None:
     return made if all(laws.values()) else None
 
 
-def _as_proved(proof: Proof, model: Model) -> Model:
+def _adapt_to_proof(proof: Proof, model: Model) -> Model:
     """Adapt a model to a proof, and remove the bounds that only encodings need."""
-    made = replace(instance_of(proof, model), lengths=None, integers=None, fairness=())
+    made = replace(proof_instance(proof, model), lengths=None, integers=None, fairness=())
     if model.protocol is proof.protocol or (model.network, model.restarts) == (None, made.restarts):
         return made
     sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
     return replace(made, name=sizes)  # its own name refers to another network or to restarts
 
 
-def loosened(model: Model, mutant: Mutant) -> Model | None:
+def relax_instance(model: Model, mutant: Mutant) -> Model | None:
     """Allow any subset as a quorum, so that the assumption that the mutant drops is false.
 
     Return the model unchanged if the mutant relaxes no subset sort, and None unless exactly the
@@ -155,107 +163,123 @@ def loosened(model: Model, mutant: Mutant) -> Model | None:
 
 
 # ------------------------------------------------------------------------------------ search
-class Search:
+class MutantSearch:
     """Searches the mutants of one proof for violations."""
 
-    def __init__(self, proof: Proof, effort: Effort) -> None:
+    def __init__(self, proof: Proof, effort: SearchLimits) -> None:
         self.proof = proof
         self.effort = effort
 
     @cached_property
-    def ghosts(self) -> frozenset[str]:
+    def ghost_field_names(self) -> frozenset[str]:
         """The fields that the proof adds."""
         proof = self.proof
-        return ghost_fields(specification(proof, proof.of), specification(proof, proof.protocol))
+        return ghost_fields(
+            read_specification(proof, proof.of), read_specification(proof, proof.protocol)
+        )
 
-    def small(self, conditions: Conditions, models: Sequence[Model]) -> list[Seen]:
+    def search_small_instances(
+        self, conditions: VerificationConditions, models: Sequence[Model]
+    ) -> list[SearchSummary]:
         """Search each instance in the interpreter, stopping after the first with a violation."""
-        found: list[Seen] = []
+        found: list[SearchSummary] = []
         for model in models:
-            found.append(self._small(conditions, model))
+            found.append(self._search_small_instance(conditions, model))
             if found[-1].broken is not None:
                 break
         return found
 
-    def _small(self, conditions: Conditions, model: Model) -> Seen:
-        first = self._look(without_ghosts(conditions, self.ghosts), model).breadth_first()
+    def _search_small_instance(
+        self, conditions: VerificationConditions, model: Model
+    ) -> SearchSummary:
+        first = self._instance_search(
+            without_ghosts(conditions, self.ghost_field_names), model
+        ).search_interpreted()
         if first.broken is not None:
             return first
         lemmas = {p.name for p in (*conditions.invariants, *conditions.steps)}
         lemmas -= set(conditions.goals)
         if not lemmas:
             return first
-        kept = tuple(p for p in conditions.spec.properties if p.name in lemmas or _cuts_off(p))
+        kept = tuple(
+            p for p in conditions.spec.properties if p.name in lemmas or _is_state_constraint(p)
+        )
         spec = replace(conditions.spec, properties=kept, refinements=())
-        return replace(first, broken=self._look(spec, model).breadth_first().broken)
+        return replace(first, broken=self._instance_search(spec, model).search_interpreted().broken)
 
-    def deep(self, conditions: Conditions, models: Sequence[Model]) -> Broken | None:
+    def search_natively(
+        self, conditions: VerificationConditions, models: Sequence[Model]
+    ) -> MutantViolation | None:
         """Search for a violation of a protocol property with the native engine."""
-        spec = without_ghosts(conditions, self.ghosts)
-        narrow = forgetful(spec)
-        looks = [self._look(spec, m) for m in models]
+        spec = without_ghosts(conditions, self.ghost_field_names)
+        narrow = keep_last_message_only(spec)
+        looks = [self._instance_search(spec, m) for m in models]
         for look in looks:
             if narrow is not None:
-                made = self._look(narrow, look.model).natively()
-                found = look.remembering(made.path) if isinstance(made, Finding) else None
+                made = self._instance_search(narrow, look.model).find_violation_natively()
+                found = look.replay_reduced_path(made.path) if isinstance(made, Finding) else None
                 if found is not None:
                     return found
         for look in looks:
-            made = look.natively()
+            made = look.find_violation_natively()
             if isinstance(made, Finding):
-                return look.broken(made, shortest=True)
+                return look.report_violation(made, shortest=True)
             if made is not None:
-                return look.mistaken(made)
+                return look.report_error(made)
         return None
 
-    def happening(self, conditions: Conditions, model: Model) -> Seen | None:
+    def action_coverage(
+        self, conditions: VerificationConditions, model: Model
+    ) -> SearchSummary | None:
         """Find the actions taken in an instance, ignoring properties; None if the native engine
         cannot run it."""
-        return self._look(without_ghosts(conditions, self.ghosts), model).happening()
+        return self._instance_search(
+            without_ghosts(conditions, self.ghost_field_names), model
+        ).action_coverage()
 
-    def _look(self, spec: n.Spec, model: Model) -> _Look:
+    def _instance_search(self, spec: n.Spec, model: Model) -> _InstanceSearch:
         """Prepare the search of a mutant, with or without its ghost state, in one instance."""
         fields = {f.name for f in spec.fields}
-        protocol = self.proof.protocol if self.ghosts & fields else self.proof.of
-        return _Look(spec, replace(model, protocol=protocol), self.effort)
+        protocol = self.proof.protocol if self.ghost_field_names & fields else self.proof.of
+        return _InstanceSearch(spec, replace(model, protocol=protocol), self.effort)
 
 
-def _cuts_off(p: n.Property) -> bool:
+def _is_state_constraint(p: n.Property) -> bool:
     return p.kind is n.PropertyKind.CONSTRAINT
 
 
 @dataclass(frozen=True)
-class _Look:
+class _InstanceSearch:
     """The search for property violations of one specification in one instance."""
 
     spec: n.Spec
     model: Model
-    effort: Effort
+    effort: SearchLimits
 
     @cached_property
     def system(self) -> Interpreter:
-        return _Changed(self.spec, self.model)
+        return _MutantInterpreter(self.spec, self.model)
 
-    def breadth_first(self) -> Seen:
+    def search_interpreted(self) -> SearchSummary:
         """Search breadth-first in the interpreter."""
         system = self.system
         name = self.model.name
         try:
             made = breadth_first(system, Claims(system), Limits(states=self.effort.states))
         except MistakeFound as mistake:
-            broken = self.mistaken(mistake.path)
-            return Seen(name, 0, False, frozenset(), frozenset(), broken)
+            broken = self.report_error(mistake.path)
+            return SearchSummary(name, 0, False, frozenset(), frozenset(), broken)
         finding = next((f for f in made.findings if f.path is not None), None)
-        return Seen(
+        return SearchSummary(
             name,
             made.states,
             made.stopped is None and not made.halted,
             frozenset(name for name, c in made.actions.items() if c.transitions),
             frozenset(system.reachables) - set(made.unreached),
-            None if finding is None else self.broken(finding, shortest=True),
+            None if finding is None else self.report_violation(finding, shortest=True),
         )
 
-    def natively(self) -> Finding | Path | None:
+    def find_violation_natively(self) -> Finding | Path | None:
         """Return a violation, or the path to a run-time error, found by the native engine.
 
         Return None if there is neither, if the native engine cannot run the mutant, or if it stops
@@ -264,7 +288,7 @@ class _Look:
         """
         system = self.system
         try:
-            made = self.explored((*system.invariants, *system.step_invariants))
+            made = self.run_native_search((*system.invariants, *system.step_invariants))
         except (
             Unsupported,
             InternalError,
@@ -274,16 +298,16 @@ class _Look:
             return mistake.path
         return next((f for f in made.findings if f.path is not None), None)
 
-    def happening(self) -> Seen | None:
+    def action_coverage(self) -> SearchSummary | None:
         """Find the actions taken, with the native engine; None if it cannot run the mutant."""
         try:
-            made = self.explored(())
+            made = self.run_native_search(())
         except (Unsupported, InternalError, MistakeFound):
             return None
         fired = frozenset(name for name, c in made.actions.items() if c.transitions)
-        return Seen(self.model.name, made.states, made.stopped is None, fired, frozenset())
+        return SearchSummary(self.model.name, made.states, made.stopped is None, fired, frozenset())
 
-    def explored(self, claims: Sequence[str]) -> Exploration:
+    def run_native_search(self, claims: Sequence[str]) -> Exploration:
         """Search natively up to the state limit, or until one of the properties is violated."""
         from ...native.search.search import native  # noqa: PLC0415  # brings the compiler
 
@@ -291,11 +315,11 @@ class _Look:
         limits = Limits(states=self.effort.deep)
         return native(system, Claims(system, claims), limits, symmetry=system.symmetry())
 
-    def remembering(self, path: Path | None) -> Broken | None:
+    def replay_reduced_path(self, path: Path | None) -> MutantViolation | None:
         """Replay a path of the reduced system in this one, and return its violation, if any."""
         system = self.system
         try:
-            whole = None if path is None else in_full(system, path)
+            whole = None if path is None else replay_in_full_system(system, path)
             if whole is None:
                 return None
             claims = Claims(system, (*system.invariants, *system.step_invariants))
@@ -310,34 +334,38 @@ class _Look:
             if not wrong:
                 return None
             finding = Finding(wrong[0].kind, wrong[0].name, made)
-            return self.broken(shorten(system, finding), shortest=False)
+            return self.report_violation(shorten(system, finding), shortest=False)
         except SpecError:
             return None
 
     # -------------------------------------------------------------------------------- reports
-    def broken(self, finding: Finding, *, shortest: bool) -> Broken:
+    def report_violation(self, finding: Finding, *, shortest: bool) -> MutantViolation:
         """Describe a behaviour that ends in a property violation."""
         assert finding.path is not None
         behaviour = behaviour_of(self.system, finding.path)
         universe = self.model.universe()
         claim = claim_of(self.model, universe, finding.kind, finding.name, behaviour)
-        return self.told(Counterexample(claim, behaviour), shortest=shortest)
+        return self.format_counterexample(Counterexample(claim, behaviour), shortest=shortest)
 
-    def mistaken(self, path: Path | None) -> Broken:
+    def report_error(self, path: Path | None) -> MutantViolation:
         """Describe a run-time error in the step that follows the path."""
         if path is None:
-            return Broken(claim="", steps=0, shortest=True, instance=self.model.name)
+            return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
         behaviour = behaviour_of(self.system, path)
-        made = self.told(Counterexample(Claim(Kind.INVARIANT, ""), behaviour), shortest=True)
+        made = self.format_counterexample(
+            Counterexample(Claim(Kind.INVARIANT, ""), behaviour), shortest=True
+        )
         text = (*behaviour.text(), "", "the next step reads an undefined value")
         return msgspec.structs.replace(made, steps=made.steps + 1, text=text)
 
-    def told(self, counterexample: Counterexample, *, shortest: bool) -> Broken:
+    def format_counterexample(
+        self, counterexample: Counterexample, *, shortest: bool
+    ) -> MutantViolation:
         assert counterexample.behaviour is not None
         source = f"{self.model.protocol.__module__}::{self.model.protocol.__qualname__}"
         behaviour, said = counterexample.behaviour, "a behaviour of a mutant"
         trace = document_of(self.model, behaviour, source, counterexample.claim, description=said)
-        return Broken(
+        return MutantViolation(
             claim=counterexample.claim.name,
             steps=counterexample.steps,
             shortest=shortest,

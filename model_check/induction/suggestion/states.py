@@ -13,7 +13,7 @@ from ...backends.interpret import Interpreter
 from ...backends.run import execution_of
 from ...explore.reachable import ReachableStates
 from ...explore.system import State
-from ..conditions import Conditions
+from ..conditions import VerificationConditions
 
 __all__ = ["Met", "states_of"]
 
@@ -35,7 +35,7 @@ class Met:
     broken: tuple[str, ...]
 
 
-def states_of(conditions: Conditions, model: Model, most: int, seed: int = 0) -> Met:
+def states_of(conditions: VerificationConditions, model: Model, most: int, seed: int = 0) -> Met:
     """All states, if there are not more; else half of them breadth first, the others from random
     walks, which go deeper.
 

@@ -17,12 +17,12 @@ from dataclasses import dataclass
 
 import msgspec
 
-from .values import Fields, Symbol, Value, shown
+from .values import MapValue, Symbol, Value, format_value
 
-__all__ = ["Maps", "NoEdn"]
+__all__ = ["EdnMapReader", "EdnSyntaxError"]
 
 
-class NoEdn(ValueError):
+class EdnSyntaxError(ValueError):
     """The text is not valid EDN. ``line`` is the location of the error."""
 
     def __init__(self, line: int, why: str) -> None:
@@ -55,13 +55,13 @@ OTHER = re.compile(
     re.VERBOSE,
 )
 
-MOST_KNOWN = 10_000
+MAX_CACHED_ATOMS = 10_000
 """Parsed atoms are cached up to this number, since keywords and small numbers recur."""
 
-DEEPEST = 200
+MAX_NESTING = 200
 
 
-class _Frame(msgspec.Struct):
+class _OpenCollection(msgspec.Struct):
     """An opening token, its line, and the elements read so far. A tag is treated as a collection
     that ends after its first element."""
 
@@ -72,7 +72,7 @@ class _Frame(msgspec.Struct):
 
 
 @dataclass(slots=True)
-class Maps:
+class EdnMapReader:
     """Iterates over the maps of a text, yielding each one's first line and its alternating keys and
     values.
 
@@ -86,7 +86,7 @@ class Maps:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, list[Value]]]:
-        stack: list[_Frame] = []
+        stack: list[_OpenCollection] = []
         known: dict[str, Value] = {"nil": None, "true": True, "false": False}
         line = ""
         for number, line in enumerate(self.lines, 1):
@@ -94,43 +94,43 @@ class Maps:
                 if token in known:
                     value = known[token]
                 elif token in CLOSING or (token[0] == "#" and token[:2] != "##"):
-                    stack.append(_Frame(token, number, [], CLOSING.get(token, "")))
-                    if len(stack) > DEEPEST:
-                        raise NoEdn(number, f"nesting is deeper than {DEEPEST}")
+                    stack.append(_OpenCollection(token, number, [], CLOSING.get(token, "")))
+                    if len(stack) > MAX_NESTING:
+                        raise EdnSyntaxError(number, f"nesting is deeper than {MAX_NESTING}")
                     continue
                 elif token in "])}":
-                    frame = _closed(stack, token, number)
+                    frame = _pop_collection(stack, token, number)
                     if frame.opened == "{" and _is_outermost(stack):
                         if len(frame.inside) % 2:
-                            raise _odd(frame)
+                            raise _missing_value_error(frame)
                         yield frame.line, frame.inside
                         continue
                     if not (stack or frame.inside):
                         continue  # the list of all maps
-                    value = _collection(frame)
+                    value = _collection_value(frame)
                 elif token[0] == ";":
                     continue
                 elif token[0] == '"':
-                    if not _ends(token):
+                    if not _is_terminated_string(token):
                         if line.endswith("\n"):
-                            raise NoEdn(number, "a string has no end")
-                        stack.append(_Frame(token, number, [], '"'))
+                            raise EdnSyntaxError(number, "a string has no end")
+                        stack.append(_OpenCollection(token, number, [], '"'))
                         break
-                    value = _string(token, number)
+                    value = _parse_string(token, number)
                 else:
-                    value = _atom(token, number)
-                    if len(known) < MOST_KNOWN:
+                    value = _parse_atom(token, number)
+                    if len(known) < MAX_CACHED_ATOMS:
                         known[token] = value
-                _put(stack, value, number)
+                _append_element(stack, value, number)
         around = stack[:1] if stack and stack[0].opened in "[(" else []
         if len(stack) > len(around):
             begun = stack[len(around)].line
             if line.endswith("\n"):
-                raise NoEdn(begun, "what begins here has no end")
+                raise EdnSyntaxError(begun, "what begins here has no end")
             self.cut = begun
 
 
-def _is_outermost(stack: list[_Frame]) -> bool:
+def _is_outermost(stack: list[_OpenCollection]) -> bool:
     """Return whether a map that has just ended is a top-level one, not a value inside another.
 
     A top-level map is enclosed by at most one list, and by tags, which are closed here.
@@ -144,64 +144,66 @@ def _is_outermost(stack: list[_Frame]) -> bool:
     return True
 
 
-def _closed(stack: list[_Frame], token: str, number: int) -> _Frame:
+def _pop_collection(stack: list[_OpenCollection], token: str, number: int) -> _OpenCollection:
     if not stack or stack[-1].closing != token:
         what = f"; {stack[-1].opened} of line {stack[-1].line} is open" if stack else ""
-        raise NoEdn(number, f"{token} closes nothing{what}")
+        raise EdnSyntaxError(number, f"{token} closes nothing{what}")
     return stack.pop()
 
 
-def _put(stack: list[_Frame], value: Value, number: int) -> None:
+def _append_element(stack: list[_OpenCollection], value: Value, number: int) -> None:
     """Add an element to the innermost open collection, closing any tags before it."""
     while stack and not stack[-1].closing:
         tag = stack.pop().opened
         if tag == "#_":
             return
-        value = Symbol(f"{tag} {shown(value)}")
+        value = Symbol(f"{tag} {format_value(value)}")
     if not stack:
-        raise NoEdn(number, f"{shown(value)} is not a map")
+        raise EdnSyntaxError(number, f"{format_value(value)} is not a map")
     stack[-1].inside.append(value)
 
 
-def _collection(frame: _Frame) -> Value:
+def _collection_value(frame: _OpenCollection) -> Value:
     if frame.opened == "#{":
-        return Symbol(f"#{{{' '.join(sorted(map(shown, frame.inside)))}}}")
+        return Symbol(f"#{{{' '.join(sorted(map(format_value, frame.inside)))}}}")
     if frame.opened != "{":
         return tuple(frame.inside)
     if len(frame.inside) % 2:
-        raise _odd(frame)
+        raise _missing_value_error(frame)
     pairs = zip(frame.inside[::2], frame.inside[1::2], strict=True)
-    items = {shown(name): (name, value) for name, value in pairs}
+    items = {format_value(name): (name, value) for name, value in pairs}
     if 2 * len(items) < len(frame.inside):
-        raise NoEdn(frame.line, "two keys of a map are the same")
-    return Fields(tuple(items[name] for name in sorted(items)))
+        raise EdnSyntaxError(frame.line, "two keys of a map are the same")
+    return MapValue(tuple(items[name] for name in sorted(items)))
 
 
-def _odd(frame: _Frame) -> NoEdn:
-    return NoEdn(frame.line, f"the key {shown(frame.inside[-1])} of a map has no value")
+def _missing_value_error(frame: _OpenCollection) -> EdnSyntaxError:
+    return EdnSyntaxError(
+        frame.line, f"the key {format_value(frame.inside[-1])} of a map has no value"
+    )
 
 
-def _ends(string: str) -> bool:
+def _is_terminated_string(string: str) -> bool:
     """Return whether a string token ends with an unescaped quote."""
     inside = string[1:-1]
     slashes = len(inside) - len(inside.rstrip("\\"))
     return len(string) > 1 and string[-1] == '"' and slashes % 2 == 0
 
 
-def _string(token: str, number: int) -> str:
-    def meant(found: re.Match[str]) -> str:
+def _parse_string(token: str, number: int) -> str:
+    def decode_escape(found: re.Match[str]) -> str:
         code, octal, letter = found.groups()
         if letter is None:
             return chr(int(code, 16) if code else int(octal, 8))
         if letter not in ESCAPED:
-            raise NoEdn(number, f"unknown escape sequence \\{letter}")
+            raise EdnSyntaxError(number, f"unknown escape sequence \\{letter}")
         return ESCAPED[letter]
 
     inside = token[1:-1]
-    return ESCAPE.sub(meant, inside) if "\\" in inside else inside
+    return ESCAPE.sub(decode_escape, inside) if "\\" in inside else inside
 
 
-def _atom(token: str, number: int) -> Value:
+def _parse_atom(token: str, number: int) -> Value:
     if found := INTEGER.fullmatch(token):
         return int(found[1])
     if FLOATING.fullmatch(token):
@@ -209,4 +211,4 @@ def _atom(token: str, number: int) -> Value:
         return Symbol(str(value)) if value.is_integer() else value
     if OTHER.fullmatch(token):
         return Symbol(token)
-    raise NoEdn(number, f"{token} is not an EDN value")
+    raise EdnSyntaxError(number, f"{token} is not an EDN value")

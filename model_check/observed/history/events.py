@@ -16,11 +16,11 @@ import msgspec
 
 from ....spec.lang.errors import UsageError
 from ...files import says_more_often, texts_of
-from ..entries import Objects
+from ..json_objects import JsonObjectReader
 from . import edn
-from .values import PLAIN, Fields, Symbol, Value, shown
+from .values import PLAIN, MapValue, Symbol, Value, format_value
 
-__all__ = ["Event", "Events", "value_of"]
+__all__ = ["Event", "EventReader", "to_hashable_value"]
 
 WHAT = "event of a history"
 
@@ -42,7 +42,7 @@ CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(
 """Wrongly capitalised keys. Ignoring them like other unknown keys would change the history."""
 
 
-class _Spelt(Event, frozen=True):
+class _CaseCheckedEvent(Event, frozen=True):
     """An event that rejects wrongly capitalised keys when it is decoded."""
 
     Key: object = None
@@ -61,7 +61,7 @@ class _Spelt(Event, frozen=True):
 
 
 @dataclass(slots=True)
-class Events:
+class EventReader:
     """Iterates over the events of a file, each with its line number. After the iteration, ``cut``
     is the line of a truncated last event, which is skipped.
 
@@ -72,11 +72,15 @@ class Events:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        found = _Edn(self.path) if self._is_edn() else Objects(self.path, _Spelt, WHAT)
+        found = (
+            _EdnEventReader(self.path)
+            if self._is_edn()
+            else JsonObjectReader(self.path, _CaseCheckedEvent, WHAT)
+        )
         yield from found
         self.cut = found.cut
 
-    def more_than(self, most: int) -> bool:
+    def has_more_events_than(self, most: int) -> bool:
         """Return whether the mandatory keys occur more than ``most`` times, without parsing."""
         keys = (('"process"', '"type"'), (":process ", ":type "))
         return any(says_more_often(self.path, words, most) for words in keys)
@@ -89,20 +93,20 @@ class Events:
 
 
 @dataclass(slots=True)
-class _Edn:
+class _EdnEventReader:
     path: Path
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        maps = edn.Maps(texts_of(self.path))
+        maps = edn.EdnMapReader(texts_of(self.path))
         try:
             for number, inside in maps:
-                yield number, self._event(number, inside)
-        except edn.NoEdn as error:
+                yield number, self._decode_event(number, inside)
+        except edn.EdnSyntaxError as error:
             raise UsageError(f"{self.path}:{error.line}: invalid EDN: {error}") from None
         self.cut = maps.cut
 
-    def _event(self, number: int, inside: list[Value]) -> Event:
+    def _decode_event(self, number: int, inside: list[Value]) -> Event:
         given: dict[str, Any] = {}
         for name, value in zip(inside[::2], inside[1::2], strict=True):
             field = FIELDS.get(name)
@@ -115,13 +119,17 @@ class _Edn:
             elif not (
                 isinstance(value, str) or (field == "process" and type(value) in (int, float))
             ):
-                said = f"its {field} is {shown(value)}" if field in given else f"it has no :{field}"
+                said = (
+                    f"its {field} is {format_value(value)}"
+                    if field in given
+                    else f"it has no :{field}"
+                )
                 raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
         if given["type"] not in KINDS:
             said = f"its type is {given['type']}, and not one of {', '.join(KINDS)}"
             raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
         try:
-            return _Spelt(**given)
+            return _CaseCheckedEvent(**given)
         except ValueError as error:
             raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {error}") from None
 
@@ -129,13 +137,13 @@ class _Edn:
 KINDS = ("invoke", "ok", "fail", "info")
 FIELDS: dict[Value, str] = {
     name: field.name
-    for field in msgspec.structs.fields(_Spelt)
+    for field in msgspec.structs.fields(_CaseCheckedEvent)
     for name in (Symbol(f":{field.name}"), field.name)
 }
 """The field for each keyword, and for the string that some tools write in its place."""
 
 
-def value_of(found: object) -> Value:
+def to_hashable_value(found: object) -> Value:
     """Convert a parsed JSON or EDN value to a hashable one; an absent value becomes None."""
     if type(found) in PLAIN:
         return found
@@ -143,8 +151,8 @@ def value_of(found: object) -> Value:
         case msgspec.UNSET:
             return None
         case list():
-            return tuple(map(value_of, found))
+            return tuple(map(to_hashable_value, found))
         case dict():
-            return Fields(tuple(sorted((str(k), value_of(x)) for k, x in found.items())))
+            return MapValue(tuple(sorted((str(k), to_hashable_value(x)) for k, x in found.items())))
         case _:
             return found

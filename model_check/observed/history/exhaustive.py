@@ -15,13 +15,13 @@ from typing import Any
 
 from .objects import SharedObject
 from .operation import History, Operation
-from .values import identity
+from .values import equality_key
 
-__all__ = ["Found", "tried"]
+__all__ = ["ExhaustiveResult", "search_exhaustively"]
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class ExhaustiveResult:
     """Whether every completed operation is explained, and the longest order that was found."""
 
     complete: bool
@@ -29,36 +29,36 @@ class Found:
 
 
 @dataclass(slots=True)
-class _Event:
+class _EventNode:
     """A call or a response, as a node of a doubly linked list."""
 
     number: int
-    answer: _Event | None = None
-    before: _Event | None = None
-    after: _Event | None = None
+    answer: _EventNode | None = None
+    before: _EventNode | None = None
+    after: _EventNode | None = None
     is_call: bool = True
 
 
-def _events(ops: Sequence[Operation]) -> _Event:
+def _link_events(ops: Sequence[Operation]) -> _EventNode:
     """Link the events in order behind a sentinel, and return the sentinel.
 
     A pending operation has only a call, since it may take effect before any later event.
     """
-    placed: list[tuple[int, _Event]] = []
+    placed: list[tuple[int, _EventNode]] = []
     for i, op in enumerate(ops):
-        call = _Event(i)
+        call = _EventNode(i)
         placed.append((op.called, call))
         if op.returned is not None:
-            call.answer = _Event(i, is_call=False)
+            call.answer = _EventNode(i, is_call=False)
             placed.append((op.returned, call.answer))
-    last = begin = _Event(-1)
+    last = begin = _EventNode(-1)
     for _, event in sorted(placed, key=lambda p: p[0]):
         last.after, event.before = event, last
         last = event
     return begin
 
 
-def _take(event: _Event) -> None:
+def _unlink_operation(event: _EventNode) -> None:
     for e in (event, event.answer):
         if e is not None:
             assert e.before is not None
@@ -67,7 +67,7 @@ def _take(event: _Event) -> None:
                 e.after.before = e.before
 
 
-def _put_back(event: _Event) -> None:
+def _relink_operation(event: _EventNode) -> None:
     for e in (event.answer, event):
         if e is not None:
             assert e.before is not None
@@ -76,16 +76,18 @@ def _put_back(event: _Event) -> None:
                 e.after.before = e
 
 
-def tried(history: History, shared: SharedObject, spend: Callable[[], None]) -> Found:
+def search_exhaustively(
+    history: History, shared: SharedObject, spend: Callable[[], None]
+) -> ExhaustiveResult:
     """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
     ops = [op for op in history if not (op.pending and op.name == "read")]  # nobody saw these
-    begin = _events(ops)
+    begin = _link_events(ops)
     missing = sum(not op.pending for op in ops)  # responses still to explain
     step = shared.step
     state = shared.initial
     taken = 0  # a bit for each operation
-    seen = {(taken, identity(state))}
-    path: list[tuple[_Event, Any, bool]] = []  # event, prior state, whether read-only
+    seen = {(taken, equality_key(state))}
+    path: list[tuple[_EventNode, Any, bool]] = []  # event, prior state, whether read-only
     longest: list[Operation] = []
     event = begin.after
     while missing:
@@ -93,12 +95,12 @@ def tried(history: History, shared: SharedObject, spend: Callable[[], None]) -> 
             op = ops[event.number]
             new = step(state, op)
             now = taken | 1 << event.number
-            if new is not None and (now, identity(new)) not in seen:
+            if new is not None and (now, equality_key(new)) not in seen:
                 spend()
-                seen.add((now, identity(new)))
+                seen.add((now, equality_key(new)))
                 free = not op.pending and shared.passive(op)
                 path.append((event, state, free))
-                _take(event)
+                _unlink_operation(event)
                 taken, state = now, new
                 missing -= not op.pending
                 if len(path) > len(longest):
@@ -110,12 +112,12 @@ def tried(history: History, shared: SharedObject, spend: Callable[[], None]) -> 
         # The next event is the response of an operation that has not taken effect: backtrack.
         while path:
             event, state, free = path.pop()
-            _put_back(event)
+            _relink_operation(event)
             taken &= ~(1 << event.number)
             missing += not ops[event.number].pending
             if not free:
                 break
         else:
-            return Found(complete=False, order=longest)
+            return ExhaustiveResult(complete=False, order=longest)
         event = event.after
-    return Found(complete=True, order=[ops[e.number] for e, _, _ in path])
+    return ExhaustiveResult(complete=True, order=[ops[e.number] for e, _, _ in path])

@@ -23,14 +23,14 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from .exhaustive import tried
-from .objects import SharedObject, register
+from .exhaustive import search_exhaustively
+from .objects import SharedObject, step_register
 from .operation import History, Operation, Value
-from .search import Search
-from .values import PLAIN, identity
-from .zones import Zones
+from .search import LinearizationSearch
+from .values import PLAIN, equality_key
+from .zones import ZoneChecker
 
-__all__ = ["Budget", "Exhausted", "Linearizable", "NotLinearizable", "Undecided", "linearize"]
+__all__ = ["Budget", "BudgetExhausted", "Linearizable", "NotLinearizable", "Undecided", "linearize"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,20 +93,20 @@ class Budget:
         """Count one configuration. **Errors** BudgetExhausted when a limit is reached."""
         self.used += 1
         if self.used > self.configurations:
-            raise Exhausted
+            raise BudgetExhausted
         if self.until is not None and self.used % 256 == 0 and time.monotonic() > self.until:
-            raise Exhausted
+            raise BudgetExhausted
 
 
-class Exhausted(Exception):
+class BudgetExhausted(Exception):
     """The budget is used up."""
 
 
-SHARE = 1_000
+FIRST_ROUND_CONFIGURATIONS = 1_000
 """Each key gets this many configurations in the first round, and four times as many in each later
 one. An easy violation on one key is thus found before a hard linearization on another."""
 
-FEW = 300
+MAX_EXHAUSTIVE_OPERATIONS = 300
 """For a prefix of up to this many operations, the longest valid order is sought exhaustively."""
 
 
@@ -119,28 +119,30 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     budget.start()
     for op in history:
         shared.check(op)
-    parts = _parts(history, shared)
+    parts = _partition_by_key(history, shared)
     orders: dict[Hashable, Sequence[Operation]] = {}
-    waiting: dict[Hashable, Search] = {}
+    waiting: dict[Hashable, LinearizationSearch] = {}
     for known, (key, ops) in sorted(parts.items(), key=lambda x: len(x[1][1])):
-        zones = Zones(ops) if shared.step is register else None
+        zones = ZoneChecker(ops) if shared.step is step_register else None
         if zones is None or not zones.apply:
-            waiting[known] = Search(ops, shared)
+            waiting[known] = LinearizationSearch(ops, shared)
             continue
-        order = zones.order()
+        order = zones.find_linearization()
         if order is None:
-            return _explained(key, ops, shared, zones.possible)
+            return _shortest_violating_prefix(key, ops, shared, zones.is_prefix_linearizable)
         orders[known] = order
-    share = SHARE
+    share = FIRST_ROUND_CONFIGURATIONS
     while waiting:
         for known, search in [*waiting.items()]:
             key, ops = parts[known]
             try:
                 found = search.run(share, budget.spend)
-            except Exhausted:
+            except BudgetExhausted:
                 return Undecided(key, budget.used)
             if found is False:
-                return _searched(key, ops, search.stuck, shared, budget)
+                return _explain_failed_search(
+                    key, ops, search.first_unexplained_response, shared, budget
+                )
             if found:
                 orders[known] = [search.ops[i] for i in search.order]
                 del waiting[known]
@@ -148,21 +150,23 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     return Linearizable(tuple(op for known in parts for op in orders[known]))
 
 
-def _parts(history: History, shared: SharedObject) -> dict[Hashable, tuple[Value, list[Operation]]]:
+def _partition_by_key(
+    history: History, shared: SharedObject
+) -> dict[Hashable, tuple[Value, list[Operation]]]:
     """Split a history into independently checkable parts with their keys, in order of first use."""
     if not shared.by_key:
         return {None: (None, list(history))}
     parts: dict[Hashable, tuple[Value, list[Operation]]] = {}
     for op in history:
         key = op.key
-        known = key if type(key) in PLAIN else identity(key)
+        known = key if type(key) in PLAIN else equality_key(key)
         if known not in parts:
             parts[known] = (key, [])
         parts[known][1].append(op)
     return parts
 
 
-def _searched(
+def _explain_failed_search(
     key: Value, ops: Sequence[Operation], stuck: int, shared: SharedObject, budget: Budget
 ) -> NotLinearizable:
     """Explain a search that got ``stuck`` at a response, with knowledge of all later events.
@@ -172,13 +176,16 @@ def _searched(
     """
     whole = History(tuple(ops))
 
-    def possible(end: int) -> bool:
-        return Search(whole.until(end).operations, shared).run(sys.maxsize, budget.spend) is True
+    def is_prefix_linearizable(end: int) -> bool:
+        return (
+            LinearizationSearch(whole.until(end).operations, shared).run(sys.maxsize, budget.spend)
+            is True
+        )
 
-    return _explained(key, ops, shared, possible, stuck)
+    return _shortest_violating_prefix(key, ops, shared, is_prefix_linearizable, stuck)
 
 
-def _explained(
+def _shortest_violating_prefix(
     key: Value,
     ops: Sequence[Operation],
     shared: SharedObject,
@@ -201,10 +208,10 @@ def _explained(
             else:
                 high = middle
             middle = (low + high) // 2
-    except Exhausted:
+    except BudgetExhausted:
         pass
     shortest = whole.until(ends[high])
-    longest = _longest(shortest, shared)
+    longest = _longest_valid_order(shortest, shared)
     states, state = [], shared.initial
     for op in longest:
         state = shared.step(state, op)
@@ -212,13 +219,15 @@ def _explained(
     return NotLinearizable(key, shortest, tuple(longest), tuple(states))
 
 
-def _longest(history: History, shared: SharedObject) -> Sequence[Operation]:
+def _longest_valid_order(history: History, shared: SharedObject) -> Sequence[Operation]:
     """Return a longest valid order of operations; for a long history, a nearly longest one."""
-    if len(history) <= FEW:
-        with suppress(Exhausted):
-            return tried(history, shared, Budget(10 * SHARE).spend).order
+    if len(history) <= MAX_EXHAUSTIVE_OPERATIONS:
+        with suppress(BudgetExhausted):
+            return search_exhaustively(
+                history, shared, Budget(10 * FIRST_ROUND_CONFIGURATIONS).spend
+            ).order
     last = max(history, key=lambda op: op.returned or 0)
-    search = Search([op for op in history if op is not last], shared)
-    with suppress(Exhausted):
-        search.run(sys.maxsize, Budget(1000 * SHARE).spend)
+    search = LinearizationSearch([op for op in history if op is not last], shared)
+    with suppress(BudgetExhausted):
+        search.run(sys.maxsize, Budget(1000 * FIRST_ROUND_CONFIGURATIONS).spend)
     return [search.ops[i] for i in search.order]

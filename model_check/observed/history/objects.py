@@ -6,18 +6,18 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .guesses import of_queue, of_register
+from .heuristics import rank_queue_operations, rank_register_operations
 from .operation import Operation, Value
-from .values import same
+from .values import values_equal
 
 __all__ = [
-    "OBJECTS",
     "KEY_VALUE",
+    "OBJECTS",
     "QUEUE",
     "REGISTER",
     "SharedObject",
     "UnknownOperation",
-    "register",
+    "step_register",
 ]
 
 
@@ -66,11 +66,11 @@ class SharedObject:
             raise UnknownOperation("the answer of cas is true or false")
 
 
-def register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
+def step_register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
     """Apply an operation to a register. The state is the value in a tuple, since it may be None."""
     match op.name:
         case "read":
-            return state if op.pending or same(op.result, state[0]) else None
+            return state if op.pending or values_equal(op.result, state[0]) else None
         case "write":
             return (op.argument,)
         case "append":
@@ -79,13 +79,13 @@ def register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
         case _:
             assert isinstance(op.argument, tuple)
             expected, new = op.argument
-            done = same(state[0], expected)
+            done = values_equal(state[0], expected)
             if not op.pending and op.result is not done:
                 return None
             return (new,) if done else state
 
 
-def _register_outgrown(state: tuple[Value], op: Operation) -> bool:
+def _register_cannot_reach(state: tuple[Value], op: Operation) -> bool:
     """Return whether no appends can lead to the string read, which must start with the state."""
     if op.name != "read" or state[0] is None:
         return False
@@ -94,23 +94,23 @@ def _register_outgrown(state: tuple[Value], op: Operation) -> bool:
     )
 
 
-def _looks_at_register(op: Operation) -> bool:
+def _is_register_read_only(op: Operation) -> bool:
     return op.name == "read" or (op.name == "cas" and op.result is False)
 
 
-def _queue(state: tuple[Value, ...], op: Operation) -> tuple[Value, ...] | None:
+def _step_queue(state: tuple[Value, ...], op: Operation) -> tuple[Value, ...] | None:
     if op.name == "enqueue":
         return (*state, op.argument)
     head = state[0] if state else None
-    return state[1:] if op.pending or same(op.result, head) else None
+    return state[1:] if op.pending or values_equal(op.result, head) else None
 
 
-def _queue_outgrown(state: tuple[Value, ...], op: Operation) -> bool:
+def _queue_cannot_reach(state: tuple[Value, ...], op: Operation) -> bool:
     """Return whether the head differs from the value dequeued; no enqueue can change that."""
-    return bool(state) and not same(op.result, state[0])
+    return bool(state) and not values_equal(op.result, state[0])
 
 
-def _looks_at_queue(op: Operation) -> bool:
+def _is_queue_read_only(op: Operation) -> bool:
     return op.name == "dequeue" and op.result is None
 
 
@@ -121,10 +121,10 @@ REGISTER = SharedObject(
     "register",
     _METHODS,
     (None,),
-    register,
-    _looks_at_register,
-    guess=of_register,
-    outgrown=_register_outgrown,
+    step_register,
+    _is_register_read_only,
+    guess=rank_register_operations,
+    outgrown=_register_cannot_reach,
 )
 """One value, with ``read``, ``write(v)``, ``append(text)`` and ``cas((expected, new))``, which
 returns whether it wrote."""
@@ -133,11 +133,11 @@ KEY_VALUE = SharedObject(
     "key-value store",
     _METHODS,
     (None,),
-    register,
-    _looks_at_register,
+    step_register,
+    _is_register_read_only,
     by_key=True,
-    guess=of_register,
-    outgrown=_register_outgrown,
+    guess=rank_register_operations,
+    outgrown=_register_cannot_reach,
 )
 """A register for each key."""
 
@@ -146,11 +146,11 @@ QUEUE = SharedObject(
     "queue",
     frozenset({"enqueue", "dequeue"}),
     (),
-    _queue,
-    _looks_at_queue,
+    _step_queue,
+    _is_queue_read_only,
     by_key=True,
-    guess=of_queue,
-    outgrown=_queue_outgrown,
+    guess=rank_queue_operations,
+    outgrown=_queue_cannot_reach,
 )
 """A FIFO queue, with ``enqueue(v)`` and ``dequeue``, which returns None if the queue is empty. With
 keys, there is one queue per key."""

@@ -9,17 +9,17 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from .values import Value, shown
+from .values import Value, format_value
 
-__all__ = ["GIVE_BACK", "GROW", "SILENT", "History", "Operation", "Value"]
+__all__ = ["APPENDING", "GIVE_BACK", "RETURN_NOTHING", "History", "Operation", "Value"]
 
 GIVE_BACK = frozenset({"read", "dequeue"})
 """The operations that return a value, which may be None."""
 
-SILENT = frozenset({"write", "append", "enqueue"})
+RETURN_NOTHING = frozenset({"write", "append", "enqueue"})
 """The operations whose response only confirms that they were done."""
 
-GROW = frozenset({"append", "enqueue"})
+APPENDING = frozenset({"append", "enqueue"})
 """The operations that keep the current contents and add something at the end."""
 
 
@@ -53,13 +53,17 @@ class Operation:
         return self.returned is None
 
     def __str__(self) -> str:
-        what = [] if self.key is None else [shown(self.key)]
-        what += [] if self.argument is None and self.name in GIVE_BACK else [shown(self.argument)]
+        what = [] if self.key is None else [format_value(self.key)]
+        what += (
+            []
+            if self.argument is None and self.name in GIVE_BACK
+            else [format_value(self.argument)]
+        )
         call = f"{self.name}({', '.join(what)})"
         if self.pending:
             return f"{call}, not answered"
         given_back = self.result is not None or self.name in GIVE_BACK
-        return f"{call} = {shown(self.result)}" if given_back else call
+        return f"{call} = {format_value(self.result)}" if given_back else call
 
 
 @dataclass(frozen=True, slots=True)

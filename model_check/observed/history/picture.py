@@ -12,7 +12,7 @@ from html import escape
 from .linearize import NotLinearizable
 from .objects import SharedObject
 from .operation import Operation
-from .values import shown
+from .values import format_value
 
 __all__ = ["picture"]
 
@@ -45,7 +45,7 @@ th { color: var(--quiet); font-weight: 500; }
 def picture(found: NotLinearizable, shared: SharedObject) -> str:
     """Return a self-contained HTML page, without scripts or external resources."""
     last = found.last
-    where = "" if found.key is None else f", key {shown(found.key)}"
+    where = "" if found.key is None else f", key {format_value(found.key)}"
     return f"""\
 <!DOCTYPE html>
 <html lang="en">
@@ -60,32 +60,32 @@ def picture(found: NotLinearizable, shared: SharedObject) -> str:
 <h1>Not linearizable</h1>
 <p>The history of a {escape(shared.name)}{escape(where)}: {len(found.history)} operations of
 {len(found.history.clients)} clients, up to the first answer that no order explains:
-<strong>client {escape(shown(last.client))} gets {escape(str(last))}</strong>.</p>
+<strong>client {escape(format_value(last.client))} gets {escape(str(last))}</strong>.</p>
 <figure>
-{_Drawing(found).svg()}
+{_TimelineDrawing(found).svg()}
 </figure>
 <p>A bar reaches from the call to the answer; one with a broken edge was not answered. The numbered
 points are the longest order that fits what the clients saw, each within its bar. What has no point
 is not in it.</p>
 <table>
 <tr><th></th><th>client</th><th>operation</th><th>the {escape(shared.name)} then holds</th></tr>
-{_rows(found)}
+{_table_rows(found)}
 </table>
 </body>
 </html>
 """
 
 
-def _rows(found: NotLinearizable) -> str:
+def _table_rows(found: NotLinearizable) -> str:
     rows = []
     for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
-        held = ", ".join(map(shown, state)) or "nothing"
-        cells = (str(i), shown(op.client), str(op), held)
+        held = ", ".join(map(format_value, state)) or "nothing"
+        cells = (str(i), format_value(op.client), str(op), held)
         rows.append("<tr>" + "".join(f"<td>{escape(c)}</td>" for c in cells) + "</tr>")
     return "\n".join(rows)
 
 
-class _Drawing:
+class _TimelineDrawing:
     """The SVG timeline of a history. Coordinates are in pixels."""
 
     def __init__(self, found: NotLinearizable) -> None:
@@ -96,12 +96,12 @@ class _Drawing:
         self.width = 2 * MARGIN + NAMES + EVENT * (len(places) + 1)
         self.height = 2 * MARGIN + ROW * len(self.row)
 
-    def x(self, place: int | None) -> float:
+    def event_x(self, place: int | None) -> float:
         """Return the x coordinate of an event, or of the right end if ``place`` is None."""
         column = len(self.column) if place is None else self.column[place]
         return MARGIN + NAMES + EVENT * column
 
-    def y(self, op: Operation) -> float:
+    def client_y(self, op: Operation) -> float:
         return MARGIN + ROW * self.row[op.client] + ROW / 2
 
     def svg(self) -> str:
@@ -112,14 +112,14 @@ class _Drawing:
         for client, row in self.row.items():
             y = MARGIN + ROW * row + ROW / 2 + 4
             parts.append(
-                f'<text class="client" x="{MARGIN}" y="{y}">{escape(shown(client))}</text>'
+                f'<text class="client" x="{MARGIN}" y="{y}">{escape(format_value(client))}</text>'
             )
-        parts += [self.bar(op) for op in self.found.history]
-        parts += self.points()
+        parts += [self.operation_bar(op) for op in self.found.history]
+        parts += self.linearization_points()
         return "\n".join([*parts, "</svg>"])
 
-    def bar(self, op: Operation) -> str:
-        x, end, y = self.x(op.called), self.x(op.returned), self.y(op)
+    def operation_bar(self, op: Operation) -> str:
+        x, end, y = self.event_x(op.called), self.event_x(op.returned), self.client_y(op)
         kind = "bad" if op == self.found.last else "open" if op.pending else "done"
         text = escape(str(op))
         return (
@@ -128,13 +128,13 @@ class _Drawing:
             f'<text x="{x + 4}" y="{y - BAR / 2 - 3}">{text}</text></g>'
         )
 
-    def points(self) -> list[str]:
+    def linearization_points(self) -> list[str]:
         """Draw the linearization points, each as early as possible, and a line through them."""
         centres: list[tuple[float, float]] = []
         at = 0.0
         for op in self.found.longest:
-            at = max(at + 12, self.x(op.called) + 12)
-            centres.append((min(at, self.x(op.returned) - 8), self.y(op)))
+            at = max(at + 12, self.event_x(op.called) + 12)
+            centres.append((min(at, self.event_x(op.returned) - 8), self.client_y(op)))
         line = " ".join(f"{x:g},{y:g}" for x, y in centres)
         marks = [f'<polyline class="order" points="{line}"/>'] if centres else []
         for i, (x, y) in enumerate(centres, 1):

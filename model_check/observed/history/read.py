@@ -7,9 +7,9 @@
     {"process": 0, "type": "ok", "f": "write"}
     {"process": 1, "type": "ok", "f": "read", "value": 1}
 
-``invoke`` is a call. Of the answers, ``ok`` says that it was done (for what gives something back,
-``value`` is that), ``fail`` that it was not, and ``info`` that nobody knows; a call that nothing
-follows is as one with ``info``. After ``info`` a client goes on as another process.
+``invoke`` is a call. Among the responses, ``ok`` means that the operation was done (``value`` is
+its result, if it has one), ``fail`` that it was not, and ``info`` that the outcome is unknown. A
+call without a response counts as ``info``. After ``info``, a client continues as another process.
 
 | operation | called with | answered with |
 |---|---|---|
@@ -17,10 +17,9 @@ follows is as one with ``info``. After ``info`` a client goes on as another proc
 | ``write``, ``append``, ``enqueue`` | ``value`` | nothing |
 | ``cas`` | ``value``, a pair: what is expected, what to write | ``result``, true if left out |
 
-An answer may repeat the key and the value of its call, and not contradict them. A process that is
-no number, and of which all events are ``info``, is a nemesis: as by Jepsen's checkers, it is passed
-over. Each value may be a pair of a key and a value, as ``jepsen.independent`` has them
-(:mod:`.pairs`).
+A response may repeat the key and value of its call, but must not contradict them. A process whose
+name is not a number and whose events are all ``info`` is a nemesis; it is skipped, as in Jepsen's
+checkers. Each value may be a key-value pair, as in ``jepsen.independent`` (:mod:`.keyed_values`).
 """
 
 from __future__ import annotations
@@ -34,15 +33,15 @@ from pathlib import Path
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from .events import Event, Events, value_of
+from .events import Event, EventReader, to_hashable_value
+from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
 from .objects import SharedObject, UnknownOperation
-from .operation import GIVE_BACK, SILENT, History, Operation, Value
-from .pairs import Unclear, is_pair, look_ahead
-from .values import same, shown
+from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
+from .values import format_value, values_equal
 
-__all__ = ["MOST_EVENTS", "Event", "Recorded", "read_history", "recorded"]
+__all__ = ["MOST_EVENTS", "Event", "HistoryFile", "read_history", "read_history_file"]
 
-TAKE = SILENT | {"cas"}
+TAKE_VALUE = RETURN_NOTHING | {"cas"}
 """The operations that are called with a value."""
 
 MOST_EVENTS = 10_000_000
@@ -52,7 +51,7 @@ TOO_MANY = f"a history has {MOST_EVENTS:,} events at most; check the keys one by
 
 
 @dataclass(frozen=True, slots=True)
-class Recorded:
+class HistoryFile:
     """The history in a file, and the number of its last line if that is truncated."""
 
     history: History
@@ -64,36 +63,36 @@ def read_history(path: Path) -> History:
 
     **Errors** UsageError with file and line.
     """
-    return recorded(path).history
+    return read_history_file(path).history
 
 
-def recorded(path: Path, shared: SharedObject | None = None) -> Recorded:
+def read_history_file(path: Path, shared: SharedObject | None = None) -> HistoryFile:
     """Read the history in a file, checking its operations against ``shared`` if that is given.
 
     **Errors** UsageError with file and line, also for an operation that the object does not have.
     """
-    found = Events(path)
-    if found.more_than(MOST_EVENTS):
+    found = EventReader(path)
+    if found.has_more_events_than(MOST_EVENTS):
         raise UsageError(f"{path}: {TOO_MANY}")
     events = iter(found)
     try:
-        ahead, paired = look_ahead(events, MOST_EVENTS)
-    except Unclear as error:
+        ahead, paired = detect_keyed_values(events, MOST_EVENTS)
+    except AmbiguousKeysError as error:
         raise UsageError(f"{path}:{error.line}: {error}") from None
-    reader = _Reader(path, shared, paired)
+    reader = _HistoryBuilder(path, shared, paired)
     for line, event in itertools.chain(ahead, events):
-        reader.add(line, event)
-    return Recorded(reader.history(), found.cut)
+        reader.add_event(line, event)
+    return HistoryFile(reader.build_history(), found.cut)
 
 
-def _name(said: Value) -> Value:
+def _normalise_name(said: Value) -> Value:
     """Normalise a name to NFC, since some systems write an accented letter as two characters."""
     if type(said) is str and not said.isascii():
         return unicodedata.normalize("NFC", said)
     return said
 
 
-class _Call(msgspec.Struct):
+class _OpenCall(msgspec.Struct):
     """A call that awaits its response, with the index of its operation and its arguments."""
 
     number: int
@@ -105,13 +104,13 @@ class _Call(msgspec.Struct):
 
 
 @dataclass(slots=True)
-class _Reader:
+class _HistoryBuilder:
     """Pairs calls with their responses, and rejects inconsistent events."""
 
     path: Path
     shared: SharedObject | None
     paired: bool
-    open: dict[Hashable, _Call] = field(default_factory=dict)
+    open: dict[Hashable, _OpenCall] = field(default_factory=dict)
     given_up: dict[Hashable, int] = field(default_factory=dict)
     clients: set[Hashable] = field(default_factory=set)
     silent: dict[Hashable, int] = field(default_factory=dict)
@@ -119,140 +118,147 @@ class _Reader:
     events: int = 0
     place: int = 0  # position of the last event; its line, if there is one event per line
 
-    def wrong(self, line: int, what: str) -> UsageError:
+    def error_at(self, line: int, what: str) -> UsageError:
         return UsageError(f"{self.path}:{line}: {what}")
 
-    def add(self, line: int, event: Event) -> None:
+    def add_event(self, line: int, event: Event) -> None:
         self.events += 1
         if self.events > MOST_EVENTS:
-            raise self.wrong(line, TOO_MANY)
+            raise self.error_at(line, TOO_MANY)
         self.place = max(line, self.place + 1)
-        process = _name(event.process)
+        process = _normalise_name(event.process)
         if event.type == "invoke":
-            self.call(line, event, process)
+            self.add_call(line, event, process)
             return
         call = self.open.pop(process, None)
         if call is None:
             if event.type != "info" or type(process) is not str or process in self.clients:
-                raise self.wrong(line, f"process {process} is answered, and has called nothing")
+                raise self.error_at(line, f"process {process} is answered, and has called nothing")
             self.silent.setdefault(process, line)  # a nemesis, if it goes on so
             return
         if call.f != event.f:
-            raise self.wrong(
+            raise self.error_at(
                 line,
                 f"process {process} gets an answer to {event.f}, and has called {call.f} on line "
                 f"{call.line}",
             )
         if event.type != "ok" and event.result is not msgspec.UNSET:
-            raise self.wrong(line, f"only what is done has a result, and this is {event.type}")
+            raise self.error_at(line, f"only what is done has a result, and this is {event.type}")
         if event.type == "fail":
             self.operations[call.number] = None
         elif event.type == "info":
             self.given_up[process] = call.line
         else:
-            key, value = self.parts(line, event)
-            self.check_same(line, event, call, key, value)
+            key, value = self.key_and_value(line, event)
+            self.check_matches_call(line, event, call, key, value)
             self.operations[call.number] = Operation(
                 process,
                 call.f,
                 call.value,
                 call.place,
                 self.place,
-                self.answer(line, event, value),
+                self.response_value(line, event, value),
                 call.key,
             )
 
-    def call(self, line: int, event: Event, process: Hashable) -> None:
+    def add_call(self, line: int, event: Event, process: Hashable) -> None:
         f = event.f
         if process in self.open:
             call = self.open[process]
-            raise self.wrong(
+            raise self.error_at(
                 line,
                 f"process {process} calls {f} while its call of {call.f} on line {call.line} is "
                 "open",
             )
         if process in self.given_up:
-            raise self.wrong(
+            raise self.error_at(
                 line,
                 f"process {process} did not learn what became of its call on line "
                 f"{self.given_up[process]}: from there on it is to be another process",
             )
         if process in self.silent:
             at = self.silent[process]
-            raise self.wrong(at, f"process {process} is answered, and has called nothing")
+            raise self.error_at(at, f"process {process} is answered, and has called nothing")
         if type(process) is str:
             self.clients.add(process)
-        key, value = self.parts(line, event)
+        key, value = self.key_and_value(line, event)
         self.check_call(line, event, value)
         found = Operation(process, f, value, self.place, key=key)
         if self.shared is not None:
             try:
                 self.shared.check(found)
             except UnknownOperation as error:
-                raise self.wrong(line, str(error)) from None
-        self.open[process] = _Call(len(self.operations), line, self.place, f, key, value)
+                raise self.error_at(line, str(error)) from None
+        self.open[process] = _OpenCall(len(self.operations), line, self.place, f, key, value)
         self.operations.append(found)
 
-    def parts(self, line: int, event: Event) -> tuple[Value, Value]:
+    def key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
         """Return the key and the value of an event; None for one that is absent."""
         if not self.paired:
-            return _name(value_of(event.key)), value_of(event.value)
+            return _normalise_name(to_hashable_value(event.key)), to_hashable_value(event.value)
         if event.value is msgspec.UNSET and event.type == "ok":
             return None, None
         if not is_pair(event.value):
-            raise self.wrong(
+            raise self.error_at(
                 line,
                 "the value is not a key-value pair, but clients call with such pairs "
                 "(jepsen.independent)",
             )
         key, value = event.value
-        return _name(value_of(key)), value_of(value)
+        return _normalise_name(to_hashable_value(key)), to_hashable_value(value)
 
     def check_call(self, line: int, event: Event, value: Value) -> None:
         """Check that a call has exactly the arguments that its operation takes."""
         what = event.f
         if event.result is not msgspec.UNSET:
-            raise self.wrong(line, f"{what} is called with a result, which only an answer has")
-        if what in TAKE and event.value is msgspec.UNSET:
-            raise self.wrong(line, f"{what} is called without a value")
+            raise self.error_at(line, f"{what} is called with a result, which only an answer has")
+        if what in TAKE_VALUE and event.value is msgspec.UNSET:
+            raise self.error_at(line, f"{what} is called without a value")
         if what == "cas" and not is_pair(value):
-            raise self.wrong(line, "the value of cas is a pair: what is expected, what to write")
+            raise self.error_at(line, "the value of cas is a pair: what is expected, what to write")
         if what in GIVE_BACK and value is not None:
-            raise self.wrong(line, f"{what} is called with a value, {shown(value)}; it takes none")
+            raise self.error_at(
+                line, f"{what} is called with a value, {format_value(value)}; it takes none"
+            )
 
-    def check_same(self, line: int, event: Event, call: _Call, key: Value, value: Value) -> None:
+    def check_matches_call(
+        self, line: int, event: Event, call: _OpenCall, key: Value, value: Value
+    ) -> None:
         """Check that the key and value of a response, where given, match those of its call."""
         called = f"and process {event.process} has called {event.f}"
-        if key is not None and not same(key, call.key):
-            of = "no key" if call.key is None else f"key {shown(call.key)}"
-            raise self.wrong(
-                line, f"the answer is of key {shown(key)}, {called} of {of} on line {call.line}"
-            )
-        if event.f in TAKE and value is not None and not same(value, call.value):
-            hint = "; whether it wrote is its `result`" if event.f == "cas" else ""
-            raise self.wrong(
+        if key is not None and not values_equal(key, call.key):
+            of = "no key" if call.key is None else f"key {format_value(call.key)}"
+            raise self.error_at(
                 line,
-                f"the answer is of value {shown(value)}, {called} with {shown(call.value)} on line "
-                f"{call.line}{hint}",
+                f"the answer is of key {format_value(key)}, {called} of {of} on line {call.line}",
+            )
+        if event.f in TAKE_VALUE and value is not None and not values_equal(value, call.value):
+            hint = "; whether it wrote is its `result`" if event.f == "cas" else ""
+            raise self.error_at(
+                line,
+                f"the answer is of value {format_value(value)}, {called} with "
+                f"{format_value(call.value)} on line {call.line}{hint}",
             )
 
-    def answer(self, line: int, event: Event, value: Value) -> Value:
+    def response_value(self, line: int, event: Event, value: Value) -> Value:
         """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
         if what in GIVE_BACK:
             if result is not msgspec.UNSET:
-                raise self.wrong(line, f"the answer of {what} is its `value`, and not a `result`")
+                raise self.error_at(
+                    line, f"the answer of {what} is its `value`, and not a `result`"
+                )
             if event.value is msgspec.UNSET:
                 nothing = "nothing was there" if what == "dequeue" else "nothing was written"
-                raise self.wrong(
+                raise self.error_at(
                     line, f"{what} is answered without a value; if {nothing}, it is null"
                 )
             return value
         if what != "cas" and result is not msgspec.UNSET:
-            raise self.wrong(line, f"{what} gives nothing back, and has no result")
+            raise self.error_at(line, f"{what} gives nothing back, and has no result")
         if what == "cas" and result is not msgspec.UNSET and not isinstance(result, bool):
-            raise self.wrong(line, f"the result of cas is true or false, not {result}")
+            raise self.error_at(line, f"the result of cas is true or false, not {result}")
         return result is not False if what == "cas" else None
 
-    def history(self) -> History:
+    def build_history(self) -> History:
         return History(tuple(op for op in self.operations if op is not None))

@@ -29,12 +29,12 @@ from dataclasses import dataclass
 from typing import Any
 
 from .objects import SharedObject
-from .operation import GROW, SILENT, Operation
-from .values import identity
+from .operation import APPENDING, RETURN_NOTHING, Operation
+from .values import equality_key
 
-__all__ = ["Search"]
+__all__ = ["LinearizationSearch"]
 
-NEVER = -1
+IMPOSSIBLE = -1
 """In place of a state: the operation cannot have had this response."""
 
 FOR_EVER = sys.maxsize
@@ -42,7 +42,7 @@ FOR_EVER = sys.maxsize
 
 
 @dataclass(slots=True)
-class _Choice:
+class _BacktrackPoint:
     """A configuration with its untried options, the best one last."""
 
     event: int
@@ -52,7 +52,7 @@ class _Choice:
     left: list[int]
 
 
-class Search:
+class LinearizationSearch:
     """A resumable search for a linearization of one object's operations. Each call of :meth:`run`
     continues where the previous one stopped."""
 
@@ -64,38 +64,38 @@ class Search:
         self.furthest = 0
         self.states: list[Any] = []
         self.numbers: dict[Hashable, int] = {}
-        self.state = self._number(shared.initial)
-        self._classes()
+        self.state = self._intern_state(shared.initial)
+        self._group_identical_operations()
         self.ends = [FOR_EVER if op.returned is None else op.returned for op in self.ops]
-        self.events = self._events()
+        self.events = self._encode_events()
         self.endless = sum(
             bit for bit, end in zip(self.bits, self.ends, strict=True) if end == FOR_EVER
         )
         guess = shared.guess
         self.rank = guess(self.ops, self.events) if guess else [-1] * len(self.ops)
-        self.ahead = self._readers()
+        self.ahead = self._next_readers()
         self.event = 0
         self.taken = 0
         self.open: dict[int, None] = {}
         self.looking: dict[int, None] = {}
-        self.choices: list[_Choice] = []
+        self.choices: list[_BacktrackPoint] = []
         self.seen: dict[tuple[int, int, int], list[int]] = {}
 
     @property
-    def stuck(self) -> int:
+    def first_unexplained_response(self) -> int:
         """The position of the first response that no configuration has explained."""
         return self.ends[~self.events[self.furthest]]
 
     # ----------------------------------------------------------------- operations as numbers
-    def _number(self, state: Any) -> int:
-        known = identity(state)
+    def _intern_state(self, state: Any) -> int:
+        known = equality_key(state)
         number = self.numbers.get(known)
         if number is None:
             number = self.numbers[known] = len(self.states)
             self.states.append(state)
         return number
 
-    def _classes(self) -> None:
+    def _group_identical_operations(self) -> None:
         """Give identical operations one class, so that they share a cache of state transitions."""
         passive = self.shared.passive
         classes: dict[Hashable, int] = {}
@@ -104,8 +104,8 @@ class Search:
         self.steps: list[dict[int, int]] = []
         for op in self.ops:
             pending = op.returned is None
-            unknown = pending and op.name not in SILENT
-            same = (op.name, identity(op.argument), unknown, identity(op.result))
+            unknown = pending and op.name not in RETURN_NOTHING
+            same = (op.name, equality_key(op.argument), unknown, equality_key(op.result))
             number = classes.get(same)
             if number is None:
                 number = classes[same] = len(self.steps)
@@ -113,7 +113,7 @@ class Search:
             self.of.append(number)
             self.looks.append(not pending and passive(op))
 
-    def _events(self) -> list[int]:
+    def _encode_events(self) -> list[int]:
         """Return the events in order: an operation's index for its call, and the complement for its
         response.
 
@@ -137,21 +137,21 @@ class Search:
                 bits += 1
         return events
 
-    def _readers(self) -> list[int]:
+    def _next_readers(self) -> list[int]:
         """Find, for each event, a later read-only operation that must see an extension of the
         current state, because only appending operations are called before its response."""
-        if self.shared.outgrown is None or all(op.name not in GROW for op in self.ops):
+        if self.shared.outgrown is None or all(op.name not in APPENDING for op in self.ops):
             return []
-        ahead = [NEVER] * len(self.events)
-        reader, change = NEVER, FOR_EVER
+        ahead = [IMPOSSIBLE] * len(self.events)
+        reader, change = IMPOSSIBLE, FOR_EVER
         for place in range(len(self.events) - 1, -1, -1):
             op = self.events[place]
             if op >= 0 and self.looks[op]:
-                if reader == NEVER or self.ends[op] < self.ends[reader]:
+                if reader == IMPOSSIBLE or self.ends[op] < self.ends[reader]:
                     reader = op
-            elif op >= 0 and self.ops[op].name not in GROW:
+            elif op >= 0 and self.ops[op].name not in APPENDING:
                 change = self.ops[op].called
-            if reader != NEVER and self.ends[reader] < change:
+            if reader != IMPOSSIBLE and self.ends[reader] < change:
                 ahead[place] = reader
         return ahead
 
@@ -171,12 +171,12 @@ class Search:
             bit = bits[op]
             if self.taken & bit:
                 self.taken ^= bit
-            elif looks[op] and self._after(op, self.state) != NEVER:
+            elif looks[op] and self._state_after(op, self.state) != IMPOSSIBLE:
                 self.order.append(op)
             else:
                 if self.tried >= until:
                     return None
-                if not self._choose(op):
+                if not self._linearize_next(op):
                     return False
                 self.tried += 1
                 spend()
@@ -185,38 +185,43 @@ class Search:
             self.event += 1
         return True
 
-    def _after(self, op: int, state: int) -> int:
+    def _state_after(self, op: int, state: int) -> int:
         """Return the state after an operation, or ``IMPOSSIBLE``."""
         steps = self.steps[self.of[op]]
         after = steps.get(state)
         if after is None:
             found = self.shared.step(self.states[state], self.ops[op])
-            after = steps[state] = NEVER if found is None else self._number(found)
+            after = steps[state] = IMPOSSIBLE if found is None else self._intern_state(found)
         return after
 
-    def _choose(self, op: int) -> bool:
+    def _linearize_next(self, op: int) -> bool:
         """Let one operation take effect so that ``op`` can respond, backtracking if none can."""
         for look in self.looking:
-            if not self.taken & self.bits[look] and self._after(look, self.state) != NEVER:
+            if (
+                not self.taken & self.bits[look]
+                and self._state_after(look, self.state) != IMPOSSIBLE
+            ):
                 self.taken |= self.bits[look]
                 self.order.append(look)
-        left = self._options(op) if self._is_new() else []
+        left = self._enabled_operations(op) if self._visit_configuration() else []
         if not left:
             self.furthest = max(self.furthest, self.event)
             if not self.choices:
                 return False
             choice = self.choices.pop()
-            self._back(choice)
+            self._backtrack_to(choice)
             left = choice.left
         now = left.pop()
         if left:
-            self.choices.append(_Choice(self.event, self.state, self.taken, len(self.order), left))
-        self.state = self._after(now, self.state)
+            self.choices.append(
+                _BacktrackPoint(self.event, self.state, self.taken, len(self.order), left)
+            )
+        self.state = self._state_after(now, self.state)
         self.taken |= self.bits[now]
         self.order.append(now)
         return True
 
-    def _is_new(self) -> bool:
+    def _visit_configuration(self) -> bool:
         """Record the current configuration, and return whether no earlier one subsumes it.
 
         A configuration subsumes this one if it is the same except for using a subset of the pending
@@ -229,7 +234,7 @@ class Search:
         known.append(used)
         return True
 
-    def _back(self, choice: _Choice) -> None:
+    def _backtrack_to(self, choice: _BacktrackPoint) -> None:
         for event in reversed(self.events[choice.event : self.event]):
             op = event if event >= 0 else ~event
             among = self.looking if self.looks[op] else self.open
@@ -240,22 +245,26 @@ class Search:
         self.event, self.state, self.taken = choice.event, choice.state, choice.taken
         del self.order[choice.order :]
 
-    def _options(self, op: int) -> list[int]:
+    def _enabled_operations(self, op: int) -> list[int]:
         """Return the open operations that can take effect now, the best one last."""
         rank, ends = self.rank, self.ends
         first: dict[int, int] = {}
         grows = bool(self.ahead)
         for one in self.open:
             if not self.taken & self.bits[one]:
-                grows = grows and (one == op or self.ops[one].name in GROW)
+                grows = grows and (one == op or self.ops[one].name in APPENDING)
                 kind = self.of[one]
                 if kind not in first or (ends[one], one) < (ends[first[kind]], first[kind]):
                     first[kind] = one
-        found = {x: after for x in first.values() if (after := self._after(x, self.state)) != NEVER}
-        if grows and (op not in found or self.ops[op].name in GROW):
+        found = {
+            x: after
+            for x in first.values()
+            if (after := self._state_after(x, self.state)) != IMPOSSIBLE
+        }
+        if grows and (op not in found or self.ops[op].name in APPENDING):
             reader = op if op not in found else self.ahead[self.event]
             outgrown = self.shared.outgrown
-            if reader != NEVER and outgrown is not None:
+            if reader != IMPOSSIBLE and outgrown is not None:
                 states, seen = self.states, self.ops[reader]
                 found = {
                     x: after for x, after in found.items() if not outgrown(states[after], seen)
@@ -265,11 +274,11 @@ class Search:
         if op in found:
             lead = {op}
         else:
-            lead = {x for x, after in found.items() if self._after(op, after) != NEVER}
+            lead = {x for x, after in found.items() if self._state_after(op, after) != IMPOSSIBLE}
         before = min((rank[x] for x in lead), default=-1)
 
-        def late(x: int) -> tuple[int, int, int]:
+        def priority(x: int) -> tuple[int, int, int]:
             soon = rank[x] < before and (ends[x] < FOR_EVER or rank[x] >= 0)
             return (0 if soon else 1 if x in lead else 2), rank[x], ends[x]
 
-        return sorted(found, key=late, reverse=True)
+        return sorted(found, key=priority, reverse=True)

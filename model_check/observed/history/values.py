@@ -13,14 +13,14 @@ from enum import Enum
 
 import msgspec
 
-__all__ = ["PLAIN", "Fields", "Symbol", "Value", "identity", "same", "shown"]
+__all__ = ["PLAIN", "MapValue", "Symbol", "Value", "equality_key", "format_value", "values_equal"]
 
 Value = Hashable
 """A value that is written, read or enqueued. ``None`` means no value: a key that was never written,
 or an empty queue."""
 
 
-class Fields(msgspec.Struct, frozen=True):
+class MapValue(msgspec.Struct, frozen=True):
     """A JSON object or an EDN map, as pairs sorted by the printed form of their keys."""
 
     items: tuple[tuple[Value, Value], ...]
@@ -32,7 +32,7 @@ class Symbol(msgspec.Struct, frozen=True):
     text: str
 
 
-class _Truth(Enum):
+class _BooleanKey(Enum):
     """The keys of true and false, which equal no number."""
 
     FALSE = 0
@@ -43,26 +43,26 @@ PLAIN = frozenset({int, str, type(None)})
 """The types whose values are their own equality key."""
 
 
-def identity(value: Value) -> Hashable:
+def equality_key(value: Value) -> Hashable:
     """Return a hashable key that is equal for two values exactly if the values are equal."""
     if type(value) in PLAIN:
         return value
     match value:
         case bool():
-            return _Truth(value)
+            return _BooleanKey(value)
         case tuple():
-            return tuple(map(identity, value))
-        case Fields(items):
-            return Fields(tuple((identity(k), identity(x)) for k, x in items))
+            return tuple(map(equality_key, value))
+        case MapValue(items):
+            return MapValue(tuple((equality_key(k), equality_key(x)) for k, x in items))
         case _:
             return value
 
 
-def same(a: Value, b: Value) -> bool:
+def values_equal(a: Value, b: Value) -> bool:
     """Return whether two values are equal as JSON values."""
     if type(a) is type(b) and type(a) in PLAIN:
         return a == b
-    return a == b and identity(a) == identity(b)
+    return a == b and equality_key(a) == equality_key(b)
 
 
 BARE = re.compile(r"[^\W\d][\w./-]*")
@@ -71,7 +71,7 @@ BARE = re.compile(r"[^\W\d][\w./-]*")
 WORDS = frozenset({"true", "false", "null", "nothing", "none", "nan", "inf", "infinity"})
 
 
-def shown(value: Value) -> str:
+def format_value(value: Value) -> str:
     """Format a value so that different values look different."""
     match value:
         case None:
@@ -84,9 +84,9 @@ def shown(value: Value) -> str:
         case float() if value.is_integer() and abs(value) < 2**53:
             return str(int(value))
         case tuple():
-            return f"[{', '.join(map(shown, value))}]"
-        case Fields(items):
-            return f"{{{', '.join(f'{shown(k)}: {shown(x)}' for k, x in items)}}}"
+            return f"[{', '.join(map(format_value, value))}]"
+        case MapValue(items):
+            return f"{{{', '.join(f'{format_value(k)}: {format_value(x)}' for k, x in items)}}}"
         case Symbol(text):
             return text
         case _:

@@ -22,9 +22,9 @@ from bisect import bisect_left
 from collections.abc import Hashable, Sequence
 
 from .operation import Operation
-from .values import PLAIN, identity
+from .values import PLAIN, equality_key
 
-__all__ = ["Zones"]
+__all__ = ["ZoneChecker"]
 
 FOR_EVER = sys.maxsize
 
@@ -32,16 +32,16 @@ NEVER_WRITTEN = None
 """The initial value of a register."""
 
 
-class Zones:
+class ZoneChecker:
     """The zone algorithm for one register's operations. ``apply`` says whether it is applicable."""
 
     def __init__(self, ops: Sequence[Operation]) -> None:
         self.ops = ops
         self.values: list[Hashable] = []
         self.writes: dict[Hashable, Operation | None] = {NEVER_WRITTEN: None}
-        self.apply = self._each_written_once()
+        self.apply = self._index_unique_writes()
 
-    def _each_written_once(self) -> bool:
+    def _index_unique_writes(self) -> bool:
         for op in self.ops:
             if op.name == "write":
                 value = op.argument
@@ -50,7 +50,7 @@ class Zones:
             else:
                 return False
             if type(value) not in PLAIN:
-                value = identity(value)
+                value = equality_key(value)
             self.values.append(value)
             if op.name == "write":
                 if value in self.writes:
@@ -58,11 +58,11 @@ class Zones:
                 self.writes[value] = op
         return True
 
-    def possible(self, until: int) -> bool:
+    def is_prefix_linearizable(self, until: int) -> bool:
         """Return whether the history up to this position is linearizable."""
-        return self.order(until) is not None
+        return self.find_linearization(until) is not None
 
-    def order(self, until: int = FOR_EVER) -> list[Operation] | None:
+    def find_linearization(self, until: int = FOR_EVER) -> list[Operation] | None:
         """Return a linearization of the history up to this position; None if there is none."""
         ends: dict[Hashable, int] = {}  # the first response of each cluster
         calls: dict[Hashable, int] = {}  # the last call of each cluster
@@ -89,9 +89,9 @@ class Zones:
                 ends[value] = -1  # it was there before all calls
             else:
                 calls[value] = max(calls[value], write.called)
-        return self._placed(ends, calls, until)
+        return self._order_by_zones(ends, calls, until)
 
-    def _placed(
+    def _order_by_zones(
         self, ends: dict[Hashable, int], calls: dict[Hashable, int], until: int
     ) -> list[Operation] | None:
         """Order the operations by the instants that their zones allow; None if zones conflict."""

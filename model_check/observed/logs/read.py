@@ -5,15 +5,14 @@
     {"step": "timeout", "with": {"s": "s1", "t": "t1"}}
     {"step": "request_vote", "with": {"s": "s1", "r": "s2"}, "state": {"role": {"s1": "CANDIDATE"}}}
 
-``step`` is an action, or several that it may have been; without it the line tells a state only.
-``with`` are some of its arguments, ``state`` is something of the state after it. ``unseen`` are the
-actions that may happen without a line; all, if it is left out. Of several logs (one of each
-server), lines are ordered by ``at``, a logical clock; a line without one has the time of the line
-before it in its file. ``note`` is for whoever writes the log, and not read; there are no other
-keys.
+``step`` is an action, or a list of possible actions; without it the line only describes a state.
+``with`` gives some of the action's arguments, and ``state`` part of the state after it. ``unseen``
+lists the actions that may happen without a line; the default is all. Lines from several logs (one
+per server) are ordered by ``at``, a logical clock; a line without it has the time of the previous
+line in its file. ``note`` is a free comment and is ignored. No other keys are allowed.
 
-A server that is killed may leave the beginning of a line. :class:`..entries.Objects` leaves it out,
-and it is said to be: whatever the server was going to say, others were not told yet.
+A killed server may leave an incomplete last line. That line is skipped and reported: no other
+server can have seen the effect of the step yet.
 """
 
 from __future__ import annotations
@@ -27,16 +26,16 @@ import msgspec
 from ....spec.lang.errors import UsageError
 from ...answers.nearest import instead
 from ...files import refuse_large_trace
-from ..entries import Objects
+from ..json_objects import JsonObjectReader
 
-__all__ = ["Head", "Line", "Logs", "read_logs"]
-
-
-OF_HEADS = ("spec", "sizes", "constants", "network", "restarts", "unseen", "note")
-OF_LINES = ("step", "with", "state", "at", "note")
+__all__ = ["LogHeader", "LogLine", "MergedLogs", "read_logs"]
 
 
-class Head(msgspec.Struct):
+HEADER_KEYS = ("spec", "sizes", "constants", "network", "restarts", "unseen", "note")
+LINE_KEYS = ("step", "with", "state", "at", "note")
+
+
+class LogHeader(msgspec.Struct):
     """The specification and instance that a log belongs to. ``place`` is its file and line."""
 
     spec: str = ""
@@ -48,7 +47,7 @@ class Head(msgspec.Struct):
     place: str = ""
 
 
-class Line(msgspec.Struct, rename={"arguments": "with"}):
+class LogLine(msgspec.Struct, rename={"arguments": "with"}):
     """One logged step or state. ``place`` is its file and line number."""
 
     step: str | list[str] | None = None
@@ -64,33 +63,33 @@ class Line(msgspec.Struct, rename={"arguments": "with"}):
         return (self.step,) if isinstance(self.step, str) else tuple(self.step)
 
 
-class Logs(msgspec.Struct):
+class MergedLogs(msgspec.Struct):
     """The header and the lines of all files, in order. ``cut`` has the locations of truncated
     lines, which are skipped."""
 
-    head: Head
-    lines: list[Line]
+    head: LogHeader
+    lines: list[LogLine]
     cut: list[str]
 
 
-def read_logs(paths: Sequence[Path]) -> Logs:
+def read_logs(paths: Sequence[Path]) -> MergedLogs:
     """Read and merge logs. The header must be the same in all files that have one.
 
     **Errors** UsageError, with file and line.
     """
     refuse_large_trace(paths)
-    heads: list[Head] = []
-    lines: list[Line] = []
+    heads: list[LogHeader] = []
+    lines: list[LogLine] = []
     cut: list[str] = []
     for path in paths:
-        found = Objects(path, dict[str, Any])
+        found = JsonObjectReader(path, dict[str, Any])
         clock = 0
         for number, raw in found:
             place = f"{path}:{number}"
-            if not set(raw).isdisjoint(OF_HEADS[:-1]):
-                heads.append(_head(raw, place))
+            if not set(raw).isdisjoint(HEADER_KEYS[:-1]):
+                heads.append(_parse_header(raw, place))
             else:
-                lines.append(_line({"at": clock, **raw}, place))
+                lines.append(_parse_line({"at": clock, **raw}, place))
                 clock = lines[-1].at
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
@@ -100,49 +99,49 @@ def read_logs(paths: Sequence[Path]) -> Logs:
         if msgspec.structs.replace(head, place=heads[0].place) != heads[0]:
             raise UsageError(f"{head.place}: this header differs from the one at {heads[0].place}")
     lines.sort(key=lambda line: line.at)
-    return Logs(heads[0], lines, cut)
+    return MergedLogs(heads[0], lines, cut)
 
 
-def _head(raw: dict[str, Any], place: str) -> Head:
-    _known(raw, OF_HEADS, "the header line", place)
-    head: Head = _as(Head, raw, place)
+def _parse_header(raw: dict[str, Any], place: str) -> LogHeader:
+    _check_keys(raw, HEADER_KEYS, "the header line", place)
+    head: LogHeader = _convert_to_struct(LogHeader, raw, place)
     head.place = place
     return head
 
 
-def _line(raw: dict[str, Any], place: str) -> Line:
-    _known(raw, OF_LINES, "a line", place)
+def _parse_line(raw: dict[str, Any], place: str) -> LogLine:
+    _check_keys(raw, LINE_KEYS, "a line", place)
     stepless = raw.get("step") in (None, [])
     if stepless and "state" not in raw and ("step" not in raw or "with" not in raw):
         raise UsageError(f"{place}: this line has neither a step nor a state")
     if stepless and "with" in raw:
         raise UsageError(f"{place}: `with` are arguments of a step, and this line has no `step`")
-    line: Line = _as(Line, raw, place)
+    line: LogLine = _convert_to_struct(LogLine, raw, place)
     line.place = place
     return line
 
 
-def _known(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
+def _check_keys(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
     for key in raw:
         if key not in known:
             raise UsageError(f"{place}: {of} has no key `{key}`; {instead(key, known)}")
 
 
-def _as(kind: type[Any], raw: dict[str, Any], place: str) -> Any:
+def _convert_to_struct(kind: type[Any], raw: dict[str, Any], place: str) -> Any:
     try:
-        return msgspec.convert(_whole(raw), kind)
+        return msgspec.convert(_floats_to_integers(raw), kind)
     except msgspec.ValidationError as error:
         raise UsageError(f"{place}: {error}") from None
 
 
-def _whole(said: Any) -> Any:
+def _floats_to_integers(said: Any) -> Any:
     """Convert ``3.0`` to ``3`` throughout. JSON has one number type, and some programs write
     integers that way."""
     match said:
         case dict():
-            return {name: _whole(x) for name, x in said.items()}
+            return {name: _floats_to_integers(x) for name, x in said.items()}
         case list():
-            return [_whole(x) for x in said]
+            return [_floats_to_integers(x) for x in said]
         case float() if said.is_integer():
             return int(said)
         case _:

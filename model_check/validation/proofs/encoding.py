@@ -16,7 +16,7 @@ from ...backends.fol import values as v
 from ...backends.fol.evaluate import Env
 from ...backends.fol.signature import Unlowerable
 from ...backends.fol.terms import Term
-from ...induction.question import Lowering
+from ...induction.queries import QueryEncoder
 from ...ir import nodes as n
 from ...ir import sorts as s
 from .structure import Assignment, Structure
@@ -37,7 +37,7 @@ class Encoding:
     itself. **Errors** Inconsistent; Undetermined.
     """
 
-    def __init__(self, lowering: Lowering, codec: Codec) -> None:
+    def __init__(self, lowering: QueryEncoder, codec: Codec) -> None:
         self._lowering, self._codec, self._signature = lowering, codec, lowering.signature
         self._tags = {record.name: tag for record, tag in codec.tags.items()}
         self._sorts = {f.name: f.sort for f in lowering.evaluator.spec.fields}

@@ -18,8 +18,8 @@ from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import Case
 from ...backends.fol.terms import Term
-from ...induction.conditions import Cell, Part
-from ...induction.question import Lowering, Question, unchanged
+from ...induction.conditions import ObligationKind, ProofObligation
+from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
 from ..reference import Arguments, Outcome, Reference
@@ -44,7 +44,7 @@ class FormulaValidator:
     **Errors** every method raises Disagreement.
     """
 
-    def __init__(self, lowering: Lowering, reference: Reference, chance: random.Random) -> None:
+    def __init__(self, lowering: QueryEncoder, reference: Reference, chance: random.Random) -> None:
         self.lowering, self.reference, self.conditions = lowering, reference, lowering.conditions
         self.encoding = Encoding(lowering, reference.codec)
         self.structure = self.encoding.structure
@@ -53,11 +53,11 @@ class FormulaValidator:
         self._state: State = ()
         self._holds = cache(reference.holds)
         self._hypothesis = cache(self._hypothesis_of)
-        self._goals: dict[tuple[str, Part, str], Mapping[Term, Term]] = {}
-        self._cells: dict[tuple[str, Part], list[Cell]] = {}
-        for cell in self.conditions.cells:
-            kind = Part.CONSECUTION if cell.part is Part.STEP else cell.part
-            self._cells.setdefault((cell.method, kind), []).append(cell)
+        self._goals: dict[tuple[str, ObligationKind, str], Mapping[Term, Term]] = {}
+        self._cells: dict[tuple[str, ObligationKind], list[ProofObligation]] = {}
+        for cell in self.conditions.obligations:
+            kind = ObligationKind.CONSECUTION if cell.part is ObligationKind.STEP else cell.part
+            self._cells.setdefault((cell.action_name, kind), []).append(cell)
 
     def load(self, state: State) -> None:
         """Go to a state, which all comparisons until the next call are about."""
@@ -101,8 +101,8 @@ class FormulaValidator:
                     self._require(p, expected, found, "")
 
     def _hypothesis_of(self, name: str) -> Term:
-        question = Question(name, {name: self.lowering.hypothesis(name)}, (), t.FALSE)
-        return dict(self.lowering.problem(question)).get(f"lemma.{name}", t.TRUE)
+        question = Query(name, {name: self.lowering.invariant_before(name)}, (), t.FALSE)
+        return dict(self.lowering.named_assertions(question)).get(f"lemma.{name}", t.TRUE)
 
     def _require(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:
         if isinstance(expected, SpecError):
@@ -113,9 +113,9 @@ class FormulaValidator:
 
     def _is_defined(self, action: n.Action | None, p: n.Property | None) -> bool:
         """Whether the definedness obligation of an action or invariant is true in the state."""
-        cells = (c for c in self.conditions.cells if c.part is Part.DEFINED)
+        cells = (c for c in self.conditions.obligations if c.part is ObligationKind.DEFINED)
         cell = next(c for c in cells if c.action is action and c.goal is p)
-        for question in self.lowering.questions(cell, ()):
+        for question in self.lowering.queries(cell, ()):
             for obligation in t.parts(question.goal):
                 unknowns = self.structure.unknowns(obligation)
                 tags = (x for x in question.facts if unknowns & self.structure.unknowns(x))
@@ -140,7 +140,9 @@ class FormulaValidator:
                 what = f"a state is initial only in {ENGINE if state in steps else 'plain Python'}"
                 raise reference.disagreement(what, init.span, state)
             if steps:
-                self._compare_goals(init, Part.INITIATION, self._random.choice([*steps.values()]))
+                self._compare_goals(
+                    init, ObligationKind.INITIATION, self._random.choice([*steps.values()])
+                )
 
     def compare_action(self, action: n.Action) -> Mapping[Arguments, State] | None:
         """Compare the steps of an action, and some goals after one of them. Returns the steps, or
@@ -161,14 +163,14 @@ class FormulaValidator:
             moving = [step for step in steps.values() if step[2] != self._state]
             if steps:
                 step = self._random.choice(moving or [*steps.values()])
-                self._compare_goals(action, Part.CONSECUTION, step)
+                self._compare_goals(action, ObligationKind.CONSECUTION, step)
             compared = targets
         return compared
 
     def _steps(self, action: n.Action) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}
         read, sorts = self.encoding.read, self.lowering.seal(action).parameters
-        for case in self.lowering.cases(action):
+        for case in self.lowering.action_cases(action):
             enabled = t.both((*case.facts, case.guard))
             for given in self.structure.solutions(enabled, case.constants, {}):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
@@ -177,35 +179,38 @@ class FormulaValidator:
                     raise Inconsistent(f"one step of {action.name} has two successors")
         return steps
 
-    def _compare_goals(self, action: n.Action, part: Part, step: Step) -> None:
+    def _compare_goals(self, action: n.Action, part: ObligationKind, step: Step) -> None:
         """A goal must be false if the step breaks the property. It leaves out what is assumed to
         hold before the step, so it may be true if the property was already false."""
         case, given, target = step
         cells = self._cells.get((action.name, part), [])
-        changed = [cell for cell in cells if not unchanged(cell)]
+        changed = [cell for cell in cells if not is_trivially_preserved(cell)]
         chosen = self._random.sample(changed, min(len(changed), GOALS_PER_STEP))
         for cell in (*chosen, *self._random.sample(cells, min(len(cells), 1))):
             p = cell.goal
             assert p is not None
-            if cell.part is Part.STEP:
+            if cell.part is ObligationKind.STEP:
                 expected = self._holds(p.name, self._state, target)
             else:
                 expected = self._holds(p.name, target)
-            if expected is True or (cell.part is not Part.STEP and expected is not False):
+            if expected is True or (cell.part is not ObligationKind.STEP and expected is not False):
                 continue
-            if cell.part is Part.CONSECUTION and self._holds(p.name, self._state) is not True:
+            if (
+                cell.part is ObligationKind.CONSECUTION
+                and self._holds(p.name, self._state) is not True
+            ):
                 continue
             if not self.structure.value(self._negated_goal(cell, case), given):
-                if cell.part is not Part.CONSECUTION or self._is_defined(None, p):
+                if cell.part is not ObligationKind.CONSECUTION or self._is_defined(None, p):
                     self._require(p, expected, True, f" after {action.name}")
 
-    def _negated_goal(self, cell: Cell, case: Case) -> Term:
+    def _negated_goal(self, cell: ProofObligation, case: Case) -> Term:
         """What the solver must refute for a case; false where it is not asked."""
-        key = (cell.row, cell.part, cell.claim)
+        key = (cell.action_label, cell.part, cell.property_name)
         if key not in self._goals:
-            questions = [] if unchanged(cell) else self.lowering.questions(cell, ())
+            questions = [] if is_trivially_preserved(cell) else self.lowering.queries(cell, ())
             self._goals[key] = {
-                t.both(q.facts): dict(self.lowering.problem(q)).get("goal", t.TRUE)
+                t.both(q.facts): dict(self.lowering.named_assertions(q)).get("goal", t.TRUE)
                 for q in questions
             }
         facts = t.both((*case.facts, case.guard, *self.lowering.assumptions))

@@ -17,9 +17,9 @@ from ...backends.codec import Codec, State
 from ...backends.fol.signature import Style
 from ...backends.interpret import Interpreter
 from ...explore.system import State as Cells
-from ...induction.conditions import Conditions
-from ...induction.finite import instance_of
-from ...induction.question import Lowering
+from ...induction.conditions import VerificationConditions
+from ...induction.finite_instance import proof_instance
+from ...induction.queries import QueryEncoder
 from ...induction.witnesses import Witnesses
 from ...ir import nodes as n
 from ..reference import Arguments, Reference
@@ -54,8 +54,8 @@ class Validated(NamedTuple):
 
 
 def validate_proof(
-    conditions: Conditions,
-    lowering: Callable[[Style], Lowering],
+    conditions: VerificationConditions,
+    lowering: Callable[[Style], QueryEncoder],
     styles: Sequence[Style],
     witnesses: Witnesses,
     solver_work: int,
@@ -108,7 +108,9 @@ def validate_proof(
 
 
 def _larger_instance(
-    conditions: Conditions, lowering: Callable[[Style], Lowering], chance: random.Random
+    conditions: VerificationConditions,
+    lowering: Callable[[Style], QueryEncoder],
+    chance: random.Random,
 ) -> _Instance | None:
     """An instance with more elements of each sort than any of the proof's. It has their quorum
     system if that fits, else majorities. None if constants need values and no instance has any."""
@@ -137,13 +139,13 @@ class _Instance:
 
     def __init__(
         self,
-        conditions: Conditions,
+        conditions: VerificationConditions,
         model: Model,
-        lowering: Callable[[Style], Lowering],
+        lowering: Callable[[Style], QueryEncoder],
         chance: random.Random,
     ) -> None:
         self.conditions, self._lowering, self._random = conditions, lowering, chance
-        self.model = replace(instance_of(conditions.proof, model), lengths=None, integers=None)
+        self.model = replace(proof_instance(conditions.proof, model), lengths=None, integers=None)
         self.codec = Codec(conditions.spec, self.model)
         self.reference = Reference(self.model, self.codec)
         self.arbitrary = ArbitraryStates(self.codec, chance)
@@ -192,9 +194,11 @@ class _Instance:
 
     def require_invariants(self, state: State) -> None:
         """What is proved must be true of a reachable state, and of the protocol without ghosts."""
-        proved = [(self.reference, name, state) for name in self.conditions.by_name]
+        proved = [(self.reference, name, state) for name in self.conditions.invariants_by_name]
         if self._original is not None:
-            goals = (name for name in self.conditions.goals if name in self.conditions.by_name)
+            goals = (
+                name for name in self.conditions.goals if name in self.conditions.invariants_by_name
+            )
             proved += [(self._original, name, self._erased(state)) for name in goals]
         for reference, name, its_state in proved if self._lawful else ():
             value = reference.holds(name, its_state)

@@ -23,8 +23,8 @@ from ballotproof.impl.refine.cluster.nearby import Nearby
 from ballotproof.impl.refine.cluster.soak import Run
 from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
 from ballotproof.impl.refine.cluster.workload import Wrong
-from ballotproof.model_check.observed.logs import rows
-from ballotproof.model_check.observed.logs.held import Held
+from ballotproof.model_check.observed.logs import shared_sequences
+from ballotproof.model_check.observed.logs.shared_collections import ElementOverlay
 from ballotproof.spec.raft.membership import Reconfigurable
 
 
@@ -142,7 +142,7 @@ def reading_run(leases):
 @pytest.mark.parametrize("leases", [False, True])
 def test_reads_and_a_repeated_command_conform(monkeypatch, leases):
     monkeypatch.setattr(
-        Held, "__iter__", lambda _: pytest.fail("a line costs by all that was sent")
+        ElementOverlay, "__iter__", lambda _: pytest.fail("a line costs by all that was sent")
     )
     taken = reading_run(leases)
     assert (taken["answer"], taken["skip"], taken["take_by_lease"] > 0) == (3, 2, leases)
@@ -236,12 +236,12 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
         work["asked"] += 1
         return real(state, v)
 
-    def copied(row, real=rows.Row.__iter__):
+    def copied(row, real=shared_sequences.SharedSequence.__iter__):
         work["copied"] += len(row)
         return real(row)
 
-    monkeypatch.setattr(rows, "SHORT", 0)
-    monkeypatch.setattr(rows.Row, "__iter__", copied)
+    monkeypatch.setattr(shared_sequences, "SHORT", 0)
+    monkeypatch.setattr(shared_sequences.SharedSequence, "__iter__", copied)
     monkeypatch.setattr(Reconfigurable, "is_configuration", asked)
     world, totals = World(traced=True), []
     leader = world.leader()

@@ -48,9 +48,11 @@ def seats(tmp_path, monkeypatch):
     (tmp_path / "seats.py").write_text(SEATS)
 
 
-@pytest.mark.parametrize("few", [sweep.FEW_STATES, 4], ids=["interpreter", "machine code"])
+@pytest.mark.parametrize(
+    "few", [sweep.INTERPRETER_STATE_LIMIT, 4], ids=["interpreter", "machine code"]
+)
 def test_it_grows_past_what_is_no_instance_to_what_breaks(monkeypatch, few):
-    monkeypatch.setattr(sweep, "FEW_STATES", few)
+    monkeypatch.setattr(sweep, "INTERPRETER_STATE_LIMIT", few)
     swept = run("sweep seats.py --time 1h")
     assert swept.exit_code == 12
     assert "1 skipped, such as Guest=2: no_pair is false" in swept.output
@@ -79,7 +81,7 @@ def test_every_point_of_a_grid_is_checked():
 def test_what_is_covered_is_not_warned_of():
     def missed(servers, restarts):
         model = replace(MODELS[0], sizes={Server: servers, Term: 3}, restarts=restarts)
-        return {found.module for found in sweep.out_of_reach(Election, [model])}
+        return {found.module for found in sweep.uncovered_known_bugs(Election, [model])}
 
     assert "broken.raft_double_vote" in missed(2, 0) - missed(3, 0)
     assert "broken.raft_vote_not_durable" in missed(3, 0) - missed(3, 1)

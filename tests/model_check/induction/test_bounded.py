@@ -16,11 +16,15 @@ from ballotproof.model_check.answers.itf import Codec, Document
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs, find_protocol
-from ballotproof.model_check.induction.answer import instance
-from ballotproof.model_check.induction.bounded import Effort, Outcome, bounded_proof
+from ballotproof.model_check.induction.bounded import (
+    InstanceOutcome,
+    ReachabilityLimits,
+    check_proof_on_instance,
+)
+from ballotproof.model_check.induction.bounded_json import instance_answer
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.finite import Finite, Standing
-from ballotproof.model_check.induction.vacuity import vacuity_of
+from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
+from ballotproof.model_check.induction.vacuity import check_vacuity
 from ballotproof.proofs.paxos.single_decree import PROOFS as SINGLE_DECREE
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import Model, Proof, Protocol, action, invariant, require
@@ -39,8 +43,8 @@ TWO_BALLOTS = Model(
 
 def test_a_cti_is_small_and_real() -> None:
     """Without `promises_kept` an acceptor may have promised what it has not noted."""
-    made = bounded_proof(conditions_of(PAXOS), TWO_BALLOTS)
-    assert made.outcome is Outcome.NOT_INDUCTIVE
+    made = check_proof_on_instance(conditions_of(PAXOS), TWO_BALLOTS)
+    assert made.outcome is InstanceOutcome.NOT_INDUCTIVE
     assert [c.cell.name for c in made.ctis] == [
         "promise/promises_truthful",
         "propose/proposals_safe",
@@ -73,8 +77,8 @@ the ballot of the promise, not even later.
 
 
 def test_a_false_invariant_is_refuted_by_a_behaviour() -> None:
-    made = bounded_proof(conditions_of(CARELESS), CARELESS.instances[0])
-    assert made.outcome is Outcome.REFUTED
+    made = check_proof_on_instance(conditions_of(CARELESS), CARELESS.instances[0])
+    assert made.outcome is InstanceOutcome.REFUTED
     assert made.seen is not None
     assert made.seen.broken is not None
     assert made.seen.broken.claim.name in {"first_asks_first", "kept"}
@@ -82,7 +86,7 @@ def test_a_false_invariant_is_refuted_by_a_behaviour() -> None:
 
 
 def test_the_way_to_the_state_is_shown_if_there_is_one() -> None:
-    made = bounded_proof(conditions_of(CARELESS), CARELESS.instances[0])
+    made = check_proof_on_instance(conditions_of(CARELESS), CARELESS.instances[0])
     kept = next(j for j in made.judged if j.cti.cell.name == "give/kept")
     assert kept.reach is not None
     assert kept.reach.way is not None
@@ -96,9 +100,9 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     (proof,) = SINGLE_DECREE
     held_back = replace(proof, candidates=["promises_kept", "votes_recorded"])
     conditions = conditions_of(held_back)
-    assert "promises_kept" not in conditions.by_name
-    made = bounded_proof(conditions, TWO_BALLOTS)
-    assert made.outcome is Outcome.NOT_INDUCTIVE
+    assert "promises_kept" not in conditions.invariants_by_name
+    made = check_proof_on_instance(conditions, TWO_BALLOTS)
+    assert made.outcome is InstanceOutcome.NOT_INDUCTIVE
     excluded = {j.cti.cell.name: j.excluded for j in made.judged}
     assert excluded == {
         "promise/promises_truthful": ("votes_recorded",),
@@ -107,7 +111,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     }
     said = "The candidate `promises_kept` excludes it, and holds in every reachable state."
     assert said in made.text()
-    assert not bounded_proof(conditions_of(proof), TWO_BALLOTS).judged
+    assert not check_proof_on_instance(conditions_of(proof), TWO_BALLOTS).judged
 
 
 class Guess(SingleDecree):
@@ -126,7 +130,7 @@ def test_a_candidate_that_is_false_or_says_nothing_is_told_apart() -> None:
     proof = Proof(
         name="x", protocol=Guess, of=SingleDecree, candidates=["promises_only_none", "nothing"]
     )
-    made = bounded_proof(conditions_of(proof), replace(TWO_BALLOTS, protocol=Guess))
+    made = check_proof_on_instance(conditions_of(proof), replace(TWO_BALLOTS, protocol=Guess))
     text = made.text()
     assert made.seen is not None
     assert made.seen.candidates == {"promises_only_none": 7, "nothing": None}
@@ -144,47 +148,51 @@ class Mistaken(Stack):
 
 def test_a_mistake_that_is_made_ends_in_its_explanation() -> None:
     model = replace(STACK.instances[0], protocol=Mistaken)
-    made = bounded_proof(conditions_of(Proof(name="x", protocol=Mistaken, of=Mistaken)), model)
-    assert made.outcome is Outcome.MISTAKEN
+    made = check_proof_on_instance(
+        conditions_of(Proof(name="x", protocol=Mistaken, of=Mistaken)), model
+    )
+    assert made.outcome is InstanceOutcome.MISTAKEN
     text = "\n".join(made.text())
     assert "an error is raised in a reachable state" in text
 
 
 def test_a_mistake_is_a_cell_of_its_own() -> None:
-    effort = Effort(states=100, more=100, steps=2)
-    made = bounded_proof(conditions_of(LOOSE_STACK), LOOSE_STACK.instances[0], effort=effort)
-    failing = {c.name for c in made.matrix.of(Standing.FAILS)}
+    effort = ReachabilityLimits(states=100, more=100, steps=2)
+    made = check_proof_on_instance(
+        conditions_of(LOOSE_STACK), LOOSE_STACK.instances[0], effort=effort
+    )
+    failing = {c.name for c in made.matrix.with_status(ObligationStatus.FAILS)}
     assert failing == {"pop/defined", "push/top_known"}
     text = "\n".join(made.text())
     assert "evaluating pop raises an error" in text
-    assert re.search(r"not reached within \d+ steps \(100 states explored\); beyond that", text)
+    assert re.search(r"not reached within \d+ steps \(100 states explored\); longer behav", text)
     assert "BP504" in text or "outside a sequence" in text
 
 
 def test_what_is_vacuous_is_not_proved() -> None:
-    made = bounded_proof(conditions_of(STACK), STACK.instances[0])
-    assert not made.matrix.of(Standing.FAILS)
+    made = check_proof_on_instance(conditions_of(STACK), STACK.instances[0])
+    assert not made.matrix.with_status(ObligationStatus.FAILS)
     assert made.vacuity is not None
     assert made.vacuity.dead == ("never",)
-    assert made.outcome is Outcome.VACUOUS
+    assert made.outcome is InstanceOutcome.VACUOUS
     uncrossed = replace(TWO_BALLOTS, quorums={Quorum: at_least(1)}, assume=False)
-    vacuity = vacuity_of(Finite(conditions_of(PAXOS), uncrossed))
+    vacuity = check_vacuity(FiniteInstance(conditions_of(PAXOS), uncrossed))
     assert vacuity.laws == ("Quorum_intersect",)
-    assert vacuity.found
+    assert vacuity.is_vacuous
 
 
 def test_too_little_work_leaves_cells_open() -> None:
-    made = bounded_proof(conditions_of(PAXOS), TWO_BALLOTS, resources=1)
-    assert made.matrix.of(Standing.UNKNOWN)
-    assert made.outcome in (Outcome.UNKNOWN, Outcome.NOT_INDUCTIVE)
+    made = check_proof_on_instance(conditions_of(PAXOS), TWO_BALLOTS, resources=1)
+    assert made.matrix.with_status(ObligationStatus.UNKNOWN)
+    assert made.outcome in (InstanceOutcome.UNKNOWN, InstanceOutcome.NOT_INDUCTIVE)
 
 
 def test_what_is_not_bounded_cannot_be_laid_out() -> None:
     with pytest.raises(Unsupported, match="lengths=2"):
-        Finite(conditions_of(STACK), Model(name="open", protocol=STACK.protocol))
+        FiniteInstance(conditions_of(STACK), Model(name="open", protocol=STACK.protocol))
     huge = replace(STACK.instances[0], lengths=30)
     with pytest.raises(Unsupported, match="smaller sizes"):
-        Finite(conditions_of(STACK), huge)
+        FiniteInstance(conditions_of(STACK), huge)
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -249,15 +257,15 @@ class Wires(Protocol):
 
 def test_what_fails_and_is_not_shown_is_named() -> None:
     """Counterexamples are shown of each claim first, so those left out are not the last ones."""
-    made = bounded_proof(
+    made = check_proof_on_instance(
         conditions_of(Proof(name="x", protocol=Wires, of=Wires)),
         Model(name="m", protocol=Wires),
         ctis=2,
     )
-    failing = [c.name for c in made.matrix.of(Standing.FAILS)]
+    failing = [c.name for c in made.matrix.with_status(ObligationStatus.FAILS)]
     assert failing == ["one/x_off", "two/x_off", "three/y_off"]
     assert [c.cell.name for c in made.ctis] == ["one/x_off", "three/y_off"]
-    assert [c.name for c in made.not_shown] == ["two/x_off"]
+    assert [c.name for c in made.omitted_failures] == ["two/x_off"]
     assert "  1 more fails: two/x_off" in made.text()
 
 
@@ -315,7 +323,7 @@ def test_the_document_has_each_condition_and_each_behaviour(tmp_path: Path) -> N
     assert {"ballotproof", "python", "z3"} <= document["versions"].keys()
     lock, careless = document["proofs"]
     assert (lock["exit_code"], careless["exit_code"]) == (0, 12)
-    made = bounded_proof(conditions_of(CARELESS), CARELESS.instances[0])
+    made = check_proof_on_instance(conditions_of(CARELESS), CARELESS.instances[0])
     (shown,) = careless["instances"]
     assert shown["verdict"] == "a claim is false"
     assert {c["name"]: c["status"] for c in shown["conditions"]} == {
@@ -357,9 +365,11 @@ def test_the_document_is_the_same_of_one_process_and_of_two() -> None:
 
 
 def test_a_mistake_is_told_as_data() -> None:
-    effort = Effort(states=100, more=100, steps=2)
-    made = bounded_proof(conditions_of(LOOSE_STACK), LOOSE_STACK.instances[0], effort=effort)
-    told = instance(FoundProof("mine.py", LOOSE_STACK), made, ExitCode.INCONCLUSIVE, 0.0)
+    effort = ReachabilityLimits(states=100, more=100, steps=2)
+    made = check_proof_on_instance(
+        conditions_of(LOOSE_STACK), LOOSE_STACK.instances[0], effort=effort
+    )
+    told = instance_answer(FoundProof("mine.py", LOOSE_STACK), made, ExitCode.INCONCLUSIVE, 0.0)
     by_name = {c.condition: c for c in told.ctis}
     popped = by_name["pop/defined"]
     assert popped.claim is None
@@ -401,9 +411,9 @@ def test_a_trace_of_a_shipped_proof_names_its_class() -> None:
 
 
 def test_what_an_action_does_not_touch_is_marked_so() -> None:
-    made = bounded_proof(conditions_of(LOCK), LOCK.instances[0])
-    assert made.outcome is Outcome.INDUCTIVE
+    made = check_proof_on_instance(conditions_of(LOCK), LOCK.instances[0])
+    assert made.outcome is InstanceOutcome.INDUCTIVE
     assert made.matrix.untouched == set()
-    paxos = bounded_proof(conditions_of(PAXOS), TWO_BALLOTS, ctis=0)
+    paxos = check_proof_on_instance(conditions_of(PAXOS), TWO_BALLOTS, ctis=0)
     assert {"prepare/agreement", "promise/validity"} <= paxos.matrix.untouched
     assert "accept/agreement" not in paxos.matrix.untouched

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.frontend.discover import find_proofs, shipped_modules, shipped_proofs
-from ballotproof.model_check.induction.conditions import Part, conditions_of
+from ballotproof.model_check.induction.conditions import ObligationKind, conditions_of
 from ballotproof.model_check.ir.walk import fields_read, fields_written
 from ballotproof.spec.commit.two_phase import Outcome, Prepared, TwoPhase
 from ballotproof.spec.consensus import Consensus
@@ -50,7 +50,7 @@ class Counted(TwoPhase):
 
 def test_the_cells_of_a_proof_are_its_actions_by_its_claims() -> None:
     conditions = conditions_of(Proof(name="x", protocol=Consensus, of=Consensus))
-    assert [c.name for c in conditions.cells] == [
+    assert [c.name for c in conditions.obligations] == [
         "init/agreement",
         "init/defined",
         "choose/agreement",
@@ -64,7 +64,7 @@ def test_the_cells_of_a_proof_are_its_actions_by_its_claims() -> None:
 def test_ghosts_may_be_set_anywhere_and_actions_of_their_own_added() -> None:
     conditions = conditions_of(Proof(name="x", protocol=Counted, of=TwoPhase))
     assert "remember" in {a.name for a in conditions.spec.actions}
-    assert "lemma" in conditions.by_name
+    assert "lemma" in conditions.invariants_by_name
     assert "lemma" not in conditions.goals
 
 
@@ -82,7 +82,7 @@ def test_goals_are_what_the_protocol_claims() -> None:
     proof = Proof(name="x", protocol=Counted, of=TwoPhase, goals=("agreement",))
     conditions = conditions_of(proof)
     assert conditions.goals == ("agreement",)
-    assert not [c for c in conditions.cells if c.part is Part.STEP]
+    assert not [c for c in conditions.obligations if c.part is ObligationKind.STEP]
     with pytest.raises(SpecError, match="BP809"):
         conditions_of(replace(proof, goals=("lemma",)))
 

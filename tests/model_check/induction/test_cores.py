@@ -7,17 +7,21 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.induction.conditions import Conditions, Part, conditions_of
+from ballotproof.model_check.induction.conditions import (
+    ObligationKind,
+    VerificationConditions,
+    conditions_of,
+)
 from ballotproof.model_check.induction.cores import cores, cores_on
-from ballotproof.model_check.induction.finite import Finite, Standing
-from ballotproof.model_check.induction.support import Support
+from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
+from ballotproof.model_check.induction.lemma_graph import LemmaGraph
 from ballotproof.proofs.paxos.single_decree import PROOFS
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
 
-def two_ballots(*, shipped: bool = False) -> Conditions:
+def two_ballots(*, shipped: bool = False) -> VerificationConditions:
     (proof,) = PROOFS
     protocol = SingleDecree if shipped else proof.protocol
     sizes = {Acceptor: 3, Ballot: 2, Value: 2}
@@ -28,16 +32,19 @@ def two_ballots(*, shipped: bool = False) -> Conditions:
 
 def test_a_core_suffices_and_nothing_in_it_is_too_much() -> None:
     conditions = two_ballots()
-    finite = Finite(conditions, conditions.proof.instances[0])
+    finite = FiniteInstance(conditions, conditions.proof.instances[0])
     found = cores_on(finite)
-    for cell in conditions.cells:
+    for cell in conditions.obligations:
         lemmas = found.get(cell.name, ())
         assert lemmas is not None
-        if cell.part is Part.CONSECUTION:
-            assert finite.stands(cell, lemmas) is Standing.HOLDS
+        if cell.part is ObligationKind.CONSECUTION:
+            assert finite.check_obligation(cell, lemmas) is ObligationStatus.HOLDS
             for name in lemmas:
                 fewer = [x for x in lemmas if x != name]
-                assert finite.stands(cell, fewer) is not Standing.HOLDS, (cell.name, name)
+                assert finite.check_obligation(cell, fewer) is not ObligationStatus.HOLDS, (
+                    cell.name,
+                    name,
+                )
 
 
 def test_a_cell_that_fails_has_none() -> None:
@@ -64,7 +71,7 @@ def test_they_are_kept_by_content(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 
 def test_lemmas_support_claims() -> None:
     conditions = two_ballots()
-    graph = Support.of("paxos", conditions, cores(conditions, cache=False))
-    assert graph.arrows["promises_kept", "promises_truthful"] == ("accept",)
-    lemmas = set(conditions.by_name) - set(conditions.goals)
-    assert {lemma for lemma, _ in graph.arrows} >= lemmas
+    graph = LemmaGraph.from_lemmas("paxos", conditions, cores(conditions, cache=False))
+    assert graph.edges["promises_kept", "promises_truthful"] == ("accept",)
+    lemmas = set(conditions.invariants_by_name) - set(conditions.goals)
+    assert {lemma for lemma, _ in graph.edges} >= lemmas

@@ -10,11 +10,16 @@ from click.testing import CliRunner
 from ballotproof.model_check.backends.z3.solver import Name
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import Conditions, conditions_of
+from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.cores import OnDemand
-from ballotproof.model_check.induction.finite import Finite, Standing
-from ballotproof.model_check.induction.minimise import Minimal, Minimiser, minimise, restricted
-from ballotproof.model_check.induction.prover import Prover, Settings
+from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
+from ballotproof.model_check.induction.minimise import (
+    LemmaMinimiser,
+    MinimalProof,
+    minimise,
+    without_lemmas,
+)
+from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.spec.commit.transaction_commit import ResourceManager, Status
@@ -51,39 +56,43 @@ PADDED = Proof(
         Model(name="2 managers", protocol=Padded, sizes={ResourceManager: 2}),
     ],
 )
-QUICK = Settings(resources=1_000_000)
+QUICK = ProverSettings(resources=1_000_000)
 
 
-def least(proof: Proof) -> Minimal:
+def least(proof: Proof) -> MinimalProof:
     conditions = conditions_of(proof)
     cores = OnDemand(conditions, cache=False)
     prover = Prover(conditions, QUICK, {}, cores)
-    results = prover.prove(conditions.cells)
+    results = prover.prove(conditions.obligations)
     assert all(r.status.holds for r in results.values())
     return minimise(conditions, results, QUICK, prover.memory, cores)
 
 
-def suffices(conditions: Conditions, finite: Finite, without: tuple[str, ...]) -> bool:
+def suffices(
+    conditions: VerificationConditions, finite: FiniteInstance, without: tuple[str, ...]
+) -> bool:
     """Whether a part of a proof is inductive on the instance, all claims included."""
-    left = restricted(conditions, without)
-    names = tuple(left.by_name)
-    return all(finite.stands(c, names) is Standing.HOLDS for c in left.cells)
+    left = without_lemmas(conditions, without)
+    names = tuple(left.invariants_by_name)
+    return all(
+        finite.check_obligation(c, names) is ObligationStatus.HOLDS for c in left.obligations
+    )
 
 
 def test_what_is_left_is_proved_and_no_part_of_it_is() -> None:
     """Against all parts of the set, by brute force on the instance."""
     made = least(PADDED)
-    dropped = set(made.left_out)
-    lemmas = [x for x in made.conditions.by_name if x not in made.conditions.goals]
+    dropped = set(made.removed_lemmas)
+    lemmas = [x for x in made.conditions.invariants_by_name if x not in made.conditions.goals]
     assert lemmas
     assert dropped
     assert {*lemmas, *dropped} == {
-        x for x in conditions_of(PADDED).by_name if x not in made.conditions.goals
+        x for x in conditions_of(PADDED).invariants_by_name if x not in made.conditions.goals
     }
     assert set(made.needed) == set(lemmas)
     again = Prover(made.conditions, QUICK, {}, OnDemand(made.conditions, cache=False))
-    assert all(r.status.holds for r in again.prove(made.conditions.cells).values())
-    finite = Finite(made.conditions, PADDED.instances[0], solver=Name.CADICAL)
+    assert all(r.status.holds for r in again.prove(made.conditions.obligations).values())
+    finite = FiniteInstance(made.conditions, PADDED.instances[0], solver=Name.CADICAL)
     assert suffices(made.conditions, finite, ())
     for size in range(1, len(lemmas) + 1):
         for without in combinations(lemmas, size):
@@ -93,13 +102,17 @@ def test_what_is_left_is_proved_and_no_part_of_it_is() -> None:
 def test_a_lemma_goes_with_what_rests_on_it() -> None:
     conditions = conditions_of(PADDED)
     cores = OnDemand(conditions, cache=False)
-    without = restricted(conditions, ["working_are_silent", "yes_from_those_that_ended_work"])
-    left = Minimiser(conditions, QUICK, {}, cores, frozenset()).on_instance(without)
+    without = without_lemmas(conditions, ["working_are_silent", "yes_from_those_that_ended_work"])
+    left = LemmaMinimiser(conditions, QUICK, {}, cores, frozenset()).inductive_subset_on_instance(
+        without
+    )
     assert left is not None
-    assert "heard_have_agreed" in left.by_name
-    assert not {"heard_ended_work", "agreement"} & set(left.by_name)
+    assert "heard_have_agreed" in left.invariants_by_name
+    assert not {"heard_ended_work", "agreement"} & set(left.invariants_by_name)
     kept = frozenset(conditions.goals)
-    assert Minimiser(conditions, QUICK, {}, cores, kept).proved(without) is None
+    assert (
+        LemmaMinimiser(conditions, QUICK, {}, cores, kept).largest_provable_subset(without) is None
+    )
 
 
 def test_what_is_needed_says_what_is_lost() -> None:

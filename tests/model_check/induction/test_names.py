@@ -10,7 +10,7 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.backends.fol.solver import cvc5_version
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import Const, Proof, Protocol, action, invariant, record
 
@@ -111,8 +111,8 @@ def judged(word: str, place: str, folder: Path, solver: str = "z3") -> None:
     file = folder / f"{place}_{word}.py"
     file.write_text(SPECIFICATION.format(**names), encoding="utf-8")
     (found,) = find_proofs(str(file))
-    made = prove(found.proof, Settings(resources=100_000, solver=solver), cache=False)
-    assert {r.name for r in made.open} == {"look/nothing_bad"}, (word, place)
+    made = prove(found.proof, ProverSettings(resources=100_000, solver=solver), cache=False)
+    assert {r.name for r in made.unproved} == {"look/nothing_bad"}, (word, place)
     assert made.code is ExitCode.INCONCLUSIVE
     if solver == "both":
         assert all(r.confirmed is not False for r in made.results.values()), (word, place)
@@ -180,9 +180,9 @@ class Boxes(Protocol):
 
 def test_a_part_of_a_record_is_not_what_is_said_of_the_field() -> None:
     claim = Proof(name="any size", protocol=Boxes, of=Boxes)
-    made = prove(claim, Settings(resources=100_000), cache=False)
+    made = prove(claim, ProverSettings(resources=100_000), cache=False)
     claims = ("some_is_there", "len_is_length", "as_long", "within_limit")
-    assert {r.name for r in made.open} == {f"fill_all/{x}" for x in claims}
+    assert {r.name for r in made.unproved} == {f"fill_all/{x}" for x in claims}
 
 
 @pytest.mark.slow

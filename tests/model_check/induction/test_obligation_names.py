@@ -12,8 +12,8 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Settings
-from ballotproof.model_check.induction.variant import _untouched
+from ballotproof.model_check.induction.proof_reuse import _unchanged_obligations
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 
 SPECIFICATION = """
@@ -58,8 +58,8 @@ def written(file: Path, text: str = SPECIFICATION) -> str:
 def test_an_action_called_init_does_not_stand_for_the_initial_states(tmp_path: Path) -> None:
     (found,) = find_proofs(written(tmp_path / "marked.py"))
     for _ in ("from nothing", "from the cache"):
-        made = prove(found.proof, Settings(resources=100_000))
-        assert [r.name for r in made.open] == ["init/two_at_most"]
+        made = prove(found.proof, ProverSettings(resources=100_000))
+        assert [r.name for r in made.unproved] == ["init/two_at_most"]
         assert made.results["action init/two_at_most"].status.holds
         assert made.code is ExitCode.INCONCLUSIVE
 
@@ -102,6 +102,6 @@ def test_a_variant_that_marks_init_as_an_action_has_new_obligations(tmp_path: Pa
     (found,) = find_proofs(written(tmp_path / "variant.py"))
     after = conditions_of(found.proof)
     before = replace(after, spec=replace(after.spec, actions=()))
-    assert {name.partition("/")[0] for name in _untouched(before, after)} == {
+    assert {name.partition("/")[0] for name in _unchanged_obligations(before, after)} == {
         "init", "two_at_most", "all_hold", "All_hold",
     }  # fmt: skip

@@ -9,10 +9,10 @@ from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.check import Mistake, check
 from ballotproof.model_check.commands.prove import matrix
-from ballotproof.model_check.induction.absence import absences
-from ballotproof.model_check.induction.bounded import bounded_proof
+from ballotproof.model_check.induction.bounded import check_proof_on_instance
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Settings, Status
+from ballotproof.model_check.induction.message_absence import find_absence_dependencies
+from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import (
     Bag,
@@ -50,7 +50,7 @@ def proof(protocol, **more):
 
 
 def proved(protocol, **more):
-    return prove(proof(protocol, **more), Settings(resources=20_000), cache=False)
+    return prove(proof(protocol, **more), ProverSettings(resources=20_000), cache=False)
 
 
 class Logs(Protocol):
@@ -72,7 +72,7 @@ class Logs(Protocol):
 
 def test_equality_of_sequences_captures_no_variable(monkeypatch):
     monkeypatch.setattr(terms, "_numbers", itertools.count())  # as in a new process
-    assert [r.name for r in proved(Logs).open] == ["init/same_ends"]
+    assert [r.name for r in proved(Logs).unproved] == ["init/same_ends"]
 
 
 class Rows(Protocol):
@@ -95,7 +95,7 @@ class Rows(Protocol):
 
 def test_branches_add_different_sequences_of_one_length():
     """The last strategies also had a pattern with a variable that nothing bound."""
-    assert [r.name for r in proved(Rows).open] == ["add/no_one"]
+    assert [r.name for r in proved(Rows).unproved] == ["add/no_one"]
 
 
 class Named(Protocol):
@@ -121,7 +121,7 @@ class Named(Protocol):
 
 def test_claims_may_be_named_like_other_conditions():
     made = proved(Named, restarts=True)
-    assert [r.name for r in made.open] == ["grow/defined", "claim restart/defined_"]
+    assert [r.name for r in made.unproved] == ["grow/defined", "claim restart/defined_"]
     rows = [line.split()[0] for line in matrix(made, PLAIN)]
     assert rows[1:4] == ["defined", "restart", "defined_"]
 
@@ -186,7 +186,7 @@ def test_a_mistake_in_a_claim_has_one_value_before_and_after_a_step(protocol):
     """Else the claim is true as a goal and false as a hypothesis, from which anything follows."""
     with pytest.raises(Mistake):
         check(Model(name="m", protocol=protocol))
-    assert {r.status for r in proved(protocol).open} == {Status.UNKNOWN}
+    assert {r.status for r in proved(protocol).unproved} == {ProofStatus.UNKNOWN}
 
 
 class Summing(Protocol):
@@ -216,7 +216,7 @@ class SummingLazily(Summing):
 @pytest.mark.parametrize("protocol", [Summing, SummingLazily])
 def test_an_action_without_a_formula_leaves_no_guard_to_the_next(protocol):
     """The cache kept such an answer for the day when the first action was mended."""
-    assert {r.name for r in proved(protocol).open} == {"add/defined", "head/defined"}
+    assert {r.name for r in proved(protocol).unproved} == {"add/defined", "head/defined"}
 
 
 class Sender(Protocol):
@@ -325,7 +325,7 @@ class Dividing(Sender):
 
 
 def test_a_generator_that_only_an_absence_reaches_may_be_a_mistake():
-    assert absences(conditions_of(proof(Dividing)).spec, {"claim"})
+    assert find_absence_dependencies(conditions_of(proof(Dividing)).spec, {"claim"})
 
 
 class Picking(Sender):
@@ -370,5 +370,5 @@ class Pile(Protocol):
 def test_induction_on_an_instance_names_the_limits_that_the_model_has_not():
     model = Model(name="m", protocol=Pile)
     assert not check(model)
-    said = bounded_proof(conditions_of(proof(Pile)), model).text()
+    said = check_proof_on_instance(conditions_of(proof(Pile)), model).text()
     assert said[-2].endswith("from states with at most 2 copies of an element in a bag")

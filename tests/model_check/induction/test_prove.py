@@ -16,10 +16,10 @@ from ballotproof.model_check.backends.fol.solver import cvc5_version
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Prover, Settings, Status
+from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.strategies import Strategy, main_style
 from ballotproof.model_check.native.machine.cache import VARIABLE
-from ballotproof.model_check.prove import Proved, prove
+from ballotproof.model_check.prove import ProofResult, prove
 from ballotproof.spec.consensus import Consensus
 from ballotproof.spec.lang import (
     Map,
@@ -42,10 +42,10 @@ from ballotproof.spec.raft.election import Election
 
 from .small import Careless, Lock
 
-QUICK = Settings(resources=1_000_000)
+QUICK = ProverSettings(resources=1_000_000)
 
 
-def proved(target: str, settings: Settings = QUICK) -> Proved:
+def proved(target: str, settings: ProverSettings = QUICK) -> ProofResult:
     (found,) = find_proofs(target)
     return prove(found.proof, settings, cache=False)
 
@@ -64,10 +64,10 @@ def test_raft_is_proved_for_every_size() -> None:
     made = proved("raft.replication")
     assert made.code is ExitCode.HOLDS
     assert {r.status for r in made.results.values()} <= {
-        Status.PROVED, Status.IMPLIED, Status.UNCHANGED,
+        ProofStatus.PROVED, ProofStatus.IMPLIED, ProofStatus.UNCHANGED,
     }  # fmt: skip
-    assert len(made.conditions.cells) == 750
-    assert not made.unused
+    assert len(made.conditions.obligations) == 750
+    assert not made.unused_lemmas
 
 
 def test_single_decree_paxos_is_proved_by_both_solvers() -> None:
@@ -75,7 +75,7 @@ def test_single_decree_paxos_is_proved_by_both_solvers() -> None:
         pytest.skip("cvc5 is not installed")
     made = proved("paxos.single_decree", replace(QUICK, solver="both"))
     assert made.code is ExitCode.HOLDS
-    asked = [r for r in made.results.values() if r.status is Status.PROVED]
+    asked = [r for r in made.results.values() if r.status is ProofStatus.PROVED]
     assert sum(bool(r.confirmed) for r in asked) >= len(asked) - 2
 
 
@@ -88,12 +88,14 @@ def test_another_style_closes_what_holds_and_nothing_else() -> None:
     for protocol in (Lock, Careless):
         conditions = conditions_of(Proof(name="x", protocol=protocol, of=protocol))
         prover = Prover(conditions, QUICK)
-        for name, result in prover.prove(conditions.cells).items():
-            cell = next((c for c in conditions.cells if c.name == name), None)
-            if cell is None or result.status is Status.UNCHANGED:
+        for name, result in prover.prove(conditions.obligations).items():
+            cell = next((c for c in conditions.obligations if c.name == name), None)
+            if cell is None or result.status is ProofStatus.UNCHANGED:
                 continue
-            everything = Strategy("all", tuple(conditions.by_name), main_style(conditions), 1)
-            agreed = prover.agrees_otherwise(cell, everything)
+            everything = Strategy(
+                "all", tuple(conditions.invariants_by_name), main_style(conditions), 1
+            )
+            agreed = prover.cvc5_refutes_by_conjunct(cell, everything)
             assert result.status.holds or not agreed, name
             closed += [name] if agreed else []
     assert len(closed) > 4
@@ -103,7 +105,7 @@ def test_another_style_closes_what_holds_and_nothing_else() -> None:
 def test_what_is_not_inductive_is_open() -> None:
     """Elections need lemmas that the specification does not state."""
     made = prove(Proof(name="x", protocol=Election, of=Election), QUICK, cache=False)
-    assert {"become_leader/one_leader_at_a_time"} <= {r.name for r in made.open}
+    assert {"become_leader/one_leader_at_a_time"} <= {r.name for r in made.unproved}
     assert made.code is ExitCode.INCONCLUSIVE
 
 
@@ -146,7 +148,7 @@ def test_a_false_claim_ends_with_a_behaviour() -> None:
     assert len(made.witnesses.broken.behaviour.steps) == 2
     without = prove(replace(proof, instances=()), QUICK, cache=False)
     assert without.code is ExitCode.INCONCLUSIVE
-    assert [r.name for r in without.open] == ["choose/one"]
+    assert [r.name for r in without.unproved] == ["choose/one"]
 
 
 def test_a_behaviour_that_breaks_two_claims_is_shown_once(tmp_path: Path) -> None:
@@ -261,7 +263,7 @@ def test_only_what_a_type_says_is_known_of_its_sets() -> None:
     )
     proof = Proof(name="x", protocol=Meets, of=Meets, instances=[model])
     made = prove(proof, QUICK, cache=False)
-    assert {r.name for r in made.open} == {"init/sets_meet"}
+    assert {r.name for r in made.unproved} == {"init/sets_meet"}
 
 
 def test_what_was_proved_is_known_until_its_text_changes(
@@ -270,9 +272,9 @@ def test_what_was_proved_is_known_until_its_text_changes(
     monkeypatch.setenv(VARIABLE, str(tmp_path))
     (found,) = find_proofs("commit.two_phase")
     first = prove(found.proof, QUICK)
-    assert {r.status for r in first.results.values()} >= {Status.PROVED}
+    assert {r.status for r in first.results.values()} >= {ProofStatus.PROVED}
     again = prove(found.proof, QUICK)
-    assert Status.PROVED not in {r.status for r in again.results.values()}
+    assert ProofStatus.PROVED not in {r.status for r in again.results.values()}
     assert again.code is ExitCode.HOLDS
 
 
@@ -334,7 +336,7 @@ def test_two_claims_do_not_prove_each_other(goals: list[str] | None) -> None:
     )
     made = prove(claim, QUICK, cache=False)
     assert made.code is ExitCode.INCONCLUSIVE
-    assert {r.name for r in made.open} & {"turn_off/all_on", "turn_off/none_off"}
+    assert {r.name for r in made.unproved} & {"turn_off/all_on", "turn_off/none_off"}
 
 
 def test_what_comes_before_may_be_assumed_of_the_state_after() -> None:

@@ -2,21 +2,24 @@
 
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Prover, Settings, Status
+from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 
 
 def paxos():
     (found,) = find_proofs("paxos.single_decree")
-    return Prover(conditions_of(found.proof), Settings())
+    return Prover(conditions_of(found.proof), ProverSettings())
 
 
 def test_the_lemmas_of_the_text_are_tried_with_their_claim_where_it_is_a_hypothesis():
     prover = paxos()
-    (cell,) = prover.conditions.selected(["accept/promises_truthful"])
-    assert {cell.claim in h.lemmas for h in prover.exactly(cell)} == {False, True}
-    others = [x for x in prover.conditions.by_name if x != cell.claim]
-    hints = prover.exactly(prover.conditions.implication(cell.goal), others)
-    assert not any(cell.claim in h.lemmas for h in hints)
+    (cell,) = prover.conditions.select_obligations(["accept/promises_truthful"])
+    assert {cell.property_name in h.lemmas for h in prover.exact_source_hints(cell)} == {
+        False,
+        True,
+    }
+    others = [x for x in prover.conditions.invariants_by_name if x != cell.property_name]
+    hints = prover.exact_source_hints(prover.conditions.implication(cell.goal), others)
+    assert not any(cell.property_name in h.lemmas for h in hints)
 
 
 def test_what_the_first_round_leaves_open_may_still_follow_from_others(monkeypatch):
@@ -24,12 +27,16 @@ def test_what_the_first_round_leaves_open_may_still_follow_from_others(monkeypat
     ladder = prover.strategies
 
     def strategies(cell, among):
-        missed = cell.claim == "agreement" and prover._in_haste
+        missed = cell.property_name == "agreement" and prover._in_haste
         return () if missed else ladder(cell, among)
 
     monkeypatch.setattr(prover, "strategies", strategies)
-    cells = prover.conditions.cells
+    cells = prover.conditions.obligations
     results = prover.prove(cells)
     assert all(r.status.holds for r in results.values())
-    assert results["accept/agreement"].status is results["init/agreement"].status is Status.IMPLIED
+    assert (
+        results["accept/agreement"].status
+        is results["init/agreement"].status
+        is ProofStatus.IMPLIED
+    )
     assert all(prover.may_assume(c, results[c.name].lemmas) for c in cells)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import Prover, Settings
+from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.spec.lang import Proof
 
 from ...agree.two_engines import loaded
@@ -62,7 +62,7 @@ def test_the_answer_is_that_of_the_records(claim, sealable, proved):
     with loaded(TEXT.format(claim=claim)) as (model,):
         conditions = conditions_of(Proof(name="x", protocol=model.protocol, of=model.protocol))
         assert bool(conditions.seal.records) is sealable
-        (cell,) = conditions.selected(["propose/claim"])
-        result = Prover(conditions, Settings(resources=20_000)).prove([cell])[cell.name]
+        (cell,) = conditions.select_obligations(["propose/claim"])
+        result = Prover(conditions, ProverSettings(resources=20_000)).prove([cell])[cell.name]
     how = "trivially" if result.known is None else ("exactly", "sealed")[result.known.style.sealed]
     assert (how if result.status.holds else "not") in proved

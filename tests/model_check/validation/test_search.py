@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from ballotproof.model_check import check as checking
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3 import unroll
-from ballotproof.model_check.bound import bound
+from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import Order, Walks, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
@@ -221,13 +221,13 @@ def test_native_liveness_with_wrong_truth_values():
 )
 def test_a_wrong_circuit(function, old, new, message):
     model = replace(grid(2), protocol=Overflowing)
-    assert not bound(model, 4)
-    assert bound(model, 3).evidence.cross_checked == 6 + 2
+    assert not check_bounded(model, 4)
+    assert check_bounded(model, 3).evidence.cross_checked == 6 + 2
     with (
         rewritten(unroll.Unrolling, function, old, new),
         pytest.raises(Disagreement, match=message),
     ):
-        bound(model, 4)
+        check_bounded(model, 4)
 
 
 # ------------------------------------------------------------------------------- the commands

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import Proof
 from ballotproof.spec.lang.errors import Unsupported
@@ -75,4 +75,4 @@ def test_what_stays_without_a_form(claim):
 def test_proofs(claim, proved):
     with claiming(claim, guard="len(self.up) < 2") as (model,):
         proof = Proof(name="it", protocol=model.protocol, of=model.protocol, instances=[model])
-        assert (prove(proof, Settings(resources=100_000), cache=False).code == 0) == proved
+        assert (prove(proof, ProverSettings(resources=100_000), cache=False).code == 0) == proved

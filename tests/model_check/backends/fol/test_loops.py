@@ -15,7 +15,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 
 BEGIN = """
@@ -196,10 +196,10 @@ def test_what_is_unsafe_is_not_proved(text: str, tmp_path: Path) -> None:
         system = Interpreter(read(model.protocol, model), model)
         broken.append(bool(breadth_first(system, Claims(system)).findings))
     assert broken == [False, True]
-    assert prove(found.proof, Settings(resources=1_000_000), cache=False).code != 0
+    assert prove(found.proof, ProverSettings(resources=1_000_000), cache=False).code != 0
 
 
 @pytest.mark.parametrize("text", SAFE.values(), ids=list(SAFE))
 def test_what_is_safe_is_proved(text: str, tmp_path: Path) -> None:
     (found,) = find_proofs(str(written(text, tmp_path)))
-    assert prove(found.proof, Settings(), cache=False).code == 0
+    assert prove(found.proof, ProverSettings(), cache=False).code == 0

@@ -13,22 +13,29 @@ from ballotproof.model_check.backends.fol import solver
 from ballotproof.model_check.backends.fol import terms as t
 from ballotproof.model_check.backends.fol.signature import Style
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import Conditions, Part, conditions_of
-from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.conditions import (
+    ObligationKind,
+    VerificationConditions,
+    conditions_of,
+)
+from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.induction.strategies import main_style
 
 
 @cache
-def conditions(target: str) -> Conditions:
+def conditions(target: str) -> VerificationConditions:
     (found,) = find_proofs(target)
     return conditions_of(found.proof)
 
 
-def texts(lowering: Lowering, names: list[str]) -> dict[str, list[str]]:
+def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
     """These conditions as questions, in this order."""
-    cells = {cell.name: cell for cell in lowering.conditions.cells}
+    cells = {cell.name: cell for cell in lowering.conditions.obligations}
     return {
-        x: [lowering.signature.text(lowering.problem(q)) for q in lowering.questions(cells[x])]
+        x: [
+            lowering.signature.text(lowering.named_assertions(q))
+            for q in lowering.queries(cells[x])
+        ]
         for x in names
     }
 
@@ -38,18 +45,18 @@ def texts(lowering: Lowering, names: list[str]) -> dict[str, list[str]]:
 def test_what_was_asked_before_changes_nothing(target: str, named: bool) -> None:
     asked = conditions(target)
     style = main_style(asked) if named else Style()
-    names = [c.name for c in asked.cells if c.part is Part.CONSECUTION][::9]
-    onward = texts(Lowering(asked, style), names)
-    assert texts(Lowering(asked, style), names[::-1]) == onward
+    names = [c.name for c in asked.obligations if c.part is ObligationKind.CONSECUTION][::9]
+    onward = texts(QueryEncoder(asked, style), names)
+    assert texts(QueryEncoder(asked, style), names[::-1]) == onward
     for name in names[:4]:
-        assert texts(Lowering(asked, style), [name])[name] == onward[name]
+        assert texts(QueryEncoder(asked, style), [name])[name] == onward[name]
 
 
 ALL_TEXTS = """
 import hashlib
-from tests.model_check.backends.fol.test_text import Lowering, conditions, main_style, texts
+from tests.model_check.backends.fol.test_text import QueryEncoder, conditions, main_style, texts
 asked = conditions("raft.election")
-found = texts(Lowering(asked, main_style(asked)), [cell.name for cell in asked.cells])
+found = texts(QueryEncoder(asked, main_style(asked)), [cell.name for cell in asked.obligations])
 print(len(found), hashlib.sha256(repr(found).encode()).hexdigest())
 """
 
@@ -87,11 +94,11 @@ def test_a_term_decided_by_cases_is_no_pattern() -> None:
 def test_an_answer_that_is_remembered_is_the_one_that_z3_gives() -> None:
     """With too little work allowed, then enough, then too little again; with lemmas and without."""
     asked = conditions("paxos.single_decree")
-    lowering = Lowering(asked, main_style(asked))
-    (cell,) = asked.selected(["promise/promises_truthful"])
+    lowering = QueryEncoder(asked, main_style(asked))
+    (cell,) = asked.select_obligations(["promise/promises_truthful"])
     seen = set()
     for lemmas in (None, ()):
-        problem = lowering.problem(lowering.questions(cell, lemmas)[-1])
+        problem = lowering.named_assertions(lowering.queries(cell, lemmas)[-1])
         text = lowering.signature.text(problem)
         for most in (100, 50, 400_000, 300_000, 100):
             kept = solver.ask_z3(lowering.signature, problem, resources=most)

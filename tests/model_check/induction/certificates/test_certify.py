@@ -13,7 +13,7 @@ from ballotproof.model_check.backends.fol.execute import Case
 from ballotproof.model_check.backends.fol.terms import FALSE
 from ballotproof.model_check.frontend.discover import shipped_proofs
 from ballotproof.model_check.induction.certificates import checker, produce, system
-from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir.nodes import Action
 
 from .helpers import certify, check, example
@@ -68,7 +68,7 @@ def test_answers_from_the_cache_are_certified_too(
 def test_several_processes_produce_a_valid_certificate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(produce, "FEW", 0)
+    monkeypatch.setattr(produce, "MAX_SEQUENTIAL_OBLIGATIONS", 0)
     assert certify(tmp_path, example("Mutex"), "--jobs", "2")[0] == ExitCode.HOLDS
     assert check(tmp_path)[0] == 0
 
@@ -116,11 +116,11 @@ def test_a_statement_that_disagrees_with_plain_python_is_not_certified(
 ) -> None:
     """The planted fault disables every action in the statement only."""
 
-    class Disabled(Lowering):
-        def cases(self, action: Action) -> list[Case]:
-            return [replace(case, guard=FALSE) for case in super().cases(action)]
+    class Disabled(QueryEncoder):
+        def action_cases(self, action: Action) -> list[Case]:
+            return [replace(case, guard=FALSE) for case in super().action_cases(action)]
 
-    monkeypatch.setattr(system, "Lowering", Disabled)
+    monkeypatch.setattr(system, "QueryEncoder", Disabled)
     code, text = certify(tmp_path, example("Mutex"))
     assert code == ExitCode.INTERNAL, text
     assert check(tmp_path)[0] == 1

@@ -8,9 +8,9 @@ import z3  # type: ignore[import-untyped]  # ships no types
 from ballotproof.model_check.backends.fol.signature import Style
 from ballotproof.model_check.backends.fol.smtlib import assertion
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.certificates.formulas import Translator, Vocabulary
+from ballotproof.model_check.induction.certificates.formulas import FormulaTranslator, Vocabulary
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.question import Lowering
+from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.induction.strategies import main_style
 
 from .helpers import Oracle, example
@@ -22,12 +22,15 @@ from .helpers import Oracle, example
 def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None:
     """Z3 reads the prover's SMT-LIB text, which owes nothing to lambda lifting or to erasure."""
     conditions = conditions_of(find_proofs(target)[0].proof)
-    lowering = Lowering(conditions, Style(tags=False))
-    translate = Translator(Vocabulary(), lowering)
-    formulas = [lowering.hypothesis(x) for x in conditions.by_name]
+    lowering = QueryEncoder(conditions, Style(tags=False))
+    translate = FormulaTranslator(Vocabulary(), lowering)
+    formulas = [lowering.invariant_before(x) for x in conditions.invariants_by_name]
     for action in conditions.spec.actions:
-        for case in lowering.cases(action):
-            formulas += [case.guard, *(lowering.after(x, case) for x in conditions.by_name)]
+        for case in lowering.action_cases(action):
+            formulas += [
+                case.guard,
+                *(lowering.invariant_after(x, case) for x in conditions.invariants_by_name),
+            ]
     translated = [translate(f) for f in formulas]
     oracle = Oracle(translate.vocabulary.terms)
     symbols = {
@@ -40,17 +43,19 @@ def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None
         (parsed,) = z3.parse_smt2_string(text, oracle.sorts, symbols, oracle.context)
         assert oracle.answer([parsed != oracle.term(term)]) == "unsat", text
 
-    tagged = Translator(translate.vocabulary, Lowering(conditions, main_style(conditions)))
-    same = [tagged(tagged.lowering.hypothesis(x)) for x in conditions.by_name]
+    tagged = FormulaTranslator(
+        translate.vocabulary, QueryEncoder(conditions, main_style(conditions))
+    )
+    same = [tagged(tagged.lowering.invariant_before(x)) for x in conditions.invariants_by_name]
     assert same == translated[: len(same)]
 
 
 def test_the_tag_of_an_order_among_the_integers_is_kept() -> None:
     """Without it, a proof would only be about orders that have no greatest element."""
     conditions = conditions_of(find_proofs(example("Reports"))[0].proof)
-    lowering = Lowering(conditions, Style(order="int"))
-    translate = Translator(Vocabulary(), lowering)
-    for case in lowering.cases(conditions.spec.init):
+    lowering = QueryEncoder(conditions, Style(order="int"))
+    translate = FormulaTranslator(Vocabulary(), lowering)
+    for case in lowering.action_cases(conditions.spec.init):
         for fact in case.facts:
             translate(fact)
     assert translate.vocabulary.terms.functions["tag.%Turn"] == ["Int", "Bool"]

@@ -16,14 +16,26 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.commands.mutate import MutateOptions, run_mutate
 from ballotproof.model_check.explore.random_walk import walk
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import Conditions, conditions_of
-from ballotproof.model_check.induction.mutation.alterations import of_block, of_claim, of_expression
-from ballotproof.model_check.induction.mutation.judgement import Class, Judge, Judged
-from ballotproof.model_check.induction.mutation.mutant import Kind, Mutant
-from ballotproof.model_check.induction.mutation.mutants import mutants_of
-from ballotproof.model_check.induction.mutation.narrow import forgetful, in_full, without_ghosts
-from ballotproof.model_check.induction.mutation.search import Effort, Search
-from ballotproof.model_check.induction.prover import Settings
+from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
+from ballotproof.model_check.induction.mutation.classification import (
+    MutantClassifier,
+    MutantOutcome,
+    MutantResult,
+)
+from ballotproof.model_check.induction.mutation.mutant import Mutant, MutationKind
+from ballotproof.model_check.induction.mutation.mutants import generate_mutants
+from ballotproof.model_check.induction.mutation.operators import (
+    drop_each_conjunct,
+    mutate_block,
+    mutate_expression,
+)
+from ballotproof.model_check.induction.mutation.reductions import (
+    keep_last_message_only,
+    replay_in_full_system,
+    without_ghosts,
+)
+from ballotproof.model_check.induction.mutation.search import MutantSearch, SearchLimits
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show_expr, show_stmt
 from ballotproof.model_check.prove import prove
@@ -31,26 +43,28 @@ from ballotproof.spec.lang.errors import InternalError
 
 HERE = Path(__file__).parent
 POLL = str(HERE / "electing.py")
-K, C, P, D = Class.KILLED, Class.CTI, Class.PROVED, Class.DEAD
+K, C, P, D = MutantOutcome.KILLED, MutantOutcome.CTI, MutantOutcome.PROVED, MutantOutcome.DEAD
 
-Row = tuple[Kind, str, Class, str | None, int | str | None]
+Row = tuple[MutationKind, str, MutantOutcome, str | None, int | str | None]
 
 
-def conditions(target: str) -> Conditions:
+def conditions(target: str) -> VerificationConditions:
     (found,) = find_proofs(target)
     return conditions_of(found.proof)
 
 
-def judge_of(c: Conditions) -> Judge:
-    return Judge(c, effort=Effort(), settings=Settings(resources=2_000_000), memory={})
+def judge_of(c: VerificationConditions) -> MutantClassifier:
+    return MutantClassifier(
+        c, effort=SearchLimits(), settings=ProverSettings(resources=2_000_000), memory={}
+    )
 
 
 @cache
-def judged(target: str) -> list[tuple[Mutant, Judged]]:
+def judged(target: str) -> list[tuple[Mutant, MutantResult]]:
     """Every mutant with its class."""
     c = conditions(target)
     judge = judge_of(c)
-    return [(m, judge.judge(m)) for m in mutants_of(c)]
+    return [(m, judge.classify(m)) for m in generate_mutants(c)]
 
 
 def rows(target: str) -> list[Row]:
@@ -64,72 +78,72 @@ def rows(target: str) -> list[Row]:
 
 def test_each_mutant_of_a_poll_has_its_class() -> None:
     assert rows(POLL) == [
-        (Kind.INITIAL, "init", D, None, None),
-        (Kind.INITIAL, "init", K, "one_winner", 3),
-        (Kind.GUARD, "cast", K, "one_winner", 6),
-        (Kind.GUARD, "cast", P, None, None),  # nobody can win twice anyway
-        (Kind.UPDATE, "cast", D, None, None),
-        (Kind.GUARD, "win", K, "one_winner", 2),
-        (Kind.UPDATE, "win", P, None, None),
-        (Kind.INVARIANT, "one_winner", P, None, None),
-        (Kind.INVARIANT, "winners_have_votes", C, "win/one_winner", None),
-        (Kind.INVARIANT, "spare", P, None, None),
-        (Kind.LAW, "Quorum_intersect", K, "one_winner", 4),
+        (MutationKind.INITIAL, "init", D, None, None),
+        (MutationKind.INITIAL, "init", K, "one_winner", 3),
+        (MutationKind.GUARD, "cast", K, "one_winner", 6),
+        (MutationKind.GUARD, "cast", P, None, None),  # nobody can win twice anyway
+        (MutationKind.UPDATE, "cast", D, None, None),
+        (MutationKind.GUARD, "win", K, "one_winner", 2),
+        (MutationKind.UPDATE, "win", P, None, None),
+        (MutationKind.INVARIANT, "one_winner", P, None, None),
+        (MutationKind.INVARIANT, "winners_have_votes", C, "win/one_winner", None),
+        (MutationKind.INVARIANT, "spare", P, None, None),
+        (MutationKind.LAW, "Quorum_intersect", K, "one_winner", 4),
     ]
 
 
 def test_each_mutant_of_two_phase_commit_has_its_class() -> None:
     assert rows("commit.two_phase") == [
-        (Kind.INITIAL, "init", K, "agreement", 2),
-        (Kind.INITIAL, "init", D, None, None),
-        (Kind.INITIAL, "init", K, "commit_validity", 5),
-        (Kind.INITIAL, "init", K, "irrevocability", 8),
-        (Kind.INITIAL, "init", K, "commit_validity", 0),
-        (Kind.GUARD, "prepare", K, "irrevocability", 2),
-        (Kind.UPDATE, "prepare", K, "irrevocability", 9),
-        (Kind.SEND, "prepare", D, None, None),
-        (Kind.GUARD, "refuse", K, "irrevocability", 9),
-        (Kind.UPDATE, "refuse", P, None, None),
-        (Kind.GUARD, "hear", P, None, None),
-        (Kind.UPDATE, "hear", D, None, None),
-        (Kind.GUARD, "decide_commit", K, "one_decision", 8),
-        (Kind.GUARD, "decide_commit", K, "commit_validity", 1),
-        (Kind.UPDATE, "decide_commit", K, "one_decision", 7),
-        (Kind.SEND, "decide_commit", D, None, None),
-        (Kind.GUARD, "decide_abort", K, "one_decision", 8),
-        (Kind.UPDATE, "decide_abort", K, "one_decision", 1),
-        (Kind.SEND, "decide_abort", P, None, None),
-        (Kind.UPDATE, "obey", D, None, None),
-        (Kind.UPDATE, "obey", P, None, None),
-        (Kind.INVARIANT, "agreement", P, None, None),
-        (Kind.INVARIANT, "commit_validity", C, "refuse/agreement", None),
-        (Kind.INVARIANT, "one_decision", C, "obey/agreement", None),
-        (Kind.INVARIANT, "working_are_silent", C, "refuse/agreement", None),
-        (Kind.INVARIANT, "heard_have_agreed", C, "decide_commit/commit_validity", None),
-        (Kind.INVARIANT, "committed_were_told", C, "refuse/agreement", None),
-        (Kind.INVARIANT, "aborted_alone_before_yes", C, "obey/agreement", None),
+        (MutationKind.INITIAL, "init", K, "agreement", 2),
+        (MutationKind.INITIAL, "init", D, None, None),
+        (MutationKind.INITIAL, "init", K, "commit_validity", 5),
+        (MutationKind.INITIAL, "init", K, "irrevocability", 8),
+        (MutationKind.INITIAL, "init", K, "commit_validity", 0),
+        (MutationKind.GUARD, "prepare", K, "irrevocability", 2),
+        (MutationKind.UPDATE, "prepare", K, "irrevocability", 9),
+        (MutationKind.SEND, "prepare", D, None, None),
+        (MutationKind.GUARD, "refuse", K, "irrevocability", 9),
+        (MutationKind.UPDATE, "refuse", P, None, None),
+        (MutationKind.GUARD, "hear", P, None, None),
+        (MutationKind.UPDATE, "hear", D, None, None),
+        (MutationKind.GUARD, "decide_commit", K, "one_decision", 8),
+        (MutationKind.GUARD, "decide_commit", K, "commit_validity", 1),
+        (MutationKind.UPDATE, "decide_commit", K, "one_decision", 7),
+        (MutationKind.SEND, "decide_commit", D, None, None),
+        (MutationKind.GUARD, "decide_abort", K, "one_decision", 8),
+        (MutationKind.UPDATE, "decide_abort", K, "one_decision", 1),
+        (MutationKind.SEND, "decide_abort", P, None, None),
+        (MutationKind.UPDATE, "obey", D, None, None),
+        (MutationKind.UPDATE, "obey", P, None, None),
+        (MutationKind.INVARIANT, "agreement", P, None, None),
+        (MutationKind.INVARIANT, "commit_validity", C, "refuse/agreement", None),
+        (MutationKind.INVARIANT, "one_decision", C, "obey/agreement", None),
+        (MutationKind.INVARIANT, "working_are_silent", C, "refuse/agreement", None),
+        (MutationKind.INVARIANT, "heard_have_agreed", C, "decide_commit/commit_validity", None),
+        (MutationKind.INVARIANT, "committed_were_told", C, "refuse/agreement", None),
+        (MutationKind.INVARIANT, "aborted_alone_before_yes", C, "obey/agreement", None),
     ]
 
 
 def test_what_is_reported_is_the_line_that_was_changed() -> None:
-    mutants = list(mutants_of(conditions("commit.two_phase")))
+    mutants = list(generate_mutants(conditions("commit.two_phase")))
     initial = mutants[0]
-    assert initial.source == "self.status = fill(ResourceManager, Status.WORKING)"
+    assert initial.source_line == "self.status = fill(ResourceManager, Status.WORKING)"
     assert initial.what == (
         "status: fill(ResourceManager, Status.WORKING) became fill(ResourceManager, chosen)"
     )
     first = mutants[5]
-    assert first.where.startswith("spec/commit/two_phase.py:")
-    assert first.source == "require(self.status[r] == Status.WORKING)"
+    assert first.location.startswith("spec/commit/two_phase.py:")
+    assert first.source_line == "require(self.status[r] == Status.WORKING)"
     assert first.what == "require status[r] == Status.WORKING"
-    assert mutants[7].source == "self.sent.add(Prepared(r))"
+    assert mutants[7].source_line == "self.sent.add(Prepared(r))"
 
 
 def test_mutants_differ_from_the_proof_and_from_each_other() -> None:
     for target in (POLL, "commit.two_phase", "paxos.single_decree", "raft.election"):
         c = conditions(target)
         plain = replace(c, spec=replace(c.spec, refinements=()))
-        texts = [text(plain), *map(text, (m.conditions for m in mutants_of(c)))]
+        texts = [text(plain), *map(text, (m.conditions for m in generate_mutants(c)))]
         assert len(set(texts)) == len(texts)
 
 
@@ -169,20 +183,20 @@ def test_a_helper_is_altered_in_all_that_call_it(tmp_path: Path) -> None:
     file = tmp_path / "turns.py"
     file.write_text(SHARED, encoding="utf-8")
     c = conditions(str(file))
-    conditions_dropped = [m for m in mutants_of(c) if m.kind is Kind.CONDITION]
-    within = [m for m in conditions_dropped if m.source.startswith("return x not in")]
+    conditions_dropped = [m for m in generate_mutants(c) if m.kind is MutationKind.CONDITION]
+    within = [m for m in conditions_dropped if m.source_line.startswith("return x not in")]
     assert [m.what for m in within] == ["x not in seen", "all(x != y for y in on)"]
     for m, left, gone in zip(within, ("in on", "in seen"), ("in seen", "in on"), strict=True):
         assert m.actions == {"enter", "swap"}
         assert m.claims == {"nobody_on_is_free"}
-        assert m.cells == m.conditions.cells
+        assert m.affected_obligations == m.conditions.obligations
         enter, swap = m.conditions.spec.actions
         (claim,) = m.conditions.invariants
         assert left in show_stmt(enter.body[0])
         assert gone not in show_stmt(enter.body[0])
         assert show_stmt(swap.body[0]).count(left) == 3 + (left == "in on")
         assert gone not in show_stmt(claim.body[0]).replace("for x in on", "")
-    calls = [m for m in conditions_dropped if m.source.startswith("require(x in self.on")]
+    calls = [m for m in conditions_dropped if m.source_line.startswith("require(x in self.on")]
     assert len(calls) == 3
     assert all(m.actions == {"swap"} and not m.claims for m in calls)
 
@@ -224,8 +238,8 @@ def test_a_lemma_that_the_instance_says_by_its_bounds_is_missed_with_other_bound
     file.write_text(NUMBERS, encoding="utf-8")
     c = conditions(str(file))
     (lemma,) = named(c, "not_negative")
-    judged = judge_of(c).judge(lemma)
-    assert (judged.outcome, judged.cell) == (Class.CTI, "give/not_too_much")
+    judged = judge_of(c).classify(lemma)
+    assert (judged.outcome, judged.cell) == (MutantOutcome.CTI, "give/not_too_much")
     assert "`numbers, numbers from -1`" in judged.reason
 
 
@@ -263,15 +277,17 @@ def test_what_no_quick_model_shows_is_looked_for_in_slow_ones(tmp_path: Path) ->
     file.write_text(ROUND, encoding="utf-8")
     c = conditions(str(file))
     judge = judge_of(c)
-    (dropped,) = (m for m in mutants_of(c) if m.kind is Kind.GUARD and "a == c" in m.source)
-    judged = judge.judge(dropped)
-    assert judged.outcome is Class.KILLED
+    (dropped,) = (
+        m for m in generate_mutants(c) if m.kind is MutationKind.GUARD and "a == c" in m.source_line
+    )
+    judged = judge.classify(dropped)
+    assert judged.outcome is MutantOutcome.KILLED
     assert judged.reason == "back is false after 1 step in `three nodes`"
     judge.larger.clear()
-    assert judge.judge(dropped).outcome is Class.UNDECIDED
+    assert judge.classify(dropped).outcome is MutantOutcome.UNDECIDED
 
 
-def text(c: Conditions) -> str:
+def text(c: VerificationConditions) -> str:
     return repr((c.spec.init, c.spec.actions, c.spec.sorts, c.invariants, c.steps, c.assumptions))
 
 
@@ -279,16 +295,16 @@ def text(c: Conditions) -> str:
 def test_a_guard_is_altered_in_each_of_its_parts() -> None:
     c = conditions("paxos.single_decree")
     promise = next(a for a in c.spec.actions if a.name == "promise")
-    made = [(a.kind, a.what) for a in of_block(promise.body)]
+    made = [(a.kind, a.what) for a in mutate_block(promise.body)]
     assert made == [
-        (Kind.GUARD, "require joined is None or joined! < m.ballot"),
-        (Kind.CONDITION, "joined is None"),
-        (Kind.CONDITION, "joined! < m.ballot"),
-        (Kind.COMPARISON, "joined! < m.ballot became joined! <= m.ballot"),
-        (Kind.UPDATE, "promised[a] := some(m.ballot)"),
-        (Kind.SEND, "sent := sent with Promise(a, m.ballot, vote[a])"),
+        (MutationKind.GUARD, "require joined is None or joined! < m.ballot"),
+        (MutationKind.CONDITION, "joined is None"),
+        (MutationKind.CONDITION, "joined! < m.ballot"),
+        (MutationKind.COMPARISON, "joined! < m.ballot became joined! <= m.ballot"),
+        (MutationKind.UPDATE, "promised[a] := some(m.ballot)"),
+        (MutationKind.SEND, "sent := sent with Promise(a, m.ballot, vote[a])"),
     ]
-    (altered,) = [a.made for a in of_block(promise.body) if a.kind is Kind.COMPARISON]
+    (altered,) = [a.made for a in mutate_block(promise.body) if a.kind is MutationKind.COMPARISON]
     assert "require joined is None or joined! <= m.ballot" in map(show_stmt, altered)
 
 
@@ -298,7 +314,7 @@ def test_one_place_at_a_time() -> None:
     propose = next(a for a in c.spec.actions if a.name == "propose")
     for s in propose.body:
         if isinstance(s, n.Require):
-            every = [show_expr(a.made) for a in of_expression(s.condition)]
+            every = [show_expr(a.made) for a in mutate_expression(s.condition)]
             assert len(every) == len(set(every))
             assert show_expr(s.condition) not in every
 
@@ -308,46 +324,50 @@ def test_a_claim_loses_one_thing_that_it_says() -> None:
     (truthful,) = [p for p in c.invariants if p.name == "promises_truthful"]
     (returned,) = truthful.body
     value = getattr(returned, "value")  # noqa: B009  # a Return, as of each invariant
-    assert [a.kind for a in of_claim(value)] == [Kind.CONJUNCT] * 4
+    assert [a.kind for a in drop_each_conjunct(value)] == [MutationKind.CONJUNCT] * 4
 
 
 # -------------------------------------------------------------------------------- never proved
 def test_a_dead_action_is_never_proved() -> None:
     """Even where not every state is seen: no state with the invariant enables it."""
     c = conditions("commit.two_phase")
-    judge = Judge(
+    judge = MutantClassifier(
         c,
-        effort=Effort(states=60),
-        settings=Settings(resources=2_000_000),
+        effort=SearchLimits(states=60),
+        settings=ProverSettings(resources=2_000_000),
         memory={},
     )
-    outcomes = {(m.kind, m.place): judge.judge(m).outcome for m in named(c, "prepare", "hear")}
-    assert outcomes[Kind.UPDATE, "hear"] in (Class.DEAD, Class.UNDECIDED)
-    assert outcomes[Kind.SEND, "prepare"] in (Class.DEAD, Class.UNDECIDED)
+    outcomes = {(m.kind, m.place): judge.classify(m).outcome for m in named(c, "prepare", "hear")}
+    assert outcomes[MutationKind.UPDATE, "hear"] in (MutantOutcome.DEAD, MutantOutcome.UNDECIDED)
+    assert outcomes[MutationKind.SEND, "prepare"] in (MutantOutcome.DEAD, MutantOutcome.UNDECIDED)
 
 
 def test_what_was_not_seen_to_happen_is_looked_for_by_machine_code() -> None:
     """All states are seen then: it happens, or it is dead; without so many, it is undecided."""
     c = conditions("commit.two_phase")
-    unheard = next(m for m in named(c, "hear") if m.kind is Kind.UPDATE)
-    for deep, outcome in ((100_000, Class.DEAD), (10, Class.UNDECIDED)):
-        effort = Effort(states=60, deep=deep)
-        judge = Judge(c, effort=effort, settings=Settings(resources=2_000_000), memory={})
-        judged = judge.lost(unheard, "decide_commit")
+    unheard = next(m for m in named(c, "hear") if m.kind is MutationKind.UPDATE)
+    for deep, outcome in ((100_000, MutantOutcome.DEAD), (10, MutantOutcome.UNDECIDED)):
+        effort = SearchLimits(states=60, deep=deep)
+        judge = MutantClassifier(
+            c, effort=effort, settings=ProverSettings(resources=2_000_000), memory={}
+        )
+        judged = judge.check_action_natively(unheard, "decide_commit")
         assert judged is not None
         assert judged.outcome is outcome
-        assert deep == 10 or judge.lost(unheard, "hear") is None
+        assert deep == 10 or judge.check_action_natively(unheard, "hear") is None
 
 
-def named(c: Conditions, *places: str) -> list[Mutant]:
-    return [m for m in mutants_of(c) if m.place in places]
+def named(c: VerificationConditions, *places: str) -> list[Mutant]:
+    return [m for m in generate_mutants(c) if m.place in places]
 
 
 def test_what_is_too_much_work_is_undecided() -> None:
     c = conditions(POLL)
-    judge = Judge(c, effort=Effort(), settings=Settings(resources=1), memory={})
+    judge = MutantClassifier(
+        c, effort=SearchLimits(), settings=ProverSettings(resources=1), memory={}
+    )
     (spare,) = named(c, "spare")
-    assert judge.judge(spare).outcome is Class.UNDECIDED
+    assert judge.classify(spare).outcome is MutantOutcome.UNDECIDED
 
 
 # ------------------------------------------------------------------------------------ command
@@ -397,7 +417,9 @@ def test_a_mutant_is_killed_step_by_step() -> None:
 
 
 def test_what_is_undecided_ends_with_14(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Judge, "judge", lambda *_: Judged(Class.UNDECIDED, "not asked"))
+    monkeypatch.setattr(
+        MutantClassifier, "classify", lambda *_: MutantResult(MutantOutcome.UNDECIDED, "not asked")
+    )
     options = MutateOptions(targets=(POLL,), limit=2, cache=False, quiet=True, jobs=1)
     assert run_mutate(options) == 14
 
@@ -473,8 +495,8 @@ def test_a_law_that_the_protocol_states_is_needed() -> None:
     """Quorums of Flexible Paxos that do not cross; what is said of other sorts still holds."""
     c = conditions("paxos.flexible")
     (law,) = named(c, "quorums_cross")
-    made = judge_of(c).judge(law)
-    assert (law.kind, made.outcome) == (Kind.LAW, Class.KILLED)
+    made = judge_of(c).classify(law)
+    assert (law.kind, made.outcome) == (MutationKind.LAW, MutantOutcome.KILLED)
     assert made.broken is not None
     assert made.broken.shortest
 
@@ -483,56 +505,60 @@ def test_a_law_that_the_protocol_states_is_needed() -> None:
 def test_what_follows_from_other_claims_is_a_step_of_the_proof_only() -> None:
     """Without it the invariant is as strong; no instance has a step that breaks it."""
     (found,) = find_proofs("paxos.single_decree")
-    proved = prove(found.proof, Settings())
-    judge = Judge(
+    proved = prove(found.proof, ProverSettings())
+    judge = MutantClassifier(
         proved.conditions,
-        effort=Effort(),
-        settings=Settings(resources=2_000_000),
+        effort=SearchLimits(),
+        settings=ProverSettings(resources=2_000_000),
         memory={r.name: [r.known] for r in proved.results.values() if r.known is not None},
         results=proved.results,
     )
-    (agreement,) = (m for m in named(proved.conditions, "agreement") if m.kind is Kind.INVARIANT)
-    judged = judge.judge(agreement)
-    assert judged.outcome is Class.PROVED
+    (agreement,) = (
+        m for m in named(proved.conditions, "agreement") if m.kind is MutationKind.INVARIANT
+    )
+    judged = judge.classify(agreement)
+    assert judged.outcome is MutantOutcome.PROVED
     assert judged.reason.startswith("a step of the proof only: it follows from ")
     (stood,) = (m for m in named(proved.conditions, "promises_truthful") if m.what == m.place)
-    assert judge.judge(stood).outcome is Class.CTI
+    assert judge.classify(stood).outcome is MutantOutcome.CTI
 
 
 def test_what_a_mutation_does_not_touch_need_not_be_asked() -> None:
     """Each mutant of what is claimed stands as it does if all conditions are asked anew."""
     c = conditions("commit.two_phase")
-    proved = prove(c.proof, Settings(), cache=False)
+    proved = prove(c.proof, ProverSettings(), cache=False)
     memory = {r.name: [r.known] for r in proved.results.values() if r.known is not None}
-    fast = Judge(
+    fast = MutantClassifier(
         proved.conditions,
-        effort=Effort(),
-        settings=Settings(resources=2_000_000),
+        effort=SearchLimits(),
+        settings=ProverSettings(resources=2_000_000),
         memory=memory,
         results=proved.results,
     )
-    claims = [(m, j) for m, j in judged("commit.two_phase") if not m.kind.of_action]
-    mine = [m for m in mutants_of(proved.conditions) if not m.kind.of_action]
-    assert any(len(fast.induction.touched(m)) < len(m.cells) for m in mine)
+    claims = [(m, j) for m, j in judged("commit.two_phase") if not m.kind.changes_behaviour]
+    mine = [m for m in generate_mutants(proved.conditions) if not m.kind.changes_behaviour]
+    assert any(
+        len(fast.induction.dependent_obligations(m)) < len(m.affected_obligations) for m in mine
+    )
     for m, (same, thorough) in zip(mine, claims, strict=True):
         assert (m.kind, m.place, m.what) == (same.kind, same.place, same.what)
-        quick = fast.induction.stand(m)
+        quick = fast.induction.check_mutant(m)
         assert (quick.cell is None) == (thorough.outcome is P), m.what
 
 
 def test_steps_without_ghosts_or_old_messages_are_steps_of_the_protocol() -> None:
     c = conditions("raft.election")
-    search = Search(c.proof, Effort())
-    assert search.ghosts == {"vote_in"}
-    spec = without_ghosts(c, search.ghosts)
-    narrow = forgetful(spec)
+    search = MutantSearch(c.proof, SearchLimits())
+    assert search.ghost_field_names == {"vote_in"}
+    spec = without_ghosts(c, search.ghost_field_names)
+    narrow = keep_last_message_only(spec)
     assert narrow is not None
     model = replace(c.proof.instances[0], protocol=c.proof.of, network=c.proof.network)
     system, few = Interpreter(spec, model), Interpreter(narrow, model)
     for number in range(20):
         path = walk(few, seed=1, number=number, steps=30)
         assert path is not None
-        whole = in_full(system, path)
+        whole = replay_in_full_system(system, path)
         assert whole is not None
         assert [t.action for t in whole.steps] == [t.action for t in path.steps]
         before, after = few.show(path.last), system.show(whole.last)
@@ -548,7 +574,7 @@ def test_where_the_native_engine_stops_for_nothing_nothing_is_found(
 
     monkeypatch.setattr("ballotproof.model_check.native.search.search.native", stops)
     c = conditions(POLL)
-    assert Search(c.proof, Effort()).deep(c, c.proof.instances) is None
+    assert MutantSearch(c.proof, SearchLimits()).search_natively(c, c.proof.instances) is None
 
 
 @pytest.mark.slow
@@ -556,8 +582,8 @@ def test_mutants_of_an_election() -> None:
     """All have a class; what only three servers show is found where the network forgets."""
     made = judged("raft.election")
     assert Counter(j.outcome for _, j in made) == {K: 23, C: 7, P: 12, D: 7}
-    deep = [(m.kind, m.place, m.source) for m, j in made if j.broken and not j.broken.shortest]
-    assert (Kind.UPDATE, "handle_vote", "self.role[s] = Role.FOLLOWER") in deep
+    deep = [(m.kind, m.place, m.source_line) for m, j in made if j.broken and not j.broken.shortest]
+    assert (MutationKind.UPDATE, "handle_vote", "self.role[s] = Role.FOLLOWER") in deep
 
 
 @pytest.mark.slow
@@ -565,5 +591,5 @@ def test_mutants_of_paxos() -> None:
     """All have a class; those that break Paxos as its broken relatives do are killed alike."""
     made = rows("paxos.single_decree")
     assert Counter(outcome for _, _, outcome, _, _ in made) == {K: 19, C: 12, P: 10, D: 7}
-    assert (Kind.LAW, "Quorum_intersect", K, "choice_binds", 7) in made
-    assert (Kind.GUARD, "accept", K, "promises_truthful", 7) in made
+    assert (MutationKind.LAW, "Quorum_intersect", K, "choice_binds", 7) in made
+    assert (MutationKind.GUARD, "accept", K, "promises_truthful", 7) in made

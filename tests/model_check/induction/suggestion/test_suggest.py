@@ -18,19 +18,23 @@ from ballotproof.model_check.commands.suggest import SuggestOptions, run_suggest
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.cores import OnDemand
-from ballotproof.model_check.induction.mutation.search import instances_of
-from ballotproof.model_check.induction.prover import Prover, Settings
-from ballotproof.model_check.induction.suggestion.repair import Effort, Suggested, Suggester
+from ballotproof.model_check.induction.mutation.search import search_instances
+from ballotproof.model_check.induction.prover import Prover, ProverSettings
+from ballotproof.model_check.induction.suggestion.candidates import add_candidate_lemmas
+from ballotproof.model_check.induction.suggestion.houdini import (
+    InferenceLimits,
+    LemmaSuggester,
+    Suggestions,
+)
 from ballotproof.model_check.induction.suggestion.states import states_of
-from ballotproof.model_check.induction.suggestion.table import Tables
-from ballotproof.model_check.induction.suggestion.text import extended
+from ballotproof.model_check.induction.suggestion.truth_tables import TruthTables
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
 from ballotproof.proofs.raft.election import ElectionProof
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import Protocol
 
-SETTINGS = Settings(resources=2_000_000)
+SETTINGS = ProverSettings(resources=2_000_000)
 
 
 LeaveOut = Callable[[type[Protocol], str], None]
@@ -82,24 +86,24 @@ def proof_of(target: str) -> FoundProof:
     return replace(found, proof=replace(found.proof, lemmas=lemmas))
 
 
-def suggested(target: str) -> Suggested:
-    return Suggester(proof_of(target).proof, Effort(), SETTINGS).run()
+def suggested(target: str) -> Suggestions:
+    return LemmaSuggester(proof_of(target).proof, InferenceLimits(), SETTINGS).run()
 
 
 def test_what_is_true_of_every_state_met_is_true_in_plain_python() -> None:
     """Every candidate, read and run as an invariant, in all states of an instance."""
     found = proof_of("commit.two_phase")
     conditions = conditions_of(found.proof)
-    met = states_of(conditions, instances_of(found.proof)[-1], 1_000)
+    met = states_of(conditions, search_instances(found.proof)[-1], 1_000)
     assert met.complete
     assert len(met.states) == 288
-    tables = Tables(found.proof.protocol, conditions.spec)
+    tables = TruthTables(found.proof.protocol, conditions.spec)
     for state in met.states:
-        tables.add(met.execution, state)
-    candidates = [c for t in tables.tables for c in t.candidates()]
+        tables.add_reachable_state(met.execution, state)
+    candidates = [c for t in tables.tables for c in t.mine_candidates()]
     assert len(candidates) > 100
     named = {f"candidate_{i}": c for i, c in enumerate(candidates)}
-    protocol = extended(found.proof, named).protocol
+    protocol = add_candidate_lemmas(found.proof, named).protocol
     with met.execution.universe:
         for state in met.states:
             thawed = met.execution.thaw(state)
@@ -110,12 +114,12 @@ def test_a_literal_more_says_less() -> None:
     """No candidate has all literals of another: that one says the same, and more."""
     found = proof_of("commit.two_phase")
     conditions = conditions_of(found.proof)
-    met = states_of(conditions, instances_of(found.proof)[-1], 1_000)
-    tables = Tables(found.proof.protocol, conditions.spec)
+    met = states_of(conditions, search_instances(found.proof)[-1], 1_000)
+    tables = TruthTables(found.proof.protocol, conditions.spec)
     for state in met.states:
-        tables.add(met.execution, state)
+        tables.add_reachable_state(met.execution, state)
     for table in tables.tables:
-        said = [{(x.text, s) for x, s in c.literals} for c in table.candidates()]
+        said = [{(x.text, s) for x, s in c.literals} for c in table.mine_candidates()]
         assert not any(a < b for a in said for b in said)
 
 
@@ -127,10 +131,10 @@ def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
     assert made.failing
     assert made.closing
     assert not made.left
-    assert not made.open
-    conditions = conditions_of(extended(found.proof, made.closing))
+    assert not made.unproved_obligations
+    conditions = conditions_of(add_candidate_lemmas(found.proof, made.closing))
     prover = Prover(conditions, SETTINGS, {}, OnDemand(conditions, cache=False))
-    assert all(r.status.holds for r in prover.prove(conditions.cells).values())
+    assert all(r.status.holds for r in prover.prove(conditions.obligations).values())
     assert "    @invariant" in list(text(found, made, PLAIN))
 
 
@@ -154,7 +158,7 @@ def test_each_lemma_is_found(
     assert made.failing
     assert made.closing
     assert not made.left
-    assert not made.open
+    assert not made.unproved_obligations
 
 
 def test_a_proof_that_lacks_nothing(capsys: pytest.CaptureFixture[str]) -> None:
@@ -223,6 +227,6 @@ def test_what_is_proposed_can_be_pasted(
     spec.loader.exec_module(module)
     assert issubclass(module.Pasted, TwoPhase)
     read = conditions_of(type(found.proof)(name="p", protocol=module.Pasted, of=TwoPhase))
-    proved = conditions_of(extended(found.proof, made.closing))
+    proved = conditions_of(add_candidate_lemmas(found.proof, made.closing))
     for name in made.closing:
-        assert read.by_name[name].body == proved.by_name[name].body
+        assert read.invariants_by_name[name].body == proved.invariants_by_name[name].body

@@ -6,7 +6,12 @@ from dataclasses import dataclass
 from random import Random
 
 from ballotproof.model_check.observed.history.objects import SharedObject
-from ballotproof.model_check.observed.history.operation import SILENT, History, Operation, Value
+from ballotproof.model_check.observed.history.operation import (
+    RETURN_NOTHING,
+    History,
+    Operation,
+    Value,
+)
 
 
 @dataclass(slots=True)
@@ -44,7 +49,7 @@ def simulated(
         if idle and len(found) + len(waiting) < length and (not waiting or random.random() < 0.4):
             client = idle.pop(random.randrange(len(idle)))
             name = random.choice(names)
-            argument = value() if name in SILENT else None
+            argument = value() if name in RETURN_NOTHING else None
             if name == "cas":
                 argument = (value(), value())
             waiting[client] = Open(Operation(client, name, argument, place))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ballotproof.model_check.observed.history.edn import Maps, NoEdn
-from ballotproof.model_check.observed.history.values import Fields, Symbol, Value, shown
+from ballotproof.model_check.observed.history.edn import EdnMapReader, EdnSyntaxError
+from ballotproof.model_check.observed.history.values import MapValue, Symbol, Value, format_value
 
 NAMES = st.from_regex(r"[a-z*!?<>=][a-z0-9*!?<>=.-]{0,5}", fullmatch=True).filter(
     lambda x: x not in ("nil", "true", "false")
@@ -41,19 +41,21 @@ def elements(draw: st.DrawFn, depth: int = 3) -> tuple[Value, str]:
         return atom
     if kind == "tag":
         value, text = draw(elements(depth - 1))
-        return Symbol(f"#a/b {shown(value)}"), f"#a/b {text}"
+        return Symbol(f"#a/b {format_value(value)}"), f"#a/b {text}"
     inside = draw(
-        st.lists(elements(depth - 1), max_size=3, unique_by=lambda x: (shown(x[0]), kind == "map"))
+        st.lists(
+            elements(depth - 1), max_size=3, unique_by=lambda x: (format_value(x[0]), kind == "map")
+        )
     )
     blank = draw(BLANKS)
     if kind == "map":
         found = [(name, draw(elements(depth - 1))) for name in inside]
-        items = sorted(((k, v) for (k, _), (v, _) in found), key=lambda x: shown(x[0]))
+        items = sorted(((k, v) for (k, _), (v, _) in found), key=lambda x: format_value(x[0]))
         text = blank.join(f"{k}{blank}{v}" for (_, k), (_, v) in found)
-        return Fields(tuple(items)), f"{{{text}}}"
+        return MapValue(tuple(items)), f"{{{text}}}"
     values, text = tuple(x for x, _ in inside), blank.join(x for _, x in inside)
     if kind == "set":
-        return Symbol(f"#{{{' '.join(sorted(map(shown, values)))}}}"), f"#{{{text}}}"
+        return Symbol(f"#{{{' '.join(sorted(map(format_value, values)))}}}"), f"#{{{text}}}"
     return values, f"[{text}]" if kind == "vector" else f"({text})"
 
 
@@ -62,7 +64,7 @@ def elements(draw: st.DrawFn, depth: int = 3) -> tuple[Value, str]:
 def test_what_is_written_is_read(found: list[tuple[Value, str]], listed: bool, blank: str) -> None:
     text = blank.join(f"{{:a{blank}{x}}}" for _, x in found)
     text = f"[{text}]\n" if listed else f"{text}\n"
-    maps = Maps(text.splitlines(keepends=True))
+    maps = EdnMapReader(text.splitlines(keepends=True))
     assert [inside for _, inside in maps] == [[Symbol(":a"), value] for value, _ in found]
 
 
@@ -70,7 +72,7 @@ def test_what_is_written_is_read(found: list[tuple[Value, str]], listed: bool, b
 def test_any_text_is_read_or_refused(text: str) -> None:
     at = 1
     try:
-        list(Maps(text.splitlines(keepends=True)))
-    except NoEdn as error:
+        list(EdnMapReader(text.splitlines(keepends=True)))
+    except EdnSyntaxError as error:
         at = error.line
     assert 1 <= at <= text.count("\n") + 1

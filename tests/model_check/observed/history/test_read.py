@@ -13,7 +13,7 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.observed.history import read
 from ballotproof.model_check.observed.history.operation import Operation
 from ballotproof.model_check.observed.history.read import read_history
-from ballotproof.model_check.observed.history.values import Fields
+from ballotproof.model_check.observed.history.values import MapValue
 from ballotproof.spec.lang.errors import UsageError
 
 STALE = """\
@@ -54,7 +54,7 @@ def test_lines_become_operations(written: Written) -> None:
     )
     assert list(read_history(path)) == [
         Operation(0, "cas", (1, 2), 1, 3, True),
-        Operation("b", "write", Fields((("k", (1,)),)), 2),
+        Operation("b", "write", MapValue((("k", (1,)),)), 2),
         Operation(0, "cas", (1, 2), 7, 8, False),
         Operation(2, "read", None, 9),
     ]

@@ -13,27 +13,33 @@ from ballotproof.model_check.observed.history.linearize import (
 )
 from ballotproof.model_check.observed.history.objects import QUEUE, REGISTER
 from ballotproof.model_check.observed.history.operation import History, Operation
-from ballotproof.model_check.observed.history.values import Fields, Symbol, Value, same, shown
+from ballotproof.model_check.observed.history.values import (
+    MapValue,
+    Symbol,
+    Value,
+    format_value,
+    values_equal,
+)
 
 VALUES: list[Value] = [
     None, True, False, 0, 1, 7, 1.5, "1", "0", "7", "1.5", "true", "false", "null", "nothing", "",
     " ", "a", "a b", "a, b", '"a"', "[a]", (), ("a",), ("a", "b"), ("a, b",), (1,), (True,), ("1",),
-    Fields(()), Fields((("a", 1),)), Fields((("a", True),)), "{}", ":a", Symbol(":a"), b"a",
+    MapValue(()), MapValue((("a", 1),)), MapValue((("a", True),)), "{}", ":a", Symbol(":a"), b"a",
     "b'a'",
 ]  # fmt: skip
 
 
 def test_values_that_differ_look_different() -> None:
     for a, b in itertools.combinations(VALUES, 2):
-        assert not same(a, b), (a, b)
-        assert shown(a) != shown(b), (a, b)
+        assert not values_equal(a, b), (a, b)
+        assert format_value(a) != format_value(b), (a, b)
 
 
 def test_numbers_are_one_type() -> None:
-    assert same(1, 1.0)
-    assert same((1, "x"), (1.0, "x"))
-    assert shown(1) == shown(1.0)
-    assert shown("b") == "b"
+    assert values_equal(1, 1.0)
+    assert values_equal((1, "x"), (1.0, "x"))
+    assert format_value(1) == format_value(1.0)
+    assert format_value("b") == "b"
 
 
 @pytest.mark.parametrize(("put", "got"), [(0, False), (1, True), (True, 1), ((1,), (True,))])

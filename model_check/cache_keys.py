@@ -1,0 +1,90 @@
+"""Cache keys for verdicts: a hash of everything that a verdict depends on.
+
+A specification is a Python program. It may take a number from a data file, the environment or an
+installed package, so no list of source files tells whether it has changed. It is therefore imported
+and read on every run, and the key is computed from the result: the IR, and the instance with its
+quorums and constants evaluated. The protocol's source is included because reports quote it.
+"""
+
+from __future__ import annotations
+
+import linecache
+from collections.abc import Iterator
+from dataclasses import fields
+
+from ..spec.lang.errors import shown_path
+from ..spec.lang.model import Model
+from ..spec.lang.proof import Proof
+from ..spec.lang.protocol import Protocol
+from ..spec.lang.values import SubsetOf
+from .answers.rendering import render
+from .engine import universe_of
+from .frontend.read import read
+from .native.machine.cache import Cache, folder, key
+from .native.program.programs import own_text
+
+__all__ = ["CacheKeys", "verdict_cache"]
+
+
+def verdict_cache(*, enabled: bool = True) -> Cache:
+    """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
+    there = folder() if enabled and own_text() else None
+    return Cache(None if there is None else there / "verdicts")
+
+
+class CacheKeys:
+    """Computes the cache keys of one run, reading each protocol only once."""
+
+    def __init__(self) -> None:
+        self._read: dict[type[Protocol], str] = {}
+
+    def key_for(self, subject: Model | Proof, *question: str) -> str:
+        """Return the key of a model or proof with the options ``question``. **Errors**
+        SpecError."""
+        parts = (
+            self._model_key_parts(subject)
+            if isinstance(subject, Model)
+            else self._proof_key_parts(subject)
+        )
+        return key([own_text(), *question, *parts])
+
+    def _model_key_parts(self, model: Model) -> Iterator[str]:
+        universe = universe_of(model)
+        yield self._protocol_digest(model)
+        for sort, elements in universe.elements.items():
+            shown = [render(e.members if isinstance(e, SubsetOf) else e) for e in elements]
+            yield f"{sort.__name__} {shown}"
+        yield from (f"{name} {render(value)}" for name, value in universe.constants.items())
+        yield from _remaining_fields(model, "protocol", "sizes", "quorums", "constants")
+
+    def _proof_key_parts(self, proof: Proof) -> Iterator[str]:
+        from importlib.metadata import version  # noqa: PLC0415  # slow, and for proofs only
+
+        proof.check()
+        yield version("z3-solver")
+        for protocol in (proof.protocol, proof.of):
+            yield self._protocol_digest(
+                Model(name=proof.name, protocol=protocol, network=proof.network)
+            )
+        yield from (key(self._model_key_parts(model)) for model in proof.instances)
+        yield from _remaining_fields(proof, "protocol", "of", "instances")
+
+    def _protocol_digest(self, model: Model) -> str:
+        """Hash a protocol's IR and source. The network and restarts add no user code to the IR, so
+        one digest serves all models of the protocol."""
+        if model.protocol not in self._read:
+            spec = read(model.protocol, model)
+            parts = (spec, spec.init, *spec.actions, *spec.functions, *spec.properties)
+            files = dict.fromkeys(part.span.file for part in (*parts, *spec.refinements))
+            texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
+            self._read[model.protocol] = key([repr(spec), *texts])
+        return self._read[model.protocol]
+
+
+def _remaining_fields(subject: Model | Proof, *done: str) -> Iterator[str]:
+    """Yield every field but those in ``done``, so that a new field cannot be left out of the
+    key."""
+    for field in fields(subject):
+        if field.name not in (*done, "span"):
+            value = getattr(subject, field.name)
+            yield repr(sorted(value) if isinstance(value, set | frozenset) else value)

@@ -1,0 +1,342 @@
+"""Check inductiveness on a finite instance with an incremental SAT solver.
+
+Each proof obligation is a query about one unconstrained pre-state and one step. The pre-state is
+any state that the types allow (:mod:`..backends.z3.free`), reachable or not. Each action is encoded
+once. Each hypothesis is an assumption literal, and so is the negation of each property after each
+action, so one solver serves all obligations. Its unsat core names the lemmas that an obligation
+depends on.
+
+The post-state may exceed the limits of the instance; for example, a sequence may have grown by one
+element. It is not cut off.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from copy import copy
+from dataclasses import replace
+from enum import Enum
+from importlib.util import find_spec
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import InternalError, SpecError, Unsupported
+from ...spec.lang.model import Model
+from ...spec.lang.network import SetNetwork
+from ...spec.lang.proof import Proof
+from ..backends.codec import Codec, State, Value
+from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one
+from ..backends.z3.evaluate import Evaluator
+from ..backends.z3.evaluate import State as Guarded
+from ..backends.z3.free import FreeStates, Typable
+from ..backends.z3.orbits import NOT_ALIKE, alike
+from ..backends.z3.solver import Answer, Name, solver_of
+from ..ir import nodes as n
+from .conditions import ObligationKind, ProofObligation, VerificationConditions
+
+__all__ = [
+    "EncodedAction",
+    "FiniteInstance",
+    "ObligationStatus",
+    "ParameterChoice",
+    "SolverCounterexample",
+    "fastest_solver",
+    "proof_instance",
+    "try_encode_instance",
+]
+
+
+MAX_QUERY_RESOURCES = 20_000_000
+"""The limit for one query on a finite instance, in Z3's resource units."""
+
+
+class ObligationStatus(Enum):
+    """Whether a proof obligation holds on a finite instance."""
+
+    HOLDS = "holds"
+    FAILS = "fails"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True, slots=True)
+class ParameterChoice:
+    """One choice of an action's arguments, with the literal that selects it."""
+
+    arguments: tuple[Value, ...]
+    selector: Literal
+
+
+@dataclass(frozen=True, slots=True)
+class EncodedAction:
+    """The encoding of one action from the unconstrained pre-state.
+
+    The literal ``taken`` is true if one of the choices is selected, and ``mistake`` if evaluating
+    the action reads an undefined value.
+    """
+
+    action: n.Action
+    choices: tuple[ParameterChoice, ...]
+    taken: Literal
+    after: Guarded
+    mistake: Literal
+
+
+@dataclass(frozen=True, slots=True)
+class SolverCounterexample:
+    """A counterexample to induction as the solver found it: a step, or a single state.
+
+    ``before`` is None for an initial state. ``arguments`` are those of the action, if any.
+    """
+
+    cell: ProofObligation
+    before: State | None
+    arguments: tuple[Value, ...]
+
+
+def proof_instance(proof: Proof, model: Model) -> Model:
+    """Adapt a model to a proof: use the proof's protocol, network and restarts."""
+    return replace(
+        model,
+        protocol=proof.protocol,
+        network=proof.network or SetNetwork(),
+        restarts=1 if proof.restarts else 0,
+        properties=None,
+        deadlock=False,
+        symmetry=False,
+        expect=None,
+    )
+
+
+class FiniteInstance:
+    """The propositional encoding of a proof's obligations on one finite instance.
+
+    ``orbits`` enables symmetry reduction: of the arguments that differ only by a permutation of
+    elements, one representative is encoded.
+
+    **Errors** Unsupported when the instance does not bound its states, or is too large.
+    """
+
+    def __init__(
+        self,
+        conditions: VerificationConditions,
+        model: Model,
+        *,
+        solver: Name = Name.Z3,
+        resources: int | None = None,
+        orbits: bool = True,
+    ) -> None:
+        self.conditions = conditions
+        self.spec = conditions.spec
+        self.model = proof_instance(conditions.proof, model)
+        self.codec = Codec(self.spec, self.model)
+        self.circuit = Circuit()
+        self.evaluator = Evaluator(self.spec, self.codec, self.circuit)
+        self.free = FreeStates(self.spec, self.codec, self.circuit, Typable(self.codec, self.model))
+        self.solver = solver_of(self.circuit, solver, resources)
+        self._alike = alike(self.spec, self.codec) if orbits else NOT_ALIKE
+        self.before = self.free.state()
+        self.solver.require(self.free.clauses)
+        self.hypotheses: dict[str, Literal] = {
+            p.name: self.encode_property(p, self.before) for p in conditions.invariants
+        }
+        # These caches are shared with modified proofs. They are keyed by identity, so each value
+        # keeps its key's object alive.
+        self._encoded: dict[int, EncodedAction] = {}
+        self._bad: dict[tuple[int, int], tuple[ProofObligation, Literal]] = {}
+
+    def for_modified_proof(self, conditions: VerificationConditions) -> FiniteInstance:
+        """Return an encoding of a modified proof that shares the pre-state and all unchanged parts.
+
+        Actions, initial states and invariants may differ; the fields and sorts must be the same.
+        """
+        made = copy(self)
+        made.conditions, made.spec = conditions, conditions.spec
+        made.evaluator = copy(self.evaluator)
+        made.evaluator.spec = conditions.spec
+        before = self.conditions.invariants_by_name
+        made.hypotheses = {
+            p.name: self.hypotheses[p.name]
+            if before.get(p.name) is p
+            else made.encode_property(p, self.before)
+            for p in conditions.invariants
+        }
+        return made
+
+    @property
+    def encoded_action_count(self) -> int:
+        """The number of actions and initial states encoded, including those of modified proofs."""
+        return len(self._encoded)
+
+    # ----------------------------------------------------------------------------- encoding
+    def encode_property(
+        self, p: n.Property, state: Guarded, after: Guarded | None = None
+    ) -> Literal:
+        """Return the literal that says a property is defined and true in a state or step."""
+        value = self.evaluator.truth(p.value, state, after)
+        return self.circuit.both(value, self.circuit.no(self.evaluator.mistaken()))
+
+    def encoded_action(self, action: n.Action) -> EncodedAction:
+        """Return the encoding of an action, building it on first use."""
+        found = self._encoded.get(id(action))
+        if found is None:
+            found = self._encoded[id(action)] = self._encode_action(action)
+        return found
+
+    def _encode_action(self, action: n.Action) -> EncodedAction:
+        if action.name == self.spec.init.name and all(action is not a for a in self.spec.actions):
+            before, outcomes = None, self.evaluator.initial()
+        else:
+            before = self.before
+            outcomes = list(self.evaluator.outcomes(action, before, self._alike))
+        mistake = self.evaluator.mistaken()
+        only = len(outcomes) == 1
+        chosen = [(o.enabled if only else self.circuit.input(), o) for o in outcomes]
+        selectors = [s for s, _ in chosen]
+        clauses = [[self.circuit.no(s), o.enabled] for s, o in chosen if not only]
+        self.solver.require([*clauses, *at_most_one(self.circuit, selectors)])
+        after = self.evaluator.one_of(chosen, before)
+        choices = tuple(ParameterChoice(o.arguments, s) for s, o in chosen)
+        return EncodedAction(action, choices, self.circuit.any(selectors), after, mistake)
+
+    def encoded_initial_states(self) -> EncodedAction:
+        """Return the encoding of the initial states."""
+        return self.encoded_action(self.spec.init)
+
+    def violation_literals(self, cell: ProofObligation) -> tuple[Literal, ...]:
+        """Return literals that together say: the obligation's step is taken, and it fails."""
+        no = self.circuit.no
+        match cell.part:
+            case ObligationKind.INITIATION:
+                start = self.encoded_initial_states()
+                if start.taken == FALSE:
+                    return (FALSE,)
+                return start.taken, no(self._property_after_step(cell, start))
+            case ObligationKind.CONSECUTION | ObligationKind.STEP:
+                assert cell.action is not None
+                made = self.encoded_action(cell.action)
+                if made.taken == FALSE:
+                    return (FALSE,)
+                return made.taken, no(made.mistake), no(self._property_after_step(cell, made))
+            case ObligationKind.DEFINED if cell.goal is not None:
+                self.evaluator.truth(cell.goal.value, self.before)
+                return (self.evaluator.mistaken(),)
+            case ObligationKind.DEFINED:
+                assert cell.action is not None
+                return (self.encoded_action(cell.action).mistake,)
+            case ObligationKind.IMPLIED:
+                return (no(self.hypotheses[cell.property_name]),)
+
+    def _property_after_step(self, cell: ProofObligation, step: EncodedAction) -> Literal:
+        """Return the literal for the obligation's property in the post-state, or for the step."""
+        assert cell.goal is not None
+        key = (id(step.action), id(cell.goal))
+        found = self._bad.get(key)
+        if found is None:
+            if cell.part is ObligationKind.STEP:
+                made = self.encode_property(cell.goal, self.before, step.after)
+            else:
+                made = self.encode_property(cell.goal, step.after)
+            found = self._bad[key] = (cell, made)
+        return found[1]
+
+    # ------------------------------------------------------------------------------ queries
+    def is_unaffected(self, cell: ProofObligation) -> bool:
+        """Return whether the action changes nothing that the property reads."""
+        return (
+            cell.part is ObligationKind.CONSECUTION
+            and cell.action is not None
+            and self.encoded_action(cell.action).taken != FALSE
+            and self._property_after_step(cell, self.encoded_action(cell.action))
+            == self.hypotheses[cell.property_name]
+        )
+
+    def hypothesis_literals(
+        self, cell: ProofObligation, names: Iterable[str] | None = None
+    ) -> dict[str, Literal]:
+        """Return the hypotheses of an obligation by name: those in ``names``, or all."""
+        if self.conditions.is_initial(cell):
+            return {}
+        chosen = self.hypotheses if names is None else names
+        return {x: self.hypotheses[x] for x in chosen}
+
+    def check_obligation(
+        self,
+        cell: ProofObligation,
+        names: Iterable[str] | None = None,
+        extra: Sequence[Literal] = (),
+    ) -> ObligationStatus:
+        """Check whether an obligation follows from the named hypotheses (default: all).
+
+        The definedness of a property may not assume that property, whose literal already implies
+        that it is defined.
+        """
+        literals = self.violation_literals(cell)
+        hypotheses = self.hypothesis_literals(cell, names)
+        if cell.part in (ObligationKind.DEFINED, ObligationKind.IMPLIED):
+            hypotheses.pop(cell.property_name, None)
+        if FALSE in literals:
+            return ObligationStatus.HOLDS
+        match self.solver.ask(*literals, *hypotheses.values(), *extra):
+            case Answer.SATISFIABLE:
+                return ObligationStatus.FAILS
+            case Answer.UNSATISFIABLE:
+                return ObligationStatus.HOLDS
+            case Answer.UNKNOWN:
+                return ObligationStatus.UNKNOWN
+
+    def check_enabled(self, action: n.Action) -> Answer:
+        """Check whether some state that satisfies the invariant enables an action."""
+        taken = self.encoded_action(action).taken
+        if taken == FALSE:
+            return Answer.UNSATISFIABLE
+        return self.solver.ask(taken, *self.hypotheses.values())
+
+    def unsat_core(
+        self, cell: ProofObligation, names: Iterable[str] | None = None
+    ) -> frozenset[str]:
+        """Return the hypotheses that the solver used. Call this directly after a successful
+        check."""
+        if FALSE in self.violation_literals(cell):
+            return frozenset()
+        used = self.solver.core()
+        made: dict[Literal, str] = {}
+        for name, literal in self.hypothesis_literals(cell, names).items():
+            made.setdefault(literal, name)
+        return frozenset(name for literal, name in made.items() if literal in used)
+
+    def read_counterexample(self, cell: ProofObligation) -> SolverCounterexample:
+        """Decode the solver's model. Call this directly after the obligation failed."""
+        true = self.solver.true
+        if self.conditions.is_initial(cell):
+            return SolverCounterexample(cell, None, ())
+        before = self.free.read(self.before, true)
+        if cell.action is None or cell.part is ObligationKind.DEFINED:
+            return SolverCounterexample(cell, before, ())
+        return SolverCounterexample(
+            cell, before, self._chosen_arguments(self.encoded_action(cell.action))
+        )
+
+    def _chosen_arguments(self, step: EncodedAction) -> tuple[Value, ...]:
+        for choice in step.choices:
+            if choice.selector == TRUE or self.solver.true(choice.selector):
+                return choice.arguments
+        raise InternalError("engines disagree: a step is taken, but it has no arguments selected")
+
+
+def fastest_solver() -> Name:
+    """Return the default solver for finite instances: CaDiCaL if it is installed, else Z3."""
+    return Name.CADICAL if find_spec("pysat") else Name.Z3
+
+
+def try_encode_instance(
+    conditions: VerificationConditions, model: Model, solver: Name
+) -> FiniteInstance | None:
+    """Encode an instance with a resource limit; return None if it is unbounded or too large."""
+    try:
+        return FiniteInstance(
+            conditions,
+            model,
+            solver=solver,
+            resources=MAX_QUERY_RESOURCES if solver is Name.Z3 else None,
+        )
+    except (Unsupported, SpecError):
+        return None

@@ -1,0 +1,270 @@
+"""Check whether the invariant of a mutant is still inductive.
+
+A mutant differs from its proof in one place, and the obligations that do not involve that place are
+already proved. The others are first tried with the lemmas that sufficed before. Then finite
+instances, smallest first, are checked for a counterexample to induction. The prover's remaining
+strategies come last.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.model import Model
+from ...backends.z3.solver import Answer, Name
+from ..cache import CachedProofs
+from ..conditions import ObligationKind, ProofObligation, VerificationConditions
+from ..cores import OnDemand
+from ..finite_instance import FiniteInstance, ObligationStatus, fastest_solver, try_encode_instance
+from ..prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from ..strategies import FIRST_TRY_RESOURCES, Strategy, main_style
+from .mutant import Mutant, MutationKind
+from .search import relax_instance
+
+__all__ = ["InductionResult", "InductivenessChecker"]
+
+MAX_ACTIONS_PER_SOLVER = 40
+"""After this many encoded actions, a new solver is started, with fewer clauses to carry."""
+
+
+@dataclass(frozen=True, slots=True)
+class InductionResult:
+    """Whether a mutant's invariant is inductive.
+
+    ``cell`` names the obligation that fails on ``instance``, or is unproved if ``instance`` is
+    None. If ``cell`` is None, the mutant is proved. ``too_much`` is true if the solver gave up on
+    an instance, and ``looked`` if an instance was checked. ``follows`` names the invariants that
+    imply the dropped one, for every size.
+    """
+
+    cell: str | None = None
+    instance: str | None = None
+    too_much: bool = False
+    looked: bool = True
+    follows: tuple[str, ...] = ()
+
+
+class _QuickProver(Prover):
+    """A prover that tries only cached lemma sets and those that the source names."""
+
+    def strategies(
+        self, cell: ProofObligation, among: Sequence[str] | None = None
+    ) -> Iterator[Strategy]:
+        main = main_style(self.conditions)
+        most = min(self.settings.resources, 5 * FIRST_TRY_RESOURCES)
+        for h in self.cached_hints(cell, among):
+            yield Strategy(h.name, h.lemmas, h.style or main, most, h.split)
+        for h in self.source_hints(cell, among)[:2]:
+            yield Strategy(h.name, h.lemmas, main, FIRST_TRY_RESOURCES)
+
+
+class _UnprovedObligation(Exception):
+    """Stops the prover at the first obligation that is not proved."""
+
+
+def _extend_integer_range(model: Model) -> Model | None:
+    """Lower an instance's least integer by one; return None if its integers are unbounded."""
+    if model.integers is None:
+        return None
+    low, high = model.integers
+    name = f"{model.name}, numbers from {low - 1}"
+    return replace(model, name=name, integers=(low - 1, high))
+
+
+class InductivenessChecker:
+    """Checks the mutants of one proof for inductiveness. ``results`` are those of the original
+    obligations, if known, and ``memory`` records how they were proved."""
+
+    def __init__(
+        self,
+        conditions: VerificationConditions,
+        models: Sequence[Model],
+        settings: ProverSettings,
+        memory: CachedProofs,
+        results: Mapping[str, ObligationResult],
+    ) -> None:
+        self.whole = conditions
+        self.models = models
+        self.settings = settings
+        self.memory = memory
+        self.results = results
+        self.solver = fastest_solver()
+        self._finites: dict[str, FiniteInstance] = {}
+        self.last = [m for m in map(_extend_integer_range, models) if m is not None]
+        self.last += [m for m in conditions.proof.instances if m.slow]
+
+    # ------------------------------------------------------------------------- finite instances
+    def encode_mutant(self, mutant: Mutant, model: Model) -> FiniteInstance | None:
+        """Encode a mutant on an instance, sharing what it has in common with other mutants; return
+        None if the instance is unbounded or too large."""
+        if mutant.kind is MutationKind.LAW:
+            loose = relax_instance(model, mutant)
+            return (
+                None
+                if loose is None
+                else try_encode_instance(mutant.conditions, loose, self.solver)
+            )
+        return self._encode_incrementally(mutant, model, self.solver)
+
+    def _encode_incrementally(
+        self, mutant: Mutant, model: Model, solver: Name
+    ) -> FiniteInstance | None:
+        base = self._finites.get(model.name)
+        if base is None or base.encoded_action_count > MAX_ACTIONS_PER_SOLVER:
+            base = try_encode_instance(self.whole, model, solver)
+            if base is None:
+                return None
+            self._finites[model.name] = base
+        return base.for_modified_proof(mutant.conditions)
+
+    def is_never_enabled(self, mutant: Mutant, name: str) -> bool:
+        """Return whether no state that satisfies the invariant enables an action, in any
+        instance."""
+        for model in self.models:
+            finite = self.encode_mutant(mutant, model)
+            if finite is None:
+                return False
+            action = next(a for a in finite.spec.actions if a.name == name)
+            if finite.check_enabled(action) is not Answer.UNSATISFIABLE:
+                return False
+        return True
+
+    # ---------------------------------------------------------------------------------- queries
+    def check_mutant(self, mutant: Mutant) -> InductionResult:
+        """Prove a mutant, or find an obligation that fails or remains unproved."""
+        memory = dict(self.memory)
+        follows = self.invariants_implying_dropped(mutant, memory)
+        if follows:
+            return InductionResult(follows=follows)
+        suspects = self.obligations_to_recheck(mutant, memory)
+        looked = False
+        unknown: str | None = None
+        for model in self.models if suspects else ():
+            finite = self.encode_mutant(mutant, model)
+            if finite is None:
+                continue
+            looked = True
+            for cell in suspects:
+                match finite.check_obligation(cell):
+                    case ObligationStatus.FAILS:
+                        return InductionResult(cell.name, finite.model.name)
+                    case ObligationStatus.UNKNOWN:
+                        unknown = unknown or cell.name
+                    case ObligationStatus.HOLDS:
+                        pass
+        left = self.first_unproved_obligation(mutant, memory)
+        if left is not None and looked and unknown is None:
+            again = next((c for c in mutant.affected_obligations if c.name == left), None)
+            for finite in self.larger_instances(mutant):
+                if again is not None and finite.check_obligation(again) is ObligationStatus.FAILS:
+                    return InductionResult(left, finite.model.name)
+        return InductionResult(left, None, unknown is not None, looked)
+
+    def invariants_implying_dropped(self, mutant: Mutant, memory: CachedProofs) -> tuple[str, ...]:
+        """Return the invariants that imply a dropped invariant or conjunct in every state.
+
+        The conjunction of all invariants is then unchanged, and so still inductive. The result is
+        empty if the proof has no such implication, or if the weakened invariant may be undefined.
+        """
+        if (
+            mutant.kind not in (MutationKind.INVARIANT, MutationKind.CONJUNCT)
+            or mutant.place not in self.implied_invariants
+        ):
+            return ()
+        left = [
+            c
+            for c in mutant.affected_obligations
+            if c.part is ObligationKind.DEFINED and c.property_name == mutant.place
+        ]
+        prover = Prover(mutant.conditions, self.settings, memory)
+        if not all(prover.prove_obligation(c).status.holds for c in left):
+            return ()
+        return self.implied_invariants[mutant.place]
+
+    def larger_instances(self, mutant: Mutant) -> Iterator[FiniteInstance]:
+        """Yield instances in which more can fail, with a resource limit: those with one more
+        integer at the low end, and the slow ones."""
+        if mutant.kind is MutationKind.LAW:
+            return
+        for model in self.last:
+            finite = self._encode_incrementally(mutant, model, Name.Z3)
+            if finite is not None:
+                yield finite
+
+    def obligations_to_recheck(self, mutant: Mutant, memory: CachedProofs) -> list[ProofObligation]:
+        """Return the affected obligations that the earlier lemmas no longer prove. New proofs of
+        the others are added to ``memory``."""
+        prover = _QuickProver(mutant.conditions, self.settings, memory)
+        self._reuse_implications(prover, mutant)
+        found = []
+        for cell in self.dependent_obligations(mutant):
+            result = prover.trivial_or_cached_result(cell)
+            if result is None:
+                result = prover.prove_obligation(cell)
+            if not result.status.holds:
+                found.append(cell)
+            elif result.known is not None:
+                memory[cell.name] = [result.known, *memory.get(cell.name, [])]
+        return found
+
+    def dependent_obligations(self, mutant: Mutant) -> Sequence[ProofObligation]:
+        """Return the obligations that can differ from the original proof's: all of a mutated
+        action, and those that have a mutated property as their goal or as a lemma."""
+        cells = mutant.affected_obligations
+        if not mutant.claims or not self.results:
+            return cells
+        lost = mutant.claims | {
+            c for c, lemmas in self.implied_invariants.items() if mutant.claims & set(lemmas)
+        }
+
+        def is_affected(cell: ProofObligation) -> bool:
+            result = self.results.get(cell.name)
+            if (
+                result is None
+                or cell.action_name in mutant.actions
+                or cell.property_name in mutant.claims
+            ):
+                return True
+            if result.status is ProofStatus.IMPLIED:
+                return cell.property_name in lost
+            primes = {x.removesuffix("'") for x in result.lemmas if x.endswith("'")}
+            return bool(mutant.claims & set(result.lemmas) or primes & lost)
+
+        return [c for c in cells if is_affected(c)]
+
+    @property
+    def implied_invariants(self) -> dict[str, tuple[str, ...]]:
+        """The invariants of the proof that follow from others, each with its premises."""
+        return {
+            c.property_name: self.results[c.name].lemmas
+            for c in self.whole.obligations
+            if c.part is ObligationKind.CONSECUTION
+            and c.name in self.results
+            and self.results[c.name].status is ProofStatus.IMPLIED
+        }
+
+    def _reuse_implications(self, prover: Prover, mutant: Mutant) -> None:
+        """Carry over the implications whose premises and conclusion the mutation does not
+        change."""
+        if mutant.kind is MutationKind.LAW:
+            return
+        for claim, lemmas in self.implied_invariants.items():
+            if not mutant.claims & {claim, *lemmas}:
+                prover.assume_implication(claim, lemmas)
+
+    def first_unproved_obligation(self, mutant: Mutant, memory: CachedProofs) -> str | None:
+        """Return the name of the first obligation not proved for every size; None if all are."""
+        conditions = mutant.conditions
+
+        def stop_if_unproved(result: ObligationResult) -> None:
+            if not result.status.holds:
+                raise _UnprovedObligation(result.name)
+
+        prover = Prover(conditions, self.settings, memory, OnDemand(conditions, cache=False))
+        try:
+            prover.prove(mutant.affected_obligations, stop_if_unproved)
+        except _UnprovedObligation as first:
+            return str(first)
+        return None

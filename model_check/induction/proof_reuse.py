@@ -1,0 +1,185 @@
+"""Reuse the proof of a protocol for a variant of it, and report which obligations still hold.
+
+The proof's lemmas and ghost state are added to the variant by inheritance. An obligation concerns
+one action and one property. If the variant changes neither and removes no hypothesis, the shipped
+proof has already proved that obligation. Only the others go to the solver.
+"""
+
+from __future__ import annotations
+
+import linecache
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import islice
+from types import ModuleType
+
+from ...spec.lang.errors import SpecError, Unsupported
+from ...spec.lang.proof import Proof
+from ...spec.lang.protocol import Protocol
+from ..answers.comparison import Standing
+from ..frontend.discover import PROOFS, shipped_proofs
+from ..ir import nodes as n
+from .cache import ProofCache
+from .conditions import ProofObligation, VerificationConditions, conditions_of
+from .prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from .strategies import FIRST_TRY_RESOURCES, Strategy
+
+__all__ = ["check_proof_on_variant", "find_proof"]
+
+ROUNDS = (
+    (slice(3), FIRST_TRY_RESOURCES),
+    (slice(3, 12), 3 * FIRST_TRY_RESOURCES),
+    (slice(None), 8 * FIRST_TRY_RESOURCES),
+)
+"""The strategies and the resource limit of each round, so that one false obligation cannot use up
+the time of the others."""
+
+
+def find_proof(protocol: type[Protocol]) -> Proof | None:
+    """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file or
+    among the shipped proofs."""
+    own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
+    proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped_proofs())]
+    if exact := [proof for proof in proofs if proof.of is protocol]:
+        return exact[0]
+    for proof in proofs:
+        if protocol in proof.of.__bases__:
+            try:
+                conditions_of(replace(proof, of=protocol, goals=None))
+            except (SpecError, Unsupported):
+                continue  # it adds more than ghost state
+            return proof
+    return None
+
+
+def check_proof_on_variant(
+    base: type[Protocol], mine: type[Protocol], seconds: float, *, cache: bool = True
+) -> Standing:
+    """Check the proof of ``base`` on its variant ``mine``, in about ``seconds`` of CPU time."""
+    proof = find_proof(base)
+    if proof is None:
+        return Standing(reason=f"{base.__name__} has none.")
+    try:
+        before = conditions_of(proof)
+        protocol = _combine_proof_with_variant(proof.protocol, base, mine)
+        after = conditions_of(replace(proof, protocol=protocol, of=mine, instances=(), goals=None))
+    except (SpecError, Unsupported) as error:
+        said = getattr(error, "message", error)
+        return Standing(reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}")
+    left_out = {p.name for p in before.spec.properties} - {p.name for p in before.steps}
+    steps = tuple(p for p in after.steps if p.name not in left_out)
+    after = replace(after, goals=before.goals, steps=steps)
+    shipped = proof.protocol.__module__.startswith(f"{PROOFS}.")  # another may be unfinished
+    untouched = _unchanged_obligations(before, after) if shipped else []
+    cells = [cell for cell in after.obligations if cell.name not in untouched]
+    start_s = time.process_time()
+    store = ProofCache(after, enabled=cache)
+    memory = ProofCache(before, enabled=cache).read() | store.read()
+    prover = _TimeLimitedProver(after, ProverSettings(), memory)
+    results = prover.prove_in_rounds(cells, start_s + seconds)
+    store.write({name: r.known for name, r in results.items() if r.known is not None})
+    proved = [
+        cell.name for cell in cells if _is_fully_proved(cell.action_label, cell.name, results)
+    ]
+    rest = [cell.name for cell in cells if cell.name not in proved]
+    return Standing(
+        name=proof.protocol.__name__,
+        untouched=tuple(untouched),
+        proved=tuple(proved),
+        unproved=tuple(name for name in rest if name not in prover.cut_short),
+        waiting=tuple(name for name in rest if name in prover.cut_short),
+        seconds=time.process_time() - start_s,
+    )
+
+
+def _combine_proof_with_variant(
+    lemmas: type[Protocol], base: type[Protocol], mine: type[Protocol]
+) -> type[Protocol]:
+    """Create ``class MineProof(Lemmas, Mine)``, with source text for the front end to read.
+
+    **Errors** Unsupported if no such class can exist.
+    """
+    if not issubclass(mine, base):
+        raise Unsupported(f"it does not extend {base.__name__}")
+    if issubclass(mine, lemmas):
+        return mine
+    name = f"{mine.__name__}Proof"
+    module = ModuleType(f"{mine.__module__}_{name}")
+    module.__file__ = file = f"<{module.__name__}>"
+    text = f"class {name}({lemmas.__name__}, {mine.__name__}): ...\n"
+    linecache.cache[file] = (len(text), None, [text], file)
+    sys.modules[module.__name__] = module
+    try:
+        return type(name, (lemmas, mine), {"__module__": module.__name__})
+    except TypeError:
+        raise Unsupported("they inherit in different orders") from None
+
+
+def _unchanged_obligations(
+    before: VerificationConditions, after: VerificationConditions
+) -> list[str]:
+    def hypotheses(c: VerificationConditions) -> list[object]:
+        return [*c.invariants, *c.assumptions, *((f.name, f.sort) for f in c.spec.fields)]
+
+    kept = hypotheses(after)
+    if not all(x in kept for x in hypotheses(before)):
+        return []
+    old = [*before.spec.actions, *before.invariants, *before.steps]
+    new: list[n.Action | n.Property]
+    new = [*after.spec.actions, *after.invariants, *after.steps]
+    same = {id(x) for x in new if x in old}
+    if after.spec.init == before.spec.init:  # apart from the actions: one may be called init
+        same.add(id(after.spec.init))
+    return [
+        c.name for c in after.obligations if all(id(x) in same for x in (c.action, c.goal) if x)
+    ]
+
+
+def _is_fully_proved(action: str, name: str, results: dict[str, ObligationResult]) -> bool:
+    """Return whether an obligation is proved, along with all that it assumes in the post-state."""
+    result = results.get(name)
+    if result is None:  # untouched
+        return True
+    assumed = [x for x in result.lemmas if x.endswith("'") or result.status is ProofStatus.IMPLIED]
+    return result.status.holds and all(
+        _is_fully_proved(action, f"{action}/" + x.removesuffix("'"), results) for x in assumed
+    )
+
+
+class _TimeLimitedProver(Prover):
+    """A prover that first tries every obligation cheaply, and stops at a deadline."""
+
+    until_s = 0.0
+    ladder = slice(None)
+    cut_short: set[str]
+    """The obligations that the deadline interrupted before the last round."""
+
+    def prove_in_rounds(
+        self, cells: Sequence[ProofObligation], until_s: float
+    ) -> dict[str, ObligationResult]:
+        self.until_s, self.cut_short = until_s, set()
+        results: dict[str, ObligationResult] = {}
+        for ladder, work in ROUNDS:
+            self.ladder, self.settings = ladder, ProverSettings(resources=work)
+            if not results:
+                results = self.prove(cells)
+            else:
+                results |= {
+                    c.name: self.prove_obligation(c)
+                    for c in cells
+                    if not results[c.name].status.holds
+                }
+        return results
+
+    def strategies(
+        self, cell: ProofObligation, among: Sequence[str] | None = None
+    ) -> Iterator[Strategy]:
+        ladder = super().strategies(cell, among)
+        for strategy in ladder if among else islice(ladder, self.ladder.start, self.ladder.stop):
+            if time.process_time() > self.until_s:
+                if self.ladder.stop is not None:
+                    self.cut_short.add(cell.name)
+                return
+            yield strategy

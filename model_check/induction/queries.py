@@ -1,0 +1,246 @@
+"""Translate proof obligations to first-order satisfiability queries.
+
+An obligation is proved if its negation is unsatisfiable together with the hypotheses, the facts
+about the action and the axioms. An action whose parameter ranges over several message types gives
+several queries, and all of them must be unsatisfiable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+from functools import cached_property
+from typing import Any, TypeVar
+
+from ...spec.lang.classes import dataclass
+from ..backends.fol import terms as t
+from ..backends.fol.definitions import Definitions
+from ..backends.fol.evaluate import Env, Evaluator, Fields
+from ..backends.fol.execute import Case, cases
+from ..backends.fol.signature import Signature, Style, plain
+from ..backends.fol.terms import Term
+from ..ir import nodes as n
+from ..ir import walk
+from ..passes.seal import Seal
+from .conditions import ObligationKind, ProofObligation, VerificationConditions
+
+__all__ = ["Query", "QueryEncoder", "is_trivially_preserved"]
+
+R = TypeVar("R")
+
+
+@dataclass(frozen=True, slots=True)
+class Query:
+    """One solver query: ``goal`` must follow from ``hypotheses`` and ``facts``.
+
+    ``tests`` are the branch conditions on which the query may be split into cases. ``case`` is the
+    index of the action's case.
+    """
+
+    name: str
+    hypotheses: Mapping[str, Term]
+    facts: tuple[Term, ...]
+    goal: Term
+    tests: tuple[Term, ...] = ()
+    case: int = 0
+
+
+def is_trivially_preserved(cell: ProofObligation) -> bool:
+    """Return whether the action preserves the invariant by writing no field that it reads."""
+    return (
+        cell.part is ObligationKind.CONSECUTION
+        and cell.action is not None
+        and cell.goal is not None
+        and walk.fields_written(cell.action.body).isdisjoint(walk.fields_read(cell.goal.body))
+    )
+
+
+class QueryEncoder:
+    """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
+
+    def __init__(self, conditions: VerificationConditions, style: Style) -> None:
+        self.conditions = conditions
+        self.style = style
+        self.signature = Signature(style)
+        self.seal = conditions.seal if style.sealed else Seal(frozenset())
+        fields = tuple(map(self.seal, conditions.spec.fields))
+        self.evaluator = Evaluator(replace(conditions.spec, fields=fields), self.signature)
+        self.before: Fields = self.evaluator.state()
+        self.definitions: Definitions | None = None
+        if style.named and style.tags:
+            known = self.signature
+            self.definitions = Definitions(known.axioms, known.numbered, known.lookups)
+            self.evaluator.definitions = self.definitions
+            self.evaluator.before = self.before
+        self._hypotheses: dict[str, Term] = {}
+        self._cases: dict[int, tuple[n.Action, list[Case]]] = {}
+        self._parts: dict[str, set[Term]] = {}
+        self._made: dict[tuple[object, ...], Any] = {}
+
+    def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
+        """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""
+        if key not in self._made:
+            self._made[key] = make(*given)
+        made: R = self._made[key]
+        return made
+
+    @cached_property
+    def assumptions(self) -> tuple[Term, ...]:
+        """The protocol's assumptions about constants and quorums; empty if the style omits them."""
+        if not self.style.laws:
+            return ()
+        env = Env({}, {})
+        return tuple(
+            self.evaluator.formula(self.seal(p).value, env) for p in self.conditions.assumptions
+        )
+
+    def invariant_before(self, name: str) -> Term:
+        """Encode an invariant in the pre-state."""
+        if name not in self._hypotheses:
+            p = self.conditions.invariants_by_name[name]
+            self._hypotheses[name] = self.evaluator.formula(
+                self.seal(p).value, Env({}, self.before)
+            )
+        return self._hypotheses[name]
+
+    def action_cases(self, action: n.Action) -> list[Case]:
+        """Encode an action, with one case for each way of drawing its parameters.
+
+        Actions are cached by identity, because one may be called ``init`` like the initial states.
+        """
+        if id(action) not in self._cases:
+            found = cases(self.evaluator, self.seal(action), self.before)
+            self._cases[id(action)] = action, found
+        return self._cases[id(action)][1]
+
+    def queries(self, cell: ProofObligation, lemmas: Iterable[str] | None = None) -> list[Query]:
+        """Return the queries of an obligation, with ``lemmas`` (default: all invariants) as
+        hypotheses.
+
+        A primed name, ``x'``, denotes that invariant in the post-state.
+
+        **Errors** Unsupported when the action or the property has no first-order form.
+        """
+        hypotheses: dict[str, Term] = {}
+        primed: list[str] = []
+        if not self.conditions.is_initial(cell):
+            names = list(self.conditions.invariants_by_name if lemmas is None else lemmas)
+            hypotheses = {x: self.invariant_before(x) for x in names if not x.endswith("'")}
+            primed = [x for x in names if x.endswith("'")]
+        if cell.part is ObligationKind.DEFINED:
+            bare = self._memoised((cell.part, cell.name), self._definedness_queries, cell)
+            return [replace(q, hypotheses=hypotheses) for q in bare]
+        if cell.part is ObligationKind.IMPLIED:
+            assert cell.goal is not None
+            goal = self.invariant_before(cell.goal.name)
+            return [Query(cell.name, hypotheses, self.assumptions, goal)]
+        assert cell.action is not None
+        made = []
+        for i, case in enumerate(self.action_cases(cell.action)):
+            goal = self._changed_conjuncts(cell, self.goal_formula(cell, case))
+            if goal is t.TRUE:
+                continue
+            name = f"{cell.name} {plain(case.label)}".strip()
+            facts = (*case.facts, case.guard, *self.assumptions)
+            after = {x: self.invariant_after(x[:-1], case) for x in primed}
+            made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
+        return made
+
+    def goal_formula(self, cell: ProofObligation, case: Case) -> Term:
+        """Encode the whole property of an obligation, after one case of its action."""
+        return self._memoised(
+            (cell.part, cell.name, id(case)), self._encode_goal, cell, cell.goal, case
+        )
+
+    def invariant_after(self, name: str, case: Case) -> Term:
+        """Encode an invariant in the post-state of one case of an action."""
+        return self._memoised(("after", name, id(case)), self._encode_invariant_after, name, case)
+
+    def _encode_invariant_after(self, name: str, case: Case) -> Term:
+        return self.evaluator.formula(
+            self.seal(self.conditions.invariants_by_name[name]).value, Env({}, case.fields)
+        )
+
+    def _encode_goal(self, cell: ProofObligation, goal: n.Property, case: Case) -> Term:
+        """Encode the property after the step. A step invariant must also be well defined."""
+        if cell.part is not ObligationKind.STEP:
+            return self.evaluator.formula(self.seal(goal).value, Env({}, case.fields))
+        env = Env({}, self.before, case.fields)
+        held, obligations = self._collect_definedness(
+            lambda: self.evaluator.formula(self.seal(goal).value, env)
+        )
+        return t.both((*obligations, held))
+
+    def _changed_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
+        """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and
+        so need no solver."""
+        if (
+            cell.part is not ObligationKind.CONSECUTION
+            or cell.property_name not in self.conditions.invariants_by_name
+        ):
+            return goal
+        before = self._parts.get(cell.property_name)
+        if before is None:
+            before = {t.renamed(f) for f in t.parts(self.invariant_before(cell.property_name))}
+            self._parts[cell.property_name] = before
+        return t.both(f for f in t.parts(goal) if t.renamed(f) not in before)
+
+    def omits_axioms(self, problem: Iterable[tuple[str, Term]]) -> bool:
+        """Return whether this style omits an assumption or axiom that is relevant to a problem."""
+        if self.style.laws:
+            return False
+        if self.conditions.assumptions:
+            return True
+        return any(not self.signature.unsaid.isdisjoint(t.functions_in(f)) for _, f in problem)
+
+    def _definedness_queries(self, cell: ProofObligation) -> list[Query]:
+        facts = list(self.assumptions)
+        if cell.action is not None:
+            action = cell.action
+            found, obligations = self._collect_definedness(
+                lambda: cases(self.evaluator, self.seal(action), self.before)
+            )
+            facts += [f for case in found for f in case.facts]
+        else:
+            assert cell.goal is not None
+            body = self.seal(cell.goal).value
+            _, obligations = self._collect_definedness(
+                lambda: self.evaluator.formula(body, Env({}, self.before))
+            )
+        goal = t.both(obligations)
+        if goal is t.TRUE:
+            return []
+        return [Query(cell.name, {}, tuple(facts), goal)]
+
+    def _collect_definedness(self, run: Callable[[], R]) -> tuple[R, list[Term]]:
+        """Call ``run``, and return its result with the conditions under which it raises no
+        error."""
+        ev = self.evaluator
+        ev.collecting, ev.obligations = True, []
+        try:
+            made = run()
+            return made, list(dict.fromkeys(f for f, _ in ev.obligations))
+        finally:
+            ev.collecting, ev.obligations = False, []
+
+    # --------------------------------------------------------------------------- solver input
+    def hypothesis_for_solver(self, f: Term) -> Term:
+        """Return a hypothesis in the form that the solver receives."""
+        names = self.definitions
+        return f if names is None else self._memoised(("lemma", f), names.hypothesis, f)
+
+    def named_assertions(self, q: Query, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
+        """Return the named formulas that are unsatisfiable together if the query's goal follows."""
+        hypotheses, facts, goal = q.hypotheses, (*q.facts, *extra), t.negate(q.goal)
+        if self.definitions is not None:
+            names = self.definitions
+            hypotheses = {x: self.hypothesis_for_solver(f) for x, f in hypotheses.items()}
+            facts = tuple(map(names.unfolded, facts))
+            goal = self._memoised(("goal", goal), names.goal, goal)
+        made = [(f"lemma.{name}", f) for name, f in hypotheses.items()]
+        made += [(f"fact.{i}", f) for i, f in enumerate(facts)]
+        made.append(("goal", goal))
+        formulas = [f for _, f in made if f is not t.TRUE]
+        laws = self.signature.relevant(formulas)
+        made += [(f"axiom.{i}", f) for i, f in enumerate(laws)]
+        return [(name, f) for name, f in made if f is not t.TRUE]

@@ -1,0 +1,114 @@
+"""Check sequential consistency: whether the clients' operations can be merged into one valid order.
+
+**Method** Depth-first search, earliest response first. A read-only operation is taken as soon as it
+matches the state. If there are only reads and writes, a value is not overwritten while a read still
+needs it, and values that nobody will read are treated as equal. Each configuration is tried once,
+identified by a 128-bit Zobrist hash.
+
+**Cost** Exponential in the number of clients at worst. Keys cannot be checked separately.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable
+from random import Random
+
+from .objects import SharedObject
+from .operation import History, Operation
+from .values import equality_key
+
+__all__ = ["InterleavingSearch"]
+
+Move = tuple[Operation, Hashable, Hashable]
+"""An operation, with the state of its key before and after it."""
+
+
+class InterleavingSearch:
+    """The search for a valid interleaving. After a failure, ``stuck`` has each client's next
+    operation at the furthest point reached."""
+
+    def __init__(self, history: History, shared: SharedObject) -> None:
+        self.shared = shared
+        ops = [op for op in history if not (op.pending and op.name == "read")]
+        self.left: dict[Hashable, list[Operation]] = defaultdict(list)
+        for op in reversed(ops):
+            self.left[op.client].append(op)
+        self.open = sum(not op.pending for op in ops)
+        self.plain = all(op.name in ("read", "write") for op in ops)
+        self.to_come = Counter(map(self._operation_signature, ops))
+        self.state: dict[Hashable, Hashable] = defaultdict(lambda: shared.initial)
+        random = Random(0)
+        self.bits: dict[Hashable, int] = defaultdict(lambda: random.getrandbits(128))
+        self.mark = 0
+        self.stuck: list[Operation] = []
+
+    def find_order(self, spend: Callable[[], None]) -> bool:
+        """Return whether all completed operations can be put in a valid order."""
+        tried: set[int] = set()
+        taken: list[Move] = []
+        choices = [self._enabled_moves()]
+        fewest = self.open + 1
+        while self.open:
+            if choices[-1]:
+                spend()
+                taken.append(choices[-1].pop())
+                self._apply_move(taken[-1], +1)
+                choices.append([] if self.mark in tried else self._enabled_moves())
+                tried.add(self.mark)
+                continue
+            if self.open < fewest:
+                fewest, self.stuck = self.open, [ops[-1] for ops in self.left.values() if ops]
+            if not taken:
+                return False
+            choices.pop()
+            self._apply_move(taken.pop(), -1)
+        return True
+
+    def _key_of(self, op: Operation) -> Hashable:
+        return equality_key(op.key) if self.shared.by_key else None
+
+    def _operation_signature(self, op: Operation) -> Hashable:
+        return (
+            op.name,
+            self._key_of(op),
+            equality_key((op.result if op.name == "read" else op.argument,)),
+        )
+
+    def _may_be_read(self, key: Hashable, state: Hashable) -> bool:
+        return not self.plain or self.to_come["read", key, equality_key(state)] > 0
+
+    def _enabled_moves(self) -> list[Move]:
+        """Return the moves to try next, the best one last."""
+        moves = []
+        for op in (ops[-1] for ops in self.left.values() if ops):
+            key = self._key_of(op)
+            old = self.state[key]
+            new = self.shared.step(old, op)
+            if new is None:
+                continue
+            needed = self._may_be_read(key, old)
+            looks = not op.pending and self.shared.passive(op)
+            if looks or not (needed or self._may_be_read(key, new)):
+                return [(op, old, new)]
+            if not (self.plain and needed) or self.to_come["write", key, equality_key(old)]:
+                moves.append((op, old, new))
+        return sorted(moves, key=lambda m: (m[0].pending, m[0].returned or 0), reverse=True)
+
+    def _apply_move(self, move: Move, direction: int) -> None:
+        """Apply a move if ``direction`` is +1, or undo it if it is -1."""
+        op, old, new = move
+        key = self._key_of(op)
+        self.mark ^= self.bits[op.called] ^ self._state_hash(key)
+        if direction > 0:
+            self.left[op.client].pop()
+        else:
+            self.left[op.client].append(op)
+        self.state[key] = new if direction > 0 else old
+        self.to_come[self._operation_signature(op)] -= direction
+        self.open -= direction * (not op.pending)
+        self.mark ^= self._state_hash(key)
+
+    def _state_hash(self, key: Hashable) -> int:
+        state = self.state[key]
+        return self.bits[key, equality_key(state)] if self._may_be_read(key, state) else 0

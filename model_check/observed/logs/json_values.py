@@ -1,0 +1,171 @@
+"""The JSON form of specification values in logs, and matching of logged values against real ones.
+
+| in the specification | in a log |
+|---|---|
+| ``bool``, ``int``, ``None`` | ``true``, ``3``, ``null`` |
+| element of a sort, member of an enumeration | ``"s1"``, ``"LEADER"`` |
+| record | ``{"is": "Vote", "source": "s1", ...}`` |
+| ``Map`` | ``{"s1": ..., "s2": ...}``; keys of two parts as ``"s1, s2"`` |
+| tuple | ``[...]`` |
+| set, bag, network | ``{"has": [...], "lacks": [...]}`` |
+
+A log may be partial: an object need not have all keys, and ``has`` need not list all elements.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator
+from enum import Enum
+from functools import lru_cache
+from types import NoneType, UnionType
+from typing import Any, Union, get_args, get_origin
+
+from ....spec.lang.network import Network
+from ....spec.lang.source import hints_of
+from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
+from ...answers.rendering import is_record, parts_of, render, render_key
+
+__all__ = [
+    "decode_exact",
+    "elements_by_name",
+    "encode_value",
+    "matches_value",
+    "mismatches",
+    "type_origin_and_args",
+]
+
+
+_names: dict[Any, tuple[Universe | None, dict[str, Any]]] = {}
+
+
+def elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
+    """Return the elements of a sort by name; for several sorts, the keys of a map over them.
+
+    The result is cached for the current universe, since every line of a log names elements.
+    """
+    known = _names.get(sorts)
+    if known is None or not (known[0] is None or known[0] is current_universe()):
+        universe = None if all(issubclass(sort, Enum) for sort in sorts) else current_universe()
+        keys = elements(sorts[0]) if len(sorts) == 1 else itertools.product(*map(elements, sorts))
+        known = _names[sorts] = universe, {render_key(key): key for key in keys}
+    return known[1]
+
+
+@lru_cache(maxsize=1024)
+def type_origin_and_args(annotation: Any) -> tuple[Any, tuple[Any, ...]]:
+    """Return the origin and the arguments of a type annotation."""
+    return get_origin(annotation), get_args(annotation)
+
+
+def decode_exact(said: Any, annotation: Any) -> tuple[Any, ...]:
+    """Return the only value of this type that matches ``said``, in a tuple.
+
+    The tuple is empty if several values may match, or if this function cannot tell. Call this
+    inside the universe.
+    """
+    outer, parts = type_origin_and_args(annotation)
+    match outer:
+        case origin if origin in (Union, UnionType):
+            if said is None:
+                return (None,) if NoneType in parts else ()
+            some = [kind for kind in parts if kind is not NoneType]
+            if isinstance(said, dict) and "is" in said:
+                some = [kind for kind in some if kind.__name__ == said["is"]]
+            return decode_exact(said, some[0]) if len(some) == 1 else ()
+        case origin if origin is tuple and isinstance(said, list):
+            kinds = [parts[0]] * len(said) if parts[-1] is Ellipsis else parts
+            found = [decode_exact(x, kind) for x, kind in zip(said, kinds, strict=False)]
+            return (tuple(x for (x,) in found),) if all(found) and len(kinds) == len(said) else ()
+        case None if annotation in (bool, int):
+            return (said,) if type(said) is annotation else ()
+        case None if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
+            known = elements_by_name(annotation)
+            return (known[said],) if isinstance(said, str) and said in known else ()
+        case None if getattr(annotation, "__record__", False) and isinstance(said, dict):
+            hints = hints_of(annotation)
+            if said.get("is", annotation.__name__) != annotation.__name__:
+                return ()
+            if len(said) - ("is" in said) != len(hints) or not hints.keys() <= said.keys():
+                return ()
+            inside = {name: decode_exact(said[name], kind) for name, kind in hints.items()}
+            if not all(inside.values()):
+                return ()
+            return (annotation(**{name: x for name, (x,) in inside.items()}),)
+        case _:
+            return ()
+
+
+def encode_value(value: Any) -> Any:
+    """Return the complete JSON form of a value."""
+    match value:
+        case None | bool() | int():
+            return value
+        case Enum():
+            return value.name
+        case Sort():
+            return render(value)
+        case Map():
+            return {render_key(key): encode_value(x) for key, x in value.items()}
+        case Set() | frozenset() | Bag() | Network():
+            return {"has": sorted((encode_value(x) for x in value), key=repr)}
+        case _ if is_record(value):
+            parts = {name: encode_value(x) for name, x in parts_of(value)}
+            return {"is": type(value).__name__, **parts}
+        case tuple():
+            return [encode_value(x) for x in value]
+        case _:
+            return render(value)
+
+
+@lru_cache(maxsize=64)
+def _keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
+    return {render_key(key): key for key in keys}
+
+
+def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
+    """Yield the ways in which the logged ``said`` differs from a value."""
+    match value:
+        case Map() if isinstance(said, dict):
+            keys = _keys_by_name(tuple(value._entries))
+            for key, x in said.items():
+                if key in keys:
+                    yield from mismatches(x, value[keys[key]], f"{place}[{key}]")
+                else:
+                    yield f"{place} has no {key}"
+        case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
+            for x in said.get("has", ()):
+                if not any(matches_value(x, y) for y in value):
+                    yield f"{place} lacks {x}"
+            for x in said.get("lacks", ()):
+                if any(matches_value(x, y) for y in value):
+                    yield f"{place} has {x}"
+        case tuple() if isinstance(said, list) and not is_record(value):
+            if len(said) != len(value):
+                yield f"{place} has {len(value)} elements, not {len(said)}"
+            else:
+                for i, (x, y) in enumerate(zip(said, value, strict=True), 1):
+                    yield from mismatches(x, y, f"{place}[{i}]")
+        case _ if isinstance(said, dict) and is_record(value):
+            parts = {"is": type(value).__name__, **dict(parts_of(value))}
+            for name, x in said.items():
+                if name == "is":
+                    if x != parts["is"]:
+                        yield f"{place} is a {parts['is']}, not a {x}"
+                elif name in parts:
+                    yield from mismatches(x, parts[name], f"{place}.{name}")
+                else:
+                    yield f"{place} has no {name}"
+        case _:
+            here = encode_value(value)
+            if here != said or isinstance(here, bool) is not isinstance(said, bool):
+                yield f"{place} is {render(value)}, not {said}"
+
+
+def matches_value(said: Any, value: Any) -> bool:
+    if isinstance(said, dict) and is_record(value):
+        if said.get("is", type(value).__name__) != type(value).__name__:
+            return False
+        if any(type(x) is int and getattr(value, name, x) != x for name, x in said.items()):
+            return False  # a fast test that rules out most messages of a network
+    return next(mismatches(said, value, ""), None) is None
