@@ -183,7 +183,7 @@ def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
             marked = Marked(system)
             _look(marked, most=MOST_STATES, until_s=until_s, wanted=[span])
         except (BallotproofError, ArithmeticError, LookupError, TypeError):
-            continue  # no instance, or one with a mistake of its own
+            continue  # not a valid instance, or one with an error of its own
         if marked.reached([span]):
             return options
     return None

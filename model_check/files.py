@@ -53,7 +53,7 @@ LARGEST_TRACE = 1 << 30
 # -------------------------------------------------------------------------------------- limits
 def refuse_large_trace(paths: Sequence[Path]) -> None:
     """Check file sizes before reading. **Errors** UsageError if they would not fit in memory."""
-    with suppress(OSError):  # whoever reads them tells
+    with suppress(OSError):  # reported when the file is read
         size = sum(path.stat().st_size for path in paths)
         if size > LARGEST_TRACE:
             raise UsageError(
@@ -65,7 +65,7 @@ def refuse_large_trace(paths: Sequence[Path]) -> None:
 def says_more_often(path: Path, words: Sequence[str], most: int) -> bool:
     """Whether each word occurs in the file more than ``most`` times. The file is not decoded, so a
     gigabyte takes a second or two. **Errors** UsageError for a compressed file."""
-    with suppress(OSError):  # whoever reads it tells
+    with suppress(OSError):  # reported when the file is read
         if path.stat().st_size <= most * sum(map(len, words)):
             return False
         with path.open("rb") as file:
@@ -173,6 +173,6 @@ def no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1)
     return UsageError(
         f"{path}:{line}: this is no text in UTF-8 (byte {byte:#04x} after "
         f"`{before[-12:].splitlines()[-1].decode(errors='replace') if before else ''}`). If the "
-        "file is in a code page of Windows, write it anew: "
+        "file is in a code page of Windows, convert it: "
         f"iconv -f WINDOWS-1252 -t UTF-8 {path.name} > utf8-{path.name}"
     )

@@ -142,7 +142,7 @@ class Standing(msgspec.Struct, frozen=True, kw_only=True):
             return
         hold = len(self.untouched) + len(self.proved)
         total = hold + len(self.unproved) + len(self.waiting)
-        yield f"Of the {total:,} conditions of {self.name}, {hold:,} still hold."
+        yield f"Of the {total:,} proof obligations of {self.name}, {hold:,} still hold."
         yield (
             f"  {len(self.untouched):,} are untouched; the other "
             f"{total - len(self.untouched):,} took {self.seconds:.1f} s"
@@ -237,12 +237,13 @@ class Comparison(msgspec.Struct, kw_only=True):
                     row = here.steps or there.steps, (head, there.text, here.text, str(number))
                     rows[head] = min(row, rows.get(head, row))
         if rows:
-            head_row = ("claims", self.base, self.mine, "instance")
+            head_row = ("properties", self.base, self.mine, "instance")
             yield from columns([head_row, *(row for _, row in rows.values())])
         lost = {name for one in self.instances for name in one.mine.loses(one.base)}
         if lost:
             least = "at least " * (not all(one.mine.complete for one in self.instances))
-            said = f"{self.mine} breaks {least}{count(len(lost), 'claim')}"
+            noun = "property" if len(lost) == 1 else "properties"
+            said = f"{self.mine} breaks {least}{len(lost)} {noun}"
             yield paint("bad", f"{said}; `ballotproof check` shows how.")
         elif self.code is ExitCode.ASSUMPTION:
             yield "An instance was not checked, since an assumption is false of it."
@@ -253,9 +254,9 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield f"Unknown: not every state of {self.mine} was seen; --time looks further."
         elif reworded := dict.fromkeys(x for one in self.instances for x in one.reworded):
             yield f"{self.mine} rewords {', '.join(reworded)}; only its own wording was checked."
-            yield f"So worded, it breaks no claim that {self.base} keeps, {self._where}."
+            yield f"So worded, it breaks no property that {self.base} keeps, {self._where}."
         else:
-            said = f"{self.mine} breaks no claim that {self.base} keeps, {self._where}."
+            said = f"{self.mine} breaks no property that {self.base} keeps, {self._where}."
             yield paint("good", said)
 
 

@@ -216,6 +216,6 @@ class _Replayer:
         except Disabled as disabled:
             span = innermost_span(disabled)
             return [] if span is None else [f"at {span}", *span.excerpt().splitlines()]
-        except Exception:  # a mistake before the guard: there is no guard to show
+        except Exception:  # an error before the guard: there is no guard to show
             return []
         return ["its parameters are not among the choices that the specification has"]

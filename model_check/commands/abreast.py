@@ -118,7 +118,7 @@ def _judge(run: Run, found: Found) -> Judged:
     said, mistakes = io.StringIO(), io.StringIO()
     context = click.get_current_context(silent=True)
     if context is not None:
-        context.color = True  # what is painted stays so, though a text takes it up first
+        context.color = True  # keep the colours, although the output is captured first
     with redirect_stdout(said), redirect_stderr(mistakes):
         result = run.examine(found)
         run.tell(result, alone=False)

@@ -51,7 +51,7 @@ class Duration(click.ParamType[float]):
         except ValueError:
             seconds = -1.0
         if not 0 < seconds < float("inf"):
-            self.fail(f"{value!r} is no time; write 90, 90s, 5m or 1h", param, ctx)
+            self.fail(f"{value!r} is not a time; write 90, 90s, 5m or 1h", param, ctx)
         return seconds
 
 
@@ -67,7 +67,7 @@ class Memory(click.ParamType[int]):
 
         amount = bytes_in(str(value))
         if amount is None:
-            self.fail(f"{value!r} is no amount of memory; write 500MiB or 4GiB", param, ctx)
+            self.fail(f"{value!r} is not an amount of memory; write 500MiB or 4GiB", param, ctx)
         return amount
 
 
@@ -96,13 +96,13 @@ SOLVER = click.option(
     type=click.Choice(["z3", "cadical"]),
     default="z3",
     show_default=True,
-    help="Who answers; CaDiCaL is quicker, and comes with ballotproof[sat].",
+    help="The solver. CaDiCaL is faster, and comes with ballotproof[sat].",
 )
 RESOURCES = click.option(
     "--resources",
     type=POSITIVE,
     metavar="N",
-    help="Limit of Z3's work for each question, in its own unit (exit code 14 beyond).",
+    help="Z3's resource limit for each query, in its own unit (exit code 14 beyond).",
 )
 
 
@@ -149,13 +149,13 @@ INSTANCE = options(
         metavar="NAME=VALUE",
         callback=with_value,
         multiple=True,
-        help="Value of a constant; elements by number, several with commas between.",
+        help="Value of a constant; give elements by number, and separate several by commas.",
     ),
     click.option(
         "--network",
         metavar="NETWORK",
         help="Network: set, bag, bag:2:lossy:duplicating, fifo, fifo:2:lossy; the number bounds "
-        "what is in flight.",
+        "the messages in flight.",
     ),
     click.option(
         "--restarts", type=click.IntRange(min=0), help="How often nodes may crash and restart."
@@ -176,7 +176,7 @@ CLAIMS = options(
     click.option(
         "--deadlock/--no-deadlock",
         default=None,
-        help="Whether a state that nothing leads out of is an error, unless it is terminal. "
+        help="Whether a non-terminal state without successors is an error. "
         "[default: as the model says]",
     ),
     click.option(
@@ -184,29 +184,29 @@ CLAIMS = options(
         type=click.Choice(["auto", "interpret", "native", "python"]),
         default="auto",
         show_default=True,
-        help="interpret goes through the IR; native compiles it, which pays for large models; auto "
-        "begins with the one and goes on with the other; python runs the text as it is, slowly.",
+        help="interpret runs the IR; native compiles it, which is faster for large models; auto "
+        "starts with interpret and switches to native; python runs the source itself, slowly.",
     ),
     click.option(
         "--no-cache",
         "cache",
         flag_value=False,
         default=True,
-        help="Compile anew, and keep nothing. BALLOTPROOF_CACHE names another folder for what is "
-        "kept, or is off.",
+        help="Neither read nor write the cache of compiled code. Set BALLOTPROOF_CACHE to another "
+        "folder for the cache, or to off.",
     ),
     click.option(
         "--checked",
         is_flag=True,
-        help="With --engine native: test every index and every bound in the machine code, at half "
-        "the speed or less (exit code 70 if one is broken).",
+        help="With --engine native: add bounds checks to the native code, at half the speed or "
+        "less (exit code 70 if one fails).",
     ),
     click.option("--keep-going", is_flag=True, help="Find a counterexample for each property."),
 )
 
 LIMITS = options(
     click.option(
-        "--max-states", type=POSITIVE, metavar="N", help="Stop after so many states (exit code 20)."
+        "--max-states", type=POSITIVE, metavar="N", help="Stop after N states (exit code 20)."
     ),
     click.option(
         "--time",
@@ -222,22 +222,22 @@ MACHINE = options(
         "--threads",
         type=click.IntRange(1, 256),
         metavar="N",
-        help="Threads of the engine native. [default: one at first, then one for each processor]",
+        help="Threads of the native engine. [default: one at first, then one per processor]",
     ),
     click.option(
         "--memory",
         "memory_bytes",
         type=Memory(),
         metavar="SIZE",
-        help="Memory that the engine native may use in all, such as 500MiB or 4GiB; what does not "
-        "fit goes to disk, except for liveness and TLA+ modules. [default: what the machine has]",
+        help="Memory limit of the native engine, such as 500MiB or 4GiB. States that do not fit "
+        "spill to disk, except for liveness. [default: the available memory]",
     ),
     click.option(
         "--disk",
         type=click.Path(file_okay=False),
         metavar="DIR",
-        help="Where states go that do not fit into memory. [default: the directory of the "
-        "checkpoint, else that for temporary files]",
+        help="Directory for states that do not fit in memory. [default: the checkpoint directory, "
+        "or else the temporary directory]",
     ),
 )
 
@@ -246,20 +246,20 @@ EVERY = click.option(
     "every_s",
     type=Duration(),
     metavar="TIME",
-    help="How often the search is put down. [default: 10m; of resume, as before]",
+    help="The time between checkpoints. [default: 10m; for resume, as before]",
 )
 
-JSON = click.option("--json", is_flag=True, help="One JSON document, and nothing else.")
+JSON = click.option("--json", is_flag=True, help="Print one JSON document and nothing else.")
 
 OUTPUT = options(
     JSON,
-    click.option("--quiet", "-q", is_flag=True, help="No progress, and no line for each model."),
+    click.option("--quiet", "-q", is_flag=True, help="Print no progress and no line per model."),
     click.option(
         "--no-diagram",
         "diagram",
         flag_value=False,
         default=True,
-        help="Counterexamples as steps only.",
+        help="Print counterexamples without a space-time diagram.",
     ),
 )
 
@@ -269,7 +269,7 @@ JOBS = click.option(
     type=click.IntRange(min=0),
     default=0,
     metavar="N",
-    help="So many at a time. [default: one for each processor]",
+    help="Run N jobs in parallel. [default: one per processor]",
 )
 
 ANEW = click.option(
@@ -278,7 +278,7 @@ ANEW = click.option(
     is_flag=True,
     flag_value=False,
     default=True,
-    help="Ask everything anew, and keep no answer.",
+    help="Neither read nor write cached results.",
 )
 
 DEBUG = click.option(

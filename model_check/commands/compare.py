@@ -157,7 +157,7 @@ def side(model: Model, options: Options, most: int | None = None) -> Side:
     limits = Limits(states=most, seconds=options.time_s)
     try:
         verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
-    except Mistake:  # which may be the consequence of a broken claim: then that is the news
+    except Mistake:  # it may follow from a violated property, which is then reported instead
         verdict = check(model, limits=limits, cache=options.cache)
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt

@@ -85,11 +85,11 @@ class Answer(BaseHTTPRequestHandler):
 
     def __init__(self, explorer: Explorer, lock: Lock, *given: object) -> None:
         self.explorer = explorer
-        self.lock = lock  # the interpreter runs one question at a time
+        self.lock = lock  # the interpreter runs one request at a time
         super().__init__(*given)  # type: ignore[arg-type]  # what the server gives
 
     def do_GET(self) -> None:
-        # A page from elsewhere may have its name lead here; it has no business with our states.
+        # Refuse other host names, which a remote page could point here by DNS rebinding.
         if self.headers.get("Host", "").partition(":")[0] not in (HERE, "localhost"):
             self.send_error(HTTPStatus.FORBIDDEN)
             return

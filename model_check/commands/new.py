@@ -23,7 +23,7 @@ from ..frontend.discover import find
 __all__ = ["run_new"]
 
 TEST = '''\
-"""Every claim of {protocol} holds, in each of its models."""
+"""Every property of {protocol} holds, in each of its models."""
 
 import pytest
 from {module} import MODELS
@@ -125,7 +125,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         f"{' and '.join(map(str, files))} are written. {own} is {protocol.__name__} with "
         f"{changed} to be changed.\n\n"
         f"  ballotproof check {module}.py      explore it\n"
-        f"  ballotproof compare {module}.py    what it does otherwise than {protocol.__name__}\n"
+        f"  ballotproof compare {module}.py    how it differs from {protocol.__name__}\n"
         f"  ballotproof sweep {module}.py      ever larger instances, for a minute\n"
         f"  pytest test_{module}.py            the same as a test"
     )

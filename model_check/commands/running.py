@@ -23,7 +23,7 @@ CONSISTENCY = (
 )
 
 
-@main.command(short_help="Judge what clients of a running system saw.")
+@main.command(short_help="Check a client history for linearizability.")
 @click.argument("file", type=click.Path(dir_okay=False))
 @click.option(
     "--of",
@@ -48,23 +48,23 @@ CONSISTENCY = (
     default=10_000_000,
     show_default=True,
     metavar="N",
-    help="Give up after so many partial orders have been tried.",
+    help="Give up after trying N partial orders.",
 )
 @DEBUG
 def linearize(
     file: str, of: str, model: str, picture: str | None, time: float | None, configurations: int
 ) -> int:
-    """Judge what clients of a running system saw: is the history in FILE linearizable?
+    """Check whether the client history in FILE is linearizable, or satisfies a weaker model.
 
-    FILE has events in Jepsen's words, as JSON objects or as EDN: process, type (invoke, ok, fail,
-    info), f (read, write, append, cas, enqueue, dequeue), key, value; on the answer of cas, result.
-    Other keys are not read. write, append, enqueue and cas (a pair) are called with a value; read
-    and dequeue are answered with one. Each value may be a pair of a key and a value, as with
-    Jepsen's independent keys. Lines of a nemesis are passed over.
+    FILE has events in Jepsen's format, as JSON objects or as EDN: process, type (invoke, ok, fail,
+    info), f (read, write, append, cas, enqueue, dequeue), key, value; in the response to cas,
+    result. Other keys are ignored. write, append, enqueue and cas (a pair) are invoked with a
+    value; read and dequeue return one. Each value may be a pair of a key and a value, as with
+    Jepsen's independent keys. Nemesis events are skipped.
 
     \b
-    Exit codes: 0 the model holds; 12 not; 14 undecided; 64 the file cannot be read, or says
-    what is none of this.
+    Exit codes: 0 the consistency model holds; 12 it is violated; 14 undecided; 64 the file
+    cannot be read or is not such a history.
 
     \b
     Examples:
@@ -78,16 +78,16 @@ def linearize(
     return run_linearize(file, of, picture, Budget(configurations, time), model)
 
 
-@main.command(short_help="Replay a log against a specification.")
+@main.command(short_help="Trace validation: check a log against a specification.")
 @click.argument("files", nargs=-1, required=True, type=click.Path(dir_okay=False))
-@click.option("--spec", metavar="TARGET", help="The specification, if the log does not say it.")
+@click.option("--spec", metavar="TARGET", help="The specification, if the log does not name it.")
 @click.option(
     "--unseen",
     type=click.IntRange(min=0),
     default=3,
     show_default=True,
     metavar="N",
-    help="So many steps in a row may have left no line.",
+    help="Allow up to N consecutive steps that are not logged.",
 )
 @click.option(
     "--invariants/--no-invariants",
@@ -96,16 +96,16 @@ def linearize(
 )
 @DEBUG
 def conform(files: tuple[str, ...], spec: str | None, unseen: int, invariants: bool | None) -> int:
-    """Could the run that FILES are logs of be a behaviour of the specification?
+    """Trace validation: check that the logs in FILES record a behaviour of the specification.
 
-    Each line of a log is a JSON object: a step that was taken, something of the state after it, or
-    both. A log need not tell everything; what it does not tell is searched for. The first line that
-    cannot be explained is shown, with what comes nearest. Of several files, one of each server,
-    lines are ordered by their logical clock, "at". The answer names the instance that was judged.
+    Each line of a log is a JSON object with a step, a part of the state after it, or both. A log
+    may be partial; the missing steps and values are searched for. The first line that cannot be
+    explained is shown with the closest valid step. With one file per server, lines are ordered by
+    their logical clock, "at". The result names the instance that was checked.
 
     \b
-    Exit codes: 0 explained; 12 not, or only by violating an invariant; 64 a file is no log of this
-    specification: it has a key, a name or a value that there is not.
+    Exit codes: 0 the log conforms; 12 it does not, or only by violating an invariant; 64 a file
+    has a key, name or value that the specification lacks.
 
     \b
     Examples:

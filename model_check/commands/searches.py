@@ -36,81 +36,79 @@ CONFIG = click.option(
     "--config",
     type=click.Path(dir_okay=False),
     metavar="FILE",
-    help="Of a TLA+ module: its configuration. [default: the .cfg of the same name]",
+    help="The configuration of a TLA+ module. [default: the .cfg of the same name]",
 )
 
 
-@main.command(
-    epilog=EXIT_CODES, short_help="Explore every state; the verdict, or a counterexample."
-)
+@main.command(epilog=EXIT_CODES, short_help="Model-check every reachable state.")
 @TARGETS
-@click.option("--all", "every_model", is_flag=True, help="Slow models too.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow models.")
 @INSTANCE
 @CLAIMS
 @click.option(
     "--symmetry/--no-symmetry",
     default=None,
-    help="Explore one state of each orbit: elements of a sort are interchangeable, so states that "
-    "differ only by exchanging them behave alike. [default: as the model says; else with "
-    "--engine native or past two million states, where no number of states is expected]",
+    help="Symmetry reduction: explore one state of each set of states that differ only by a "
+    "permutation of elements. [default: as the model says; otherwise on with --engine native or "
+    "beyond two million states, unless a state count is expected]",
 )
 @click.option(
     "--search",
     type=click.Choice(["bfs", "dfs"]),
     default="bfs",
     show_default=True,
-    help="Breadth first: shortest counterexamples. Depth first: often sooner at a deep one, which "
-    "is then shortened.",
+    help="Breadth-first search finds shortest counterexamples. Depth-first search often finds a "
+    "deep one sooner, and then shortens it.",
 )
-@click.option(
-    "--depth", type=POSITIVE, metavar="N", help="Only states on paths of at most N states."
-)
+@click.option("--depth", type=POSITIVE, metavar="N", help="Explore only paths of at most N states.")
 @LIMITS
 @MACHINE
 @click.option(
     "--checkpoint",
     type=click.Path(file_okay=False),
     metavar="DIR",
-    help="Put the search of the engine native down in a directory now and then, and when a limit "
-    "or Ctrl-C ends it; resume takes it up again.",
+    help="Save checkpoints of the native search in DIR, periodically and when a limit or Ctrl-C "
+    "stops it. `ballotproof resume DIR` continues the search.",
 )
 @EVERY
 @click.option(
     "--cluster",
     metavar="ADDRESS",
-    help="With --engine native: spread the search over a Ray cluster, or over processes of this "
-    "machine if ADDRESS is local. Needs ballotproof[scale].",
+    help="With --engine native: distribute the search over a Ray cluster, or over local "
+    "processes if ADDRESS is local. Needs ballotproof[scale].",
 )
 @click.option(
     "--workers",
     type=click.IntRange(1, 4096),
     metavar="N",
-    help="With --cluster: how many processes. [default: one for each processor]",
+    help="With --cluster: the number of processes. [default: one per processor]",
 )
 @click.option(
     "--forget-outside",
     is_flag=True,
-    help="Let machine code check the states beyond a constraint without keeping them, as TLC does. "
-    "Saves time and memory; only their number is then not known.",
+    help="Check states outside a constraint without storing them, as TLC does. This saves time and "
+    "memory in native code, but these states are not counted.",
 )
 @click.option(
     "--fingerprint",
     is_flag=True,
-    help="Keep 128 bits of a hash of each state in the place of longer "
-    "states. The verdict says how probable it is at most that one was omitted.",
+    help="Store a 128-bit hash instead of each longer state. The verdict bounds the probability "
+    "that a state was missed.",
 )
 @click.option(
     "--hash-only",
     type=click.Choice([64, 128]),
-    help="As --fingerprint, with so many bits.",
+    help="Like --fingerprint, with this number of bits.",
 )
 @click.option(
     "--fingerprint-seed",
     metavar="HEX",
-    help="The hash of another run, as its verdict names it. [default: a new one]",
+    help="Reuse the hash seed that the verdict of another run shows. [default: random]",
 )
 @click.option(
-    "--strict", is_flag=True, help="Exit code 15 if something that is written had no effect."
+    "--strict",
+    is_flag=True,
+    help="Exit with 15 on vacuity: a dead action or line, or a vacuous property.",
 )
 @click.option(
     "--coverage", is_flag=True, help="Show how often each line of the protocol was reached."
@@ -118,21 +116,21 @@ CONFIG = click.option(
 @CONFIG
 @file_to_write(
     "--replay-module",
-    "Of a TLA+ module: write the counterexample as one that TLC replays, with its .cfg.",
+    "For TLA+: write the counterexample as a module and .cfg that TLC replays.",
     "FILE.tla",
 )
-@file_to_write("--itf", "Write the counterexample as an ITF trace (of one model).")
+@file_to_write("--itf", "Write the counterexample as an ITF trace (one model only).")
 @file_to_write(
     "--html",
-    "Write the answer as a page in which to step through the counterexample (of one model).",
+    "Write the result as a page that steps through the counterexample (one model only).",
 )
 @OUTPUT
 @DEBUG
 def check(**given: Any) -> int:
-    """Explore every reachable state of the models, and judge all that they claim.
+    """Model-check: explore every reachable state of the models, and check all their properties.
 
-    Without a TARGET: all shipped models that are quick. A model that says what it is expected to
-    yield, known bugs among them, must yield exactly that.
+    Without a TARGET, all quick shipped models are checked. A model with an expected verdict, such
+    as a known bug, must get exactly that verdict.
 
     --threads, --memory, --disk, --checkpoint, --fingerprint and --hash-only imply --engine native
     for specifications in Python.
@@ -164,9 +162,9 @@ def check(**given: Any) -> int:
     return run_check(Options(**given))
 
 
-@main.command(epilog=EXIT_CODES, short_help="Ask Z3 about all behaviours of so many steps at once.")
+@main.command(epilog=EXIT_CODES, short_help="Bounded model checking with Z3.")
 @TARGETS
-@click.option("--all", "every_model", is_flag=True, help="Slow models too.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow models.")
 @click.option(
     "--depth",
     "steps",
@@ -174,7 +172,7 @@ def check(**given: Any) -> int:
     default=8,
     show_default=True,
     metavar="K",
-    help="Behaviours of at most K steps.",
+    help="Check behaviours of at most K steps.",
 )
 @INSTANCE
 @PROPERTIES
@@ -185,31 +183,31 @@ def check(**given: Any) -> int:
     "time_s",
     type=Duration(),
     metavar="TIME",
-    help="Ask no further question about a model after 90, 90s, 5m or 1h (exit code 20).",
+    help="Send no further query about a model after 90, 90s, 5m or 1h (exit code 20).",
 )
 @click.option(
     "--memory",
     "memory_bytes",
     type=Memory(),
     metavar="SIZE",
-    help="Stop when the process has taken 500MiB or 4GiB (exit code 20). "
-    "[default: three quarters of what the machine has]",
+    help="Stop when the process uses 500MiB or 4GiB (exit code 20). "
+    "[default: three quarters of the available memory]",
 )
-@file_to_write("--itf", "Write the counterexample as an ITF trace (of one model).")
+@file_to_write("--itf", "Write the counterexample as an ITF trace (one model only).")
 @click.option(
     "--strict",
     is_flag=True,
-    help="Exit code 15 if a claim is left to `check`, a method is called by nobody, or a "
+    help="Exit with 15 if a property is left to `check`, a method is never called, or a "
     "constraint cuts off every step.",
 )
 @OUTPUT
 @DEBUG
 def bound(**given: Any) -> int:
-    """Ask Z3 whether a behaviour of at most K steps breaks an invariant or step invariant.
+    """Bounded model checking: can an invariant or step invariant fail within K steps?
 
-    All behaviours are one formula, so that no state is visited; a counterexample is the shortest
-    there is, and is taken again step by step before it is believed. Refinements, deadlocks and what
-    must be reachable are left to `check`.
+    All behaviours are encoded as one formula for Z3, so no state is enumerated. A counterexample is
+    a shortest one, and is replayed before it is reported. Liveness, refinement, deadlock and
+    reachability are left to `check`.
 
     \b
     Examples:
@@ -222,9 +220,9 @@ def bound(**given: Any) -> int:
     return run_bound(Options(**given))
 
 
-@main.command(epilog=EXIT_CODES, short_help="Explore, ask Z3, and prove: one table.")
+@main.command(epilog=EXIT_CODES, short_help="Run check, bound and prove; show one table.")
 @TARGETS
-@click.option("--all", "every_model", is_flag=True, help="Slow models too.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow models.")
 @click.option(
     "--depth",
     "steps",
@@ -232,24 +230,21 @@ def bound(**given: Any) -> int:
     default=4,
     show_default=True,
     metavar="K",
-    help="Z3 is asked about behaviours of at most K steps.",
+    help="The number of steps for bounded model checking.",
 )
 @click.option(
     "--cache/--no-cache",
     default=True,
-    help="Whether a condition of a proof whose text has not changed is taken as proved, and "
-    "machine code kept. [default: cache]",
+    help="Reuse unchanged proof obligations and compiled native code. [default: cache]",
 )
-@click.option(
-    "--quiet", "-q", is_flag=True, help="Only what is not as it should be, and the table."
-)
+@click.option("--quiet", "-q", is_flag=True, help="Print only failures and the table.")
 @DEBUG
 def survey(**given: Any) -> int:
-    """Judge what models claim in three ways: every state of each instance is explored, Z3 is
-    asked about all behaviours of the first steps, and what has a proof is proved for every size.
+    """Verify models in three ways: exhaustive model checking of each instance, bounded model
+    checking of the first steps, and proofs for every size where they exist.
 
-    The table has a row for each specification. A mark (!) stands where something is not as it
-    should be; known mistakes are as they should be when they are found.
+    The table has one row per specification, and marks failures with (!). A known bug passes when
+    it is found.
 
     \b
     Examples:
@@ -264,12 +259,12 @@ def survey(**given: Any) -> int:
 
 @main.command(epilog=EXIT_CODES, short_help="Take random walks, for models too large to explore.")
 @TARGETS
-@click.option("--all", "every_model", is_flag=True, help="Slow models too.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow models.")
 @click.option(
-    "--seed", type=click.IntRange(min=0), help="Which walks. [default: by chance, printed]"
+    "--seed", type=click.IntRange(min=0), help="The random seed. [default: random, and printed]"
 )
 @click.option(
-    "--walks", type=POSITIVE, help="How many walks. [default: 100; with --time, until it is over]"
+    "--walks", type=POSITIVE, help="The number of walks. [default: 100; with --time, unlimited]"
 )
 @click.option(
     "--steps",
@@ -278,29 +273,31 @@ def survey(**given: Any) -> int:
     type=POSITIVE,
     default=100,
     show_default=True,
-    help="Steps of each at most.",
+    help="The maximum number of steps of each walk.",
 )
 @click.option(
     "--first",
     type=click.IntRange(min=0),
     default=0,
     metavar="K",
-    help="Begin with walk K of the seed: takes one walk again with --walks 1.",
+    help="Start at walk K of the seed; with --walks 1, this repeats one walk.",
 )
 @click.option("--sample", is_flag=True, help="Show the first walk and check nothing.")
 @INSTANCE
 @CLAIMS
 @LIMITS
 @CONFIG
-@file_to_write("--itf", "Write the counterexample, or the sample, as an ITF trace (of one model).")
+@file_to_write(
+    "--itf", "Write the counterexample, or the sample, as an ITF trace (one model only)."
+)
 @OUTPUT
 @DEBUG
 def simulate(**given: Any) -> int:
-    """Take random walks through the models, and judge all that they claim on the way.
+    """Simulate: take random walks through the models, and check their properties on the way.
 
-    For models too large to be explored. Walks prove nothing, so the best exit code is 14; what they
-    break is shortened and shown. The seed is printed, and gives the same walks again on the same
-    engine. From half a million steps on, auto is native.
+    Use this for models that are too large to explore. Walks prove nothing, so the best exit code is
+    14. A counterexample is shortened before it is shown. The printed seed reproduces the walks on
+    the same engine. From half a million steps on, --engine auto uses native code.
 
     \b
     Examples:
@@ -321,7 +318,7 @@ def simulate(**given: Any) -> int:
     return run_simulate(Options(**given))
 
 
-@main.command(epilog=EXIT_CODES, short_help="Take up a search that was put down.")
+@main.command(epilog=EXIT_CODES, short_help="Resume a search from a checkpoint.")
 @click.argument("folder", type=click.Path(file_okay=False), metavar="DIR")
 @LIMITS
 @MACHINE
@@ -329,12 +326,12 @@ def simulate(**given: Any) -> int:
 @OUTPUT
 @DEBUG
 def resume(folder: str, **given: Any) -> int:
-    """Take up a search that `check --checkpoint` has put down in a directory.
+    """Resume a search from the checkpoint that `check --checkpoint` saved in DIR.
 
-    It ends with the figures of one that was never put down, whatever ended it, and whatever the
-    number of threads. Limits are those of before, unless others are given. One of states counts all
-    states, and ends with the search that it has ended; one of time counts the time of this run. The
-    directory is emptied when there is nothing left to search or to judge.
+    The final counts are those of an uninterrupted search, whatever stopped it and whatever the
+    number of threads. Earlier limits apply unless you give new ones. --max-states counts across
+    runs, and is dropped once it has been reached; --time counts this run only. DIR is emptied when
+    the check is complete.
 
     \b
     Examples:
@@ -347,7 +344,7 @@ def resume(folder: str, **given: Any) -> int:
     return run_resume(folder, Options(**given))
 
 
-@main.command(short_help="Take the steps of an ITF trace again, in plain Python.")
+@main.command(short_help="Validate an ITF trace step by step.")
 @click.argument("file", type=click.Path(dir_okay=False))
 @click.option(
     "--protocol",
@@ -357,13 +354,13 @@ def resume(folder: str, **given: Any) -> int:
 @OUTPUT
 @DEBUG
 def replay(file: str, protocol: str | None, **given: Any) -> int:
-    """Take the steps of an ITF trace again, as the plain Python that the specification is.
+    """Replay an ITF trace against its specification, without any search engine.
 
-    Says of each step whether it is one, and which properties break where.
+    Reports whether each step is valid, and which properties are violated where.
 
     \b
-    Exit codes: 0 every step is real and nothing breaks; 11, 12 or 13 every step is real and a
-    property breaks; 1 some step is none; 64 the file or the protocol cannot be found.
+    Exit codes: 0 every step is valid and nothing is violated; 11, 12 or 13 every step is valid
+    and a property is violated; 1 invalid step; 64 the file or the protocol cannot be found.
 
     \b
     Examples:
@@ -375,27 +372,25 @@ def replay(file: str, protocol: str | None, **given: Any) -> int:
     return run_replay(file, protocol, Options(**given))
 
 
-@main.command(
-    epilog=EXIT_CODES, short_help="Check all models and proofs of a project, for a pipeline."
-)
+@main.command(epilog=EXIT_CODES, short_help="Check all models and proofs of a project in CI.")
 @click.argument("targets", nargs=-1, metavar="[FILE|FOLDER]...")
-@click.option("--all", "every_model", is_flag=True, help="Slow ones too.")
-@click.option("--strict", is_flag=True, help="Exit code 15 for what is written and had no effect.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow models and proofs.")
+@click.option("--strict", is_flag=True, help="Exit with 15 on vacuity, as check does.")
 @click.option(
-    "--time", "time_s", type=Duration(), help="The most time for each model: 90s, 5m, 2h."
+    "--time", "time_s", type=Duration(), help="The time limit for each model: 90s, 5m, 2h."
 )
 @JOBS
 @ANEW
 @click.option("--junit", metavar="FILE", help="Write a JUnit report (XML).")
 @click.option("--sarif", metavar="FILE", help="Write a SARIF report, for GitHub's code scanning.")
 @click.option("--gitlab", metavar="FILE", help="Write a code quality report for GitLab.")
-@click.option("--markdown", metavar="FILE", help="Write a summary to read.")
+@click.option("--markdown", metavar="FILE", help="Write a summary in Markdown.")
 @DEBUG
 def ci(
     junit: str | None, sarif: str | None, gitlab: str | None, markdown: str | None, **given: Any
 ) -> int:
-    """Check every model and proof in the specifications of a project. Answers are kept, and taken
-    again while the protocol, the instance, the options and ballotproof are the same.
+    """Check every model and proof in the specifications of a project. Results are cached, and
+    reused while the protocol, the instance, the options and ballotproof are unchanged.
 
     Without FILE or FOLDER, pyproject.toml says what to check:
 
@@ -404,7 +399,7 @@ def ci(
       specs = ["specs"]
       time = "5m"
 
-    On GitHub, what is wrong is marked in the change, and the summary of the job tells its story.
+    On GitHub, failures are annotated in the change, and the job summary shows the counterexamples.
 
     \b
     Examples:

@@ -143,7 +143,7 @@ def foretell(models: int, proofs: int, jobs: int) -> None:
     minutes = max(1, round(WHOLE_S / jobs / 60))
     click.echo(
         f"{count(models, 'model')} and {count(proofs, 'proof')}, {jobs} at a time: about "
-        f"{count(minutes, 'minute')}, and less where proofs are known from before",
+        f"{count(minutes, 'minute')}, or less if proofs are cached",
         err=True,
     )
 

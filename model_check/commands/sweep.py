@@ -128,7 +128,7 @@ def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
 
 def closing(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
     if swept.verified_points:
-        claims = count(len(list(grid.model.properties or ())), "safety claim")
+        claims = _count_properties(len(list(grid.model.properties or ())))
         least = ", ".join(f"{a.name}={a.low}" for a in grid.axes)
         instances = count(len(swept.verified_points), "instance")
         seen = [swept.verdicts[point].evidence for point in swept.verified_points]
@@ -144,7 +144,11 @@ def closing(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
     else:
         yield "No instance was checked to its end."
     if code is ExitCode.LIMIT:
-        yield "The time ended before all that was asked for was covered; --time gives more."
+        yield "Time ran out before the requested ranges were covered; raise --time."
+
+
+def _count_properties(number: int) -> str:
+    return f"{number} safety {'property' if number == 1 else 'properties'}"
 
 
 def needs(grid: Grid, known: Model) -> str:
@@ -158,7 +162,7 @@ def needs(grid: Grid, known: Model) -> str:
 def warnings(grid: Grid, missed: Sequence[Found]) -> Iterator[str]:
     if missed:
         yield ""
-        yield "warning: these known mistakes are shown in instances that were not covered:"
+        yield "warning: these known bugs appear only in instances that were not covered:"
         widest = max(len(found.module) for found in missed)
         yield from (f"  {found.module:{widest}}  {needs(grid, found.model)}" for found in missed)
 

@@ -24,20 +24,20 @@ from .options import Options
 from .shell import main
 
 
-@main.command(short_help="Begin a protocol, or a variant of one: a file that runs, and a test.")
+@main.command(short_help="Create a protocol or a variant, with a test.")
 @click.argument("name")
 @click.option(
     "--base",
     metavar="TARGET",
-    help="Begin with this one, and change a rule. [default: a small protocol of your own]",
+    help="Create a variant of this protocol. [default: a small new protocol]",
 )
 @click.option(
     "--change", metavar="RULE", help="The action or helper to change. [default: the first]"
 )
 @DEBUG
 def new(name: str, base: str | None, change: str | None) -> int:
-    """Write NAME.py and test_NAME.py: a small protocol to begin with, or a variant of BASE with the
-    text of one rule to be changed.
+    """Write NAME.py and test_NAME.py: a small starter protocol, or a variant of BASE with a copy
+    of one action or helper for you to change.
 
     \b
     Examples:
@@ -50,24 +50,24 @@ def new(name: str, base: str | None, change: str | None) -> int:
     return run_new(name, base, change)
 
 
-@main.command(short_help="What a variant does otherwise than the protocol that it varies.")
+@main.command(short_help="Show how a variant differs from its base protocol.")
 @click.argument("targets", nargs=-1, required=True, metavar="[BASE] MINE")
 @INSTANCE
-@click.option("--all", "every_model", is_flag=True, help="In slow instances too.")
+@click.option("--all", "every_model", is_flag=True, help="Include slow instances.")
 @click.option(
     "--time",
     "time_s",
     type=Duration(),
     default="20s",
     show_default=True,
-    help="The most time for each search.",
+    help="The time limit for each search.",
 )
 @click.option(
     "--proof-time",
     type=Duration(),
     default="4s",
     show_default=True,
-    help="Processor time for the proof conditions that the change touches.",
+    help="Processor time for the proof obligations that the change affects.",
 )
 @click.option("--no-proof", is_flag=True, help="Do not try the proof of BASE on the variant.")
 @JOBS
@@ -75,15 +75,16 @@ def new(name: str, base: str | None, change: str | None) -> int:
 @JSON
 @DEBUG
 def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
-    """Compare a variant with the protocol that it extends, or with BASE, in each instance of the
-    variant: states and coverage, claims gained and lost, whether either refines the other, the
-    shortest runs that only one of them allows, and which conditions of the proof still hold.
+    """Compare a variant with the protocol that it extends, or with BASE, in each of its instances.
 
-    With --size and the like, only the first instance is taken, changed as they say.
+    Shows state counts and coverage, properties gained and lost, whether either refines the other,
+    the shortest runs that only one of them allows, and which proof obligations still hold.
+
+    With --size or a similar option, only the first instance is used, with these changes.
 
     \b
-    Exit codes: 0 the variant keeps every property, as it words it; 10 to 13 it breaks one that
-    BASE does not break; 14 it drops one; 20 the time ended before that was known.
+    Exit codes: 0 the variant satisfies every property, as it defines it; 10 to 13 it violates one
+    that BASE does not; 14 it drops one; 20 time ran out first.
 
     \b
     Examples:
@@ -97,10 +98,10 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     return run_compare(Options(**given), None if no_proof else proof_time)
 
 
-@main.command(short_help="Check ever larger instances, until one fails or the time is over.")
+@main.command(short_help="Check ever larger instances, until one fails or time runs out.")
 @click.argument("target")
 @click.option(
-    "--time", type=Duration(), default="60s", show_default=True, help="For the whole sweep."
+    "--time", type=Duration(), default="60s", show_default=True, help="The total time limit."
 )
 @click.option("--size", "sizes", metavar="SORT=RANGE", multiple=True, help="Elements of a sort.")
 @click.option("--const", "constants", metavar="NAME=RANGE", multiple=True, help="An int constant.")
@@ -113,15 +114,15 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
 @DEBUG
 def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **given: Any) -> int:
     """Check the invariants and refinements of a protocol over a grid of sizes, networks and
-    restarts, the cheapest instance first. Print what was covered, and which known mistakes are
-    shown in larger instances only.
+    restarts, the cheapest instance first. Print what was covered, and which known bugs appear
+    only in larger instances.
 
-    A RANGE is 3, 3..5 or 3.. without an end. What is not given grows from the least that the
-    models of TARGET have.
+    A RANGE is 3, 3..5 or 3.. without an end. A parameter without a range grows from its
+    smallest value in the models of TARGET.
 
     \b
-    Exit codes: 0 nothing is broken, and every range with an end was covered; 11 to 13 a
-    claim is broken; 14 there was no instance; 20 the time ended too soon.
+    Exit codes: 0 nothing is violated, and every finite range was covered; 11 to 13 a
+    property is violated; 14 there was no instance; 20 time ran out first.
 
     \b
     Examples:
@@ -133,12 +134,12 @@ def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **g
     return run_sweep(Options(targets=(target,), **given), time, network, restarts)
 
 
-@main.command("list", short_help="List the models there are.")
+@main.command("list", short_help="List the available models.")
 @TARGETS
 @JSON
 @DEBUG
 def list_(**given: Any) -> int:
-    """List the models there are: their bounds, and what they are expected to yield.
+    """List the available models, with their bounds and expected verdicts.
 
     \b
     Examples:
@@ -151,20 +152,22 @@ def list_(**given: Any) -> int:
     return run_list(Options(**given))
 
 
-@main.command(short_help="Show a specification, or what is made of it.")
+@main.command(short_help="Show a specification, its IR or its generated code.")
 @click.argument("target", metavar="TARGET")
-@click.option("--ir", "form", flag_value="ir", help="What the front end makes of it.")
-@click.option("--python", "form", flag_value="python", help="What the interpreter runs.")
+@click.option("--ir", "form", flag_value="ir", help="Show the intermediate representation.")
+@click.option(
+    "--python", "form", flag_value="python", help="Show the interpreter's generated Python."
+)
 @click.option(
     "--native",
     "form",
     flag_value="native",
-    help="What the native engine compiles, as a program that CPython runs as well.",
+    help="Show the program that the native engine compiles; CPython can run it too.",
 )
 @INSTANCE
 @DEBUG
 def show(target: str, form: str | None, **given: Any) -> int:
-    """Show a specification: its text, or what the machine makes of it.
+    """Show the source of a specification, its intermediate representation, or generated code.
 
     \b
     Examples:
@@ -178,15 +181,15 @@ def show(target: str, form: str | None, **given: Any) -> int:
     return run_show(Options(targets=(target,), form=form or "text", **given))
 
 
-@main.command(short_help="Walk about in a model: choose each step yourself, in a browser.")
+@main.command(short_help="Step through a model interactively in a browser.")
 @click.argument("target", metavar="TARGET")
-@click.option("--html", metavar="FILE", help="Write a page with all states in it, and serve none.")
-@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Where to serve it.")
+@click.option("--html", metavar="FILE", help="Write one page with all states instead of serving.")
+@click.option("--port", type=click.IntRange(0, 65535), default=0, help="The port to serve on.")
 @INSTANCE
 @DEBUG
 def explore(target: str, html: str | None, port: int, **given: Any) -> int:
-    """Walk about in a model: choose each step among those that are possible, stop servers and start
-    them again, and see which claim breaks. The page is served to this machine only.
+    """Step through a model interactively: choose among the enabled steps, stop and restart
+    servers, and see which properties are violated. The page is served on localhost only.
 
     \b
     Examples:
@@ -199,13 +202,13 @@ def explore(target: str, html: str | None, port: int, **given: Any) -> int:
     return run_explore(Options(targets=(target,), **given), html, port)
 
 
-@main.command("import", short_help="Write a TLA+ module anew, as a specification in Python.")
+@main.command("import", short_help="Translate a TLA+ module to a Python specification.")
 @click.argument("file", type=click.Path(dir_okay=False))
 @click.option(
     "--config",
     type=click.Path(dir_okay=False),
     metavar="FILE",
-    help="Its configuration. [default: the .cfg of the same name]",
+    help="The module's configuration. [default: the .cfg of the same name]",
 )
 @click.option(
     "--const",
@@ -216,10 +219,10 @@ def explore(target: str, html: str | None, port: int, **given: Any) -> int:
 )
 @DEBUG
 def import_(file: str, config: str | None, constants: tuple[str, ...]) -> int:
-    """Write a TLA+ module anew, as a specification in Python with the same states.
+    """Translate a TLA+ module to a Python specification with the same states.
 
-    From there all else works: proofs, mutants, drawings, running logs held against it. What our
-    language has no words for is refused with its place.
+    The result can be extended with lemmas, mutated, and used for trace validation. A construct
+    that cannot be translated is refused with its location.
 
     \b
     Examples:
@@ -230,7 +233,7 @@ def import_(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     return run_import(file, config, constants)
 
 
-@main.command(short_help="Show the files that the manual speaks of, to begin with.")
+@main.command(short_help="List, print or copy the manual's example files.")
 @click.argument("name", required=False)
 @click.option("--save", is_flag=True, help="Write the file into this folder.")
 @DEBUG
@@ -256,7 +259,7 @@ def example(name: str | None, save: bool) -> int:
     type=click.Choice(["tla", "smt2", "dot", "latex", "itf"]),
     default="tla",
     show_default=True,
-    help="The language.",
+    help="The output format.",
 )
 @click.option(
     "--output",
@@ -265,17 +268,17 @@ def example(name: str | None, save: bool) -> int:
     type=click.Path(file_okay=False),
     default=".",
     metavar="DIR",
-    help="Where the files go. [default: here]",
+    help="The output directory. [default: the current one]",
 )
-@click.option("--force", is_flag=True, help="Replace files that are there.")
+@click.option("--force", is_flag=True, help="Overwrite existing files.")
 @click.option(
-    "--steps", type=click.IntRange(min=0), metavar="N", help="dot, itf: go so many steps at most."
+    "--steps", type=click.IntRange(min=0), metavar="N", help="dot, itf: take at most N steps."
 )
 @click.option(
     "--max-states",
     type=POSITIVE,
     metavar="N",
-    help="The most states to draw (dot: 2,000) or to search (itf: 1,000,000).",
+    help="The limit of states to draw (dot: 2,000) or to search (itf: 1,000,000).",
 )
 @INSTANCE
 @DEBUG
@@ -284,9 +287,9 @@ def export(target: str, to: str, folder: str, force: bool, steps: int | None, **
 
     \b
     tla    a module, and the configuration of one instance: TLC finds the same states
-    smt2   the conditions of its proof by induction, for any SMT solver
-    dot    the graph of states of one instance, for Graphviz
-    latex  its state, actions and claims as mathematics
+    smt2   the obligations of its inductive proof, for any SMT solver
+    dot    the state graph of one instance, for Graphviz
+    latex  its state, actions and properties as mathematics
     itf    a shortest counterexample, or else a sample behaviour
 
     \b
@@ -300,13 +303,15 @@ def export(target: str, to: str, folder: str, force: bool, steps: int | None, **
     return run_export(Options(targets=(target,), **given), to, Path(folder), steps, force=force)
 
 
-@main.command(short_help="A language server: mistakes and verdicts in your editor.")
-@click.option("--time", type=Duration(), default="5m", show_default=True, help="For each check.")
+@main.command(short_help="Run the language server for editors.")
+@click.option(
+    "--time", type=Duration(), default="5m", show_default=True, help="The limit per check."
+)
 @click.option("--stdio", is_flag=True, hidden=True, expose_value=False)  # some editors add it
 @DEBUG
 def lsp(time: float) -> None:
     """Speak the Language Server Protocol on standard input and output. An editor starts this; it
-    then marks the mistakes of a specification, and offers "check this model" above each model.
+    then marks the errors of a specification, and offers "check this model" above each model.
 
     \b
     Examples:

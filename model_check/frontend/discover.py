@@ -611,7 +611,7 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
         raise
     except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
         file = getattr(error, "filename", None) or str(path)
-        from .encoding import wrongly_encoded  # noqa: PLC0415  # only for a mistake
+        from .encoding import wrongly_encoded  # noqa: PLC0415  # only for an error
 
         if (wrong := wrongly_encoded(file)) is not None:
             raise wrong from None
@@ -629,7 +629,7 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
 def _loading_fails(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _author_span(error)
-    from .advice import for_loading  # noqa: PLC0415  # only for a mistake
+    from .advice import for_loading  # noqa: PLC0415  # only for an error
 
     return Diagnostic.LOADING_FAILS.error(span, error=said).advised(for_loading(error, span))
 
@@ -638,11 +638,11 @@ def _author_span(error: BaseException) -> Span | None:
     """The innermost traceback line that is in the user's own code."""
     ours = str(Path(__file__).resolve().parents[1])
     language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())
-    import sysconfig  # noqa: PLC0415  # only for a mistake
+    import sysconfig  # noqa: PLC0415  # only for an error
 
     python = [str(Path(sysconfig.get_path(x)).resolve()) for x in ("stdlib", "purelib")]
     found = None
-    import traceback  # noqa: PLC0415  # only for a mistake
+    import traceback  # noqa: PLC0415  # only for an error
 
     for frame in traceback.extract_tb(error.__traceback__):
         file = str(Path(frame.filename).resolve())

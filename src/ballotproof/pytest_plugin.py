@@ -132,7 +132,7 @@ class ModelItem(_Item):
         outcome = outcome_of(result.verdict, self.model.expect)
         if outcome.code:
             raise Refuted("\n".join([result.headline, *outcome.differences, "", str(result)]))
-        # A model that claims nothing passes too; with `expect`, its counts are the claim.
+        # A model without properties passes too; with `expect`, its counts are what is checked.
         if result or (isinstance(result.verdict, Holds) and self.model.expect is None):
             result.warn()
 

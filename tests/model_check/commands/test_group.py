@@ -361,7 +361,7 @@ def test_a_missing_size_is_said_of_the_class(tmp_path: Path) -> None:
         ("check single_decree --property agrement", "did you mean agreement?"),
         ("check single_decree --size Aceptor=2", "did you mean Acceptor?"),
         ("check single_decree --network tcp", "'tcp' is no network"),
-        ("check single_decree --time soon", "'soon' is no time; write 90, 90s, 5m or 1h"),
+        ("check single_decree --time soon", "'soon' is not a time; write 90, 90s, 5m or 1h"),
         ("check single_decree --depth 0", "0 is not in the range x>=1"),
         ("check paxos --itf x.json", "--itf is for one model, and these are meant: "),
         ("replay none.json", "none.json: No such file or directory"),

@@ -33,7 +33,7 @@ def test_a_variant_that_changes_nothing_yet(folder: Path) -> None:
     code, text = said("compare", "my_paxos.py", "--size", "Value=1", "-j1", "--time", "1h")
     assert code == 0, text
     assert text.count("it refines it in this instance") == 2
-    assert "Of the 77 conditions of SingleDecreeProof, 77 still hold." in text
+    assert "Of the 77 proof obligations of SingleDecreeProof, 77 still hold." in text
 
 
 def test_a_protocol_of_ones_own(folder: Path) -> None:

@@ -91,7 +91,7 @@ def test_what_is_covered_is_not_warned_of():
 @pytest.mark.parametrize(
     ("options", "code", "said"),
     [
-        ("--size Guest=1..3 --time 1e-9", 20, "--time gives more"),
+        ("--size Guest=1..3 --time 1e-9", 20, "raise --time"),
         ("--size Guest=2", 14, "No instance was checked"),
         ("--size Guest=3..2", 64, "2..4 for a range"),
         ("--size Gest=2", 64, "did you mean Guest?"),
