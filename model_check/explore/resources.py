@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ...spec.lang.classes import dataclass
+from .cgroup import read_processor_limit
 
 __all__ = ["NO_RESOURCES", "Resources", "bytes_in", "processors"]
 
@@ -67,7 +68,6 @@ def bytes_in(text: str) -> int | None:
 
 
 def processors() -> int:
-    """How many threads or processes can run at once."""
-    if hasattr(os, "sched_getaffinity"):
-        return len(os.sched_getaffinity(0))
-    return os.cpu_count() or 1
+    """How many threads or processes can run at once, within a container's quota."""
+    count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    return min(count or 1, read_processor_limit() or count or 1)

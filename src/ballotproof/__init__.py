@@ -7,6 +7,8 @@ Everything that a specification needs, and the questions to ask of it, in one im
 Nothing is loaded before it is used (PEP 562), so that ``import ballotproof`` costs next to nothing.
 """
 
+import os
+
 TYPE_CHECKING = False  # as type checkers know it; `typing` itself would be most of the import
 if TYPE_CHECKING:
     from .asking import check, check_history, read_history, verify
@@ -69,6 +71,10 @@ if TYPE_CHECKING:
     )
 
 __version__ = "0.1.0"
+
+# In a source tree without symbolic links, the four subpackages are found at the top of the tree.
+if not os.path.isdir(os.path.join(__path__[0], "model_check")):
+    __path__.append(os.path.dirname(os.path.dirname(__path__[0])))
 
 __all__ = [
     # the questions

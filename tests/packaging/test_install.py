@@ -12,7 +12,6 @@ import sys
 import sysconfig
 import tarfile
 import venv
-import zipfile
 from pathlib import Path
 
 import pytest
@@ -32,52 +31,60 @@ def succeeded(*command: str | Path, cwd: Path) -> str:
 
 
 @pytest.fixture(scope="module")
-def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
-    """What pip is given: a wheel, a source distribution, the address of a repository."""
-    copy = tmp_path_factory.mktemp("repository")
-    for name in SOURCES:
+def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
+    """Make each form of the sources that a user may give to pip."""
+    if not shutil.which("git"):
+        pytest.skip("git is not installed")
+    folder = tmp_path_factory.mktemp("forms")
+    copy, clone, archive = folder / "repository", folder / "clone", folder / "archive.zip"
+    copy.mkdir()
+    for name in {*SOURCES} - {"tests", "docs"}:
         source = ROOT / name
         if source.is_dir():
-            junk = shutil.ignore_patterns("__pycache__", "_build", "node_modules", ".*")
+            junk = shutil.ignore_patterns("__pycache__", ".*")
             shutil.copytree(source, copy / name, symlinks=True, ignore=junk)
         else:
             shutil.copy(source, copy / name)
-    succeeded(sys.executable, "-m", "build", "--no-isolation", "--outdir", copy / "dist", cwd=copy)
-    (wheel,) = (copy / "dist").glob("*.whl")
-    (source,) = (copy / "dist").glob("*.tar.gz")
-    found = {"wheel": str(wheel), "source distribution": str(source)}
-    if shutil.which("git"):
-        known = ["-c", "user.name=test", "-c", "user.email=test@example.invalid"]
-        succeeded("git", "init", "-q", cwd=copy)
-        succeeded("git", "add", *SOURCES, cwd=copy)
-        succeeded("git", *known, "commit", "-q", "-m", "all", cwd=copy)
-        found["repository"] = f"git+{copy.as_uri()}"
-    return found
+    known = ["-c", "user.name=test", "-c", "user.email=test@example.invalid"]
+    succeeded("git", "init", "-q", cwd=copy)
+    succeeded("git", "add", ".", cwd=copy)
+    succeeded("git", *known, "commit", "-q", "-m", "all", cwd=copy)
+    succeeded("git", "clone", "-q", "-c", "core.symlinks=false", copy, clone, cwd=folder)
+    assert (clone / "src" / "ballotproof" / "spec").is_file()
+    succeeded("git", "archive", "-o", archive, "HEAD", cwd=copy)
+    succeeded(sys.executable, "-m", "build", "--no-isolation", "--sdist", "-o", folder, cwd=copy)
+    (distribution,) = folder.glob("*.tar.gz")
+    return {
+        "repository": copy,
+        "clone without links": clone,
+        "zip archive": archive,
+        "source distribution": distribution,
+    }
 
 
 @checkout_only
-def test_the_distributions_hold_every_module(forms: dict[str, str]) -> None:
-    distributions = Path(forms["wheel"]).parent
-    expected = modules(distributions.parent / "src" / "ballotproof")
-
-    (wheel,) = distributions.glob("*.whl")
-    with zipfile.ZipFile(wheel) as archive:
-        held = {name for name in archive.namelist() if ".dist-info/" not in name}
-    assert {name.removeprefix("ballotproof/") for name in held} == expected
-
-    (source,) = distributions.glob("*.tar.gz")
-    with tarfile.open(source) as archive:
+def test_the_source_distribution_has_no_links(forms: dict[str, Path]) -> None:
+    with tarfile.open(forms["source distribution"]) as archive:
         names = {member.name.partition("/")[2]: member for member in archive.getmembers()}
-    assert {name for name in expected if f"src/ballotproof/{name}" not in names} == set()
     assert not any(member.issym() for member in names.values())
     assert names.keys() >= {"LICENSE", "README.md", "pyproject.toml"}
 
 
 @checkout_only
-@pytest.mark.parametrize("form", ["wheel", "source distribution", "repository"])
-def test_the_first_example_finds_its_bug(form: str, forms: dict[str, str], tmp_path: Path) -> None:
-    if form not in forms:
-        pytest.skip("git is not installed")
+@pytest.mark.parametrize(
+    ("form", "editable"),
+    [
+        ("repository", False),
+        ("clone without links", False),
+        ("zip archive", False),
+        ("source distribution", False),
+        ("repository", True),
+        ("clone without links", True),
+    ],
+)
+def test_the_installation_is_complete_and_the_first_example_finds_its_bug(
+    form: str, editable: bool, forms: dict[str, Path], tmp_path: Path
+) -> None:
     home = tmp_path / "environment"
     venv.create(home, with_pip=False)
     paths = sysconfig.get_paths(vars={"base": str(home), "platbase": str(home)})
@@ -86,12 +93,14 @@ def test_the_first_example_finds_its_bug(form: str, forms: dict[str, str], tmp_p
     options = ["--no-deps", "--no-index", "--no-build-isolation", "--ignore-installed", "--quiet"]
     pip = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
     python = Path(paths["scripts"]) / Path(sys.executable).name
-    succeeded(
-        *pip, "--python", python, "install", "--no-compile", *options, forms[form], cwd=tmp_path
-    )
+    options += ["--no-compile", *["--editable"] * editable]
+    succeeded(*pip, "--python", python, "install", *options, forms[form], cwd=tmp_path)
 
     where = succeeded(python, "-c", "import ballotproof; print(ballotproof.__file__)", cwd=tmp_path)
-    assert Path(where.strip()).is_relative_to(home)
+    package = Path(where.strip()).parent
+    assert package.is_relative_to(forms[form] if editable else home)
+    if not editable:
+        assert modules(package) == modules(forms["repository"] / "src" / "ballotproof")
 
     lease = next(b.text for b in blocks(ROOT / "README.md") if b.language == "python")
     folder = tmp_path / "anywhere"
@@ -108,5 +117,8 @@ def test_the_first_example_finds_its_bug(form: str, forms: dict[str, str], tmp_p
     assert run.returncode == 12, run.stdout + run.stderr
     assert "one_holder is false after 4 steps" in run.stdout
 
+    if form in {"zip archive", "source distribution"}:
+        return  # the same files as from the repository
+    assert "single_decree" in succeeded(ballotproof, "list", "paxos", cwd=folder)
     shown = succeeded(ballotproof, "check", "examples.attempts::OneRound", cwd=folder)
     assert "nothing can happen any more after 3 steps" in shown

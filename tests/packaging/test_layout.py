@@ -18,7 +18,7 @@ ROOMS = ("impl", "model_check", "proofs", "spec")
 SOURCES = ("pyproject.toml", "README.md", "LICENSE", "src", "tests", "docs", "benchmarks", *ROOMS)
 
 checkout_only = pytest.mark.skipif(
-    not (ROOT / "spec").is_dir(), reason="an unpacked source distribution has no links"
+    not (PACKAGE / "spec").is_symlink(), reason="this source tree has no symbolic links"
 )
 
 
@@ -67,6 +67,7 @@ def test_every_folder_with_modules_is_a_package() -> None:
     assert [str(f.parent) for f in folders if not (f.parent / "__init__.py").exists()] == []
 
 
+@checkout_only
 @pytest.mark.parametrize("checker", ["mypy", "basedpyright"])
 def test_a_type_checker_reads_the_whole_source(checker: str, copy: Path) -> None:
     files = {path.resolve() for path in copy.rglob("*.py")}

@@ -1,23 +1,47 @@
-"""Where Python lacks what only Unix has, every module can be imported, and commands do their work.
+"""Every module imports, and the commands work, without the features that only Linux or Unix has.
 
-Method: a process in which these parts of the standard library are missing, as on Windows
-(docs.python.org: "Availability: Unix"). Servers alone need them, and say so: their own tests.
+Each test runs a process from which those features are removed (docs.python.org: "Availability").
+This finds imports and calls that would fail at once; it does not replace a run on the real system.
+Only servers need Unix, and their own tests check that they say so.
 """
 
 from __future__ import annotations
 
 import subprocess
 import sys
+from pathlib import Path
+
+import pytest
 
 PROGRAM = """
-import importlib, multiprocessing, os, pkgutil, sys
+import asyncio, importlib, mmap, multiprocessing, os, pkgutil, signal, sys, sysconfig, tempfile
 
-for name in ("fcntl", "grp", "pty", "pwd", "resource", "syslog", "termios", "tty"):
-    sys.modules[name] = None
-for name in ("fork", "geteuid", "getuid", "killpg", "pwrite", "sched_getaffinity", "sysconf"):
-    if hasattr(os, name):
-        delattr(os, name)
-multiprocessing.get_all_start_methods = lambda: ["spawn"]
+# Libraries choose their code by the platform's name, so they are loaded before it changes.
+import concurrent.futures.process, ctypes.util, urllib.request, uuid
+import click, llvmlite.binding, z3
+sysconfig.get_paths()
+sys.platform = sys.argv[1]
+
+def remove(module, names):
+    for name in names.split():
+        if hasattr(module, name):
+            delattr(module, name)
+
+def hide_linux_files(event, arguments):
+    if event in ("open", "os.listdir") and str(arguments[0]).startswith(("/proc/", "/sys/")):
+        raise FileNotFoundError(arguments[0])
+
+sys.addaudithook(hide_linux_files)
+remove(os, "fdatasync memfd_create posix_fadvise posix_fallocate sched_getaffinity")
+remove(os, "sched_setaffinity")
+remove(mmap, "MADV_HUGEPAGE MAP_POPULATE")
+if sys.platform == "win32":
+    for name in ("fcntl", "grp", "pty", "pwd", "resource", "syslog", "termios", "tty"):
+        sys.modules[name] = None
+    remove(os, "fork geteuid getuid killpg nice pread pwrite sysconf uname")
+    remove(mmap, "MADV_DONTNEED MAP_ANONYMOUS MAP_PRIVATE PROT_EXEC PROT_READ")
+    remove(signal, "SIGALRM SIGCHLD SIGHUP SIGKILL SIGPIPE alarm pthread_sigmask setitimer")
+    multiprocessing.get_all_start_methods = lambda: ["spawn"]
 
 import ballotproof
 
@@ -25,10 +49,13 @@ for found in pkgutil.walk_packages(ballotproof.__path__, "ballotproof."):
     if not found.name.endswith("__main__"):
         importlib.import_module(found.name)
 
-from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.cli import main
 
+model = "commit.two_phase/3-resource-managers"
 for line in (
-    "check commit.two_phase/3-resource-managers --engine native --no-cache",
+    f"check {model} --engine native --threads 2 --memory 1GiB --checkpoint saved --max-states 20",
+    "resume saved",
+    f"check {sys.argv[2]} --engine native --threads 2",
     "mutate commit.two_phase --limit 1 --no-cache",
 ):
     try:
@@ -38,11 +65,15 @@ for line in (
 """
 
 
-def test_without_what_only_unix_has() -> None:
-    done = subprocess.run(
-        [sys.executable, "-c", PROGRAM], capture_output=True, text=True, check=False
-    )
+@pytest.mark.skipif(sys.platform != "linux", reason="here the other tests run on the real system")
+@pytest.mark.parametrize("platform", ["win32", "darwin"])
+def test_without_the_features_of_linux(platform: str, tmp_path: Path) -> None:
+    for file in (Path(__file__).parents[1] / "data/version_2/specifications").glob("Tank.*"):
+        (tmp_path / file.name).write_bytes(file.read_bytes())
+    command = [sys.executable, "-c", PROGRAM, platform, "Tank.tla"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
+    codes = [line.split()[-1] for line in done.stdout.splitlines() if line.startswith("ends with")]
+    assert codes == ["20", "0", "0", "0"], done.stdout + done.stderr
     assert "holds for ResourceManager=3" in done.stdout
     assert "s of processor time" in done.stdout
-    assert done.stdout.count("ends with 0") == 2

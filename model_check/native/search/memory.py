@@ -1,9 +1,10 @@
-"""How much memory a search may use, and how much it has used. **Units** bytes."""
+"""Measure the memory of this process, and keep a search within its limit. **Units** bytes."""
 
 from __future__ import annotations
 
 import os
 
+from ...explore.cgroup import read_memory_limit
 from ...explore.search import Exploration, Report, Stopped, Why
 
 __all__ = [
@@ -16,20 +17,21 @@ __all__ = [
 ]
 
 SPARE = 0.04
-"""The part of a limit that is kept for what is not counted: what Python itself asks for."""
+"""The fraction of a limit that is reserved for Python's own allocations, which are not counted."""
 INSTEAD = "a smaller model, or other claims with --property"
 
 
 def machine_bytes() -> int:
-    """How much memory the machine has; what is larger is not even asked for."""
+    """Return the memory of the machine, or the limit of the container if that is smaller."""
     try:
-        return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+        physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     except (AttributeError, ValueError, OSError):  # not known on this system
-        return 1 << 62
+        physical = 1 << 62
+    return min(physical, read_memory_limit() or physical)
 
 
 def process_bytes() -> int:
-    """How much memory this process has now; a guess where the system does not say it."""
+    """Return the resident memory of this process, or an estimate on systems without ``/proc``."""
     try:
         with open("/proc/self/statm", encoding="ascii") as file:
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
@@ -38,7 +40,7 @@ def process_bytes() -> int:
 
 
 def peak_bytes() -> int:
-    """The most that this process has ever had; 0 where the system does not say it."""
+    """Return the peak resident memory of this process, or 0 on systems without ``/proc``."""
     try:
         with open("/proc/self/status", "rb") as file:
             return int(file.read().partition(b"VmHWM:")[2].split()[0]) << 10
@@ -46,48 +48,64 @@ def peak_bytes() -> int:
         return 0
 
 
+def _cap_at_container_limit(limit: int | None) -> int | None:
+    """Return the smaller of the user's limit and the container's; None if there is neither."""
+    return min((x for x in (limit, read_memory_limit()) if x is not None), default=None)
+
+
 class Budget:
-    """Memory for a search, with all that the process had before it."""
+    """The memory that a search may use. The limit is for the whole process, so what the process
+    held before the search counts against it. ``used`` is always what the search itself uses."""
 
     def __init__(self, limit: int | None) -> None:
         self.base = process_bytes()
-        self.limit = int((machine_bytes() if limit is None else limit) * (1 - SPARE))
+        allowed = None if limit is None else _cap_at_container_limit(limit)
+        self.limit = int((machine_bytes() if allowed is None else allowed) * (1 - SPARE))
         self.peak = self._besides = self.base
 
     def left(self, used: int) -> int:
-        """What may still be asked for when the search itself uses so much."""
+        """Return how much the search may still allocate."""
         return self.limit - self.base - used
 
     def measure(self, used: int) -> None:
-        """Learn anew what the process has besides the search, which has used so much."""
+        """Measure again how much the process holds apart from the search."""
         self._besides = process_bytes() - used
 
     def given_back(self, used: int) -> None:
-        """So much of what the process had before is about to be free."""
+        """Account for ``used`` bytes that the process held before the search and will now free."""
         self.base, self._besides = max(0, self.base - used), max(0, self._besides - used)
 
     def note(self, used: int) -> None:
-        """Remember how much was used at most."""
+        """Update the peak."""
         self.peak = max(self.peak, self._besides + used)
 
 
 def claim_for_long_run(needed: int, limit: int | None) -> None:
-    """**Errors** Stopped, with a limit that would do, unless there is room for so much more."""
+    """Make sure that the liveness check can allocate ``needed`` more bytes.
+
+    **Errors** Stopped, which names a limit that would suffice.
+    """
     budget = Budget(limit)
     if budget.left(needed) < 0:
         enough = int((budget.base + needed) / (1 - 2 * SPARE)) // (10 << 20) * 10 + 10
-        more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
+        container = read_memory_limit()
+        if container is not None and container < enough << 20:
+            more = f"a container with {enough:,} MiB"
+        else:
+            more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
         raise Stopped(Why.MEMORY, f"for the long run; try {more}, {INSTEAD}")
 
 
 def watching_long_run(limit: int | None, report: Report | None) -> Report:
-    """A report that also notes the peak, and raises Stopped at the limit."""
+    """Wrap a progress callback so that it records the peak and raises Stopped at the limit."""
+    allowed = _cap_at_container_limit(limit)
+    more = "more --memory" if allowed == limit else "a container with more memory"
 
     def watch(found: Exploration) -> None:
         now = process_bytes()
         found.memory_bytes = max(found.memory_bytes, now)
-        if limit is not None and now > limit * (1 - SPARE):
-            raise Stopped(Why.MEMORY, f"for the long run; try more --memory, {INSTEAD}")
+        if allowed is not None and now > allowed * (1 - SPARE):
+            raise Stopped(Why.MEMORY, f"for the long run; try {more}, {INSTEAD}")
         if report is not None:
             report(found)
 
