@@ -6,7 +6,6 @@ A cached result is reused as long as none of its inputs has changed; see :mod:`.
 from __future__ import annotations
 
 import os
-import re
 import tomllib
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -27,19 +26,16 @@ from ..explore.resources import processors
 from ..files import text_of, write_text
 from ..frontend.contents import contents, line_of
 from ..frontend.discover import Found, FoundProof
-from ..frontend.specifications import files_in, specifications
+from ..frontend.specifications import skipped_files, specifications
 from ..frontend.unused import unused
 from .arguments import Duration
 from .options import Options
-from .targets import unchecked
 
 __all__ = ["run_ci"]
 
 FINAL = {0, 1, 10, 11, 12, 13, 15}
 """The exit codes of reproducible results, which are cached. Others are limits or internal
 errors."""
-
-USES = re.compile(r"\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)")
 
 
 class Configured(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -139,7 +135,7 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
     questions: list[Question] = []
     mistakes: list[Entry] = []
     keys, slow = CacheKeys(), 0
-    files = list(specifications(options.targets, tla=True))
+    files = list(specifications(options.targets))
     for file in files:
         at = Place(Path(shown_path(str(file))).as_posix())
         if file.suffix == ".tla":
@@ -163,27 +159,9 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
             mistakes += mistaken(f"{at.file}/read", at, error)
     if slow:
         click.echo(f"{slow} left out as slow; --all checks them too")
-    for reason in (*unchecked(options.targets, files), *unpaired(options.targets, files)):
+    for reason in skipped_files(options.targets, files):
         click.echo(f"warning: {reason}, so it was not checked")
     return questions, mistakes
-
-
-def unpaired(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
-    """TLA+ modules without a configuration that no other uses, and configurations without one."""
-    modules = [file for name in targets for file in files_in(name, ".tla") if file.is_file()]
-    used = {
-        module.with_stem(name)
-        for module in modules
-        for names in USES.findall(module.read_text(encoding="utf-8", errors="ignore"))
-        for name in re.findall(r"\w+", names)
-    }
-    for module in modules:
-        if module not in files and module not in used:
-            yield f"{module} has no {module.stem}.cfg"
-    folders = {module.parent for module in modules}
-    for file in (file for name in targets for file in files_in(name, ".cfg")):
-        if file.parent in folders and not file.with_suffix(".tla").is_file():
-            yield f"{file} has no {file.stem}.tla"
 
 
 # ------------------------------------------------------------------------------------- answers

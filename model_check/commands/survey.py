@@ -118,7 +118,7 @@ def files_of(targets: Sequence[str]) -> Iterator[str]:
         if place.lower().endswith(".py") or place in example_modules():
             yield target
         elif Path(target).is_dir() and not is_shipped(target):
-            yield from map(str, specifications([target]))
+            yield from (str(file) for file in specifications([target]) if file.suffix == ".py")
 
 
 def row_of(one: FoundProof) -> str:

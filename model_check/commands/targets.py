@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TypeVar
 
@@ -12,14 +12,13 @@ from ..frontend.discover import Found, FoundProof, find, is_shipped, module_of
 from ..frontend.specifications import (
     files_in,
     has_configuration,
-    has_list,
     has_models,
     is_ours,
-    lacks_models,
-    neighbours,
+    is_specification,
+    skipped_files,
 )
 
-__all__ = ["found_by", "models_of", "unchecked"]
+__all__ = ["found_by", "models_of"]
 
 T = TypeVar("T", Found, FoundProof)
 
@@ -38,11 +37,12 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
         if own := _hidden_by(target):
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif Path(target).is_dir() and any(map(has_configuration, files_in(target, ".tla"))):
-            _warn(f"the TLA+ modules there are left out; `ballotproof ci {target}` checks them too")
+            _warn(f"the TLA+ modules there are left out; `ballotproof check {target}` checks them")
     folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
-    taken = [file for name in folders for file in files_in(name) if has_models(file)]
+    files = [file for name in folders for end in (".py", ".tla") for file in files_in(name, end)]
+    taken = list(filter(is_specification, files))
     taken += [Path(target.partition("::")[0]) for target in targets if target not in folders]
-    for reason in unchecked(folders, taken):
+    for reason in skipped_files(folders, taken):
         _warn(f"{reason}, so it was not checked")
     return named
 
@@ -50,17 +50,6 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
 def models_of(target: str) -> list[Found]:
     """Resolve one target to its models."""
     return found_by(find, [target])[target]
-
-
-def unchecked(targets: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
-    """Files that look like specifications, were not taken for one, and are imported by none."""
-    others = [file for name in targets for file in files_in(name) if file not in files]
-    imported = {path for file in files for _, path in neighbours(file)} if others else set()
-    for file in others:
-        if has_list(file):
-            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
-        elif lacks_models(file) and file.resolve() not in imported:
-            yield f"{file} has a protocol and no MODELS"
 
 
 def _hidden_by(target: str) -> str | None:

@@ -258,7 +258,8 @@ def _refuse_tla(target: str) -> None:
         )
     if target.lower().endswith(".tla"):
         raise UsageError(
-            f"this takes a specification in Python; `ballotproof import {target}` writes one"
+            f"this command takes a specification in Python, and {target} is a TLA+ module; "
+            f"`ballotproof import {target}` translates it"
         )
 
 
@@ -268,6 +269,7 @@ def _classes_of(found: FoundProof) -> tuple[str, str]:
 
 def find(target: str) -> list[Found]:
     """Return all models that a target names. **Errors** UsageError if there is none; SpecError."""
+    _refuse_tla(target)
     left, separator, name = target.partition("::")
     name, _, slug = name.partition("/")
     if not separator and ".py/" in left and not Path(left).is_file():
@@ -277,7 +279,11 @@ def find(target: str) -> list[Found]:
     modules = shipped_modules()
     pattern = left.lower()
     if Path(left).is_dir() and not any(_names_module(pattern, m) for m in modules):
-        files = list(specifications([left]))
+        files = [file for file in specifications([left]) if file.suffix != ".tla"]
+        if not files:
+            raise UsageError(
+                f"{left} has TLA+ modules only; `ballotproof check {left}` checks them"
+            )
         for file in files:
             module_of(file)
         return [f for file in files for f in _find_in_module(str(file), None)]
@@ -298,7 +304,6 @@ def find(target: str) -> list[Found]:
     matching = [f for f in everything if _names_model(pattern, f)]
     if matching:
         return matching
-    _refuse_tla(target)
     own = f"{target}.py"
     modules += example_modules()
     raise UsageError(

@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 import glob
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from pathlib import Path
 
@@ -17,13 +17,17 @@ __all__ = [
     "files_in",
     "has_configuration",
     "has_models",
-    "has_list",
     "is_ours",
+    "is_specification",
+    "is_toolbox_copy",
     "lacks_models",
     "neighbours",
+    "skipped_files",
     "specifications",
+    "unpaired_tla_files",
 ]
 
+TLA_IMPORT = re.compile(r"\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)")
 OURS = re.compile(r"^\s*(?:from\s+|import\s+(?:.*,\s*)?)ballotproof\b", re.MULTILINE)
 LISTS = re.compile(
     r"^[ \t]*(?:MODELS|PROOFS)(?:\s*(?::[^=\n]*)?\+?=|\.(?:append|extend|insert)\()", re.MULTILINE
@@ -37,6 +41,18 @@ STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
 IMPORT = re.compile(
     r"^[ \t]*(?:from[ \t]+(\.*)([\w.]*)[ \t]+)?import[ \t]+(\([^)]*|[^#;\n]*)", re.MULTILINE
 )
+
+
+def is_specification(file: Path) -> bool:
+    """Whether a file in a project is checked: Python with models, or a configured TLA+ module."""
+    if file.suffix == ".tla":
+        return has_configuration(file)
+    return file.suffix == ".py" and has_models(file)
+
+
+def is_toolbox_copy(file: Path) -> bool:
+    """Whether a file is one of the old copies that the TLA+ Toolbox keeps."""
+    return ".toolbox/" in file.as_posix()
 
 
 def has_models(file: Path) -> bool:
@@ -110,33 +126,61 @@ def files_in(name: str, suffix: str = ".py") -> list[Path]:
     if Path(name).exists():
         name = glob.escape(name) + f"/**/*{suffix}" * Path(name).is_dir()
     found = sorted(map(Path, glob.glob(name, recursive=True)))
-    found = [f for f in found if ".toolbox" in name or ".toolbox/" not in f.as_posix()]
+    found = [f for f in found if ".toolbox" in name or not is_toolbox_copy(f)]
     found = [f for f in found if not f.is_dir()]
     installed = set() if "site-packages" in name else {"site-packages"}
     return [f for f in found if f.suffix == suffix and installed.isdisjoint(f.parts)]
 
 
-def specifications(named: Iterable[str], *, tla: bool = False) -> Iterator[Path]:
-    """The specifications that files, folders and patterns name, each once; with ``tla``, also
-    the TLA+ modules that have a configuration.
+def specifications(named: Iterable[str]) -> Iterator[Path]:
+    """Yield each specification, in either language, that files, folders and patterns name.
 
-    **Errors** UsageError for a name that stands for none.
+    **Errors** UsageError for a name that matches none.
     """
     from ...spec.lang.errors import UsageError  # noqa: PLC0415  # see above
 
-    met: set[Path] = set()
+    seen: set[Path] = set()
     for name in named:
         path = Path(name)
-        found = [path] if path.is_file() else [f for f in files_in(name) if has_models(f)]
-        modules = [f for f in files_in(name, ".tla") if has_configuration(f) and f not in found]
-        if tla:
-            found += modules
-        if modules and not found:
-            raise UsageError(f"{name} has TLA+ modules only; `ballotproof ci {name}` checks them")
+        candidates = [*files_in(name), *files_in(name, ".tla")]
+        found = [path] if path.is_file() else list(filter(is_specification, candidates))
         if not found:
             raise UsageError(
-                f"{name}: there is no specification, a Python file with a list MODELS or PROOFS"
-                + " or a .tla file with a .cfg of its name" * tla
+                f"{name}: there is no specification, a Python file with a list MODELS or PROOFS "
+                "or a .tla file with a .cfg of its name"
             )
-        yield from (f for f in found if f not in met)
-        met.update(found)
+        yield from (f for f in found if f not in seen)
+        seen.update(found)
+
+
+def skipped_files(named: Sequence[str], checked: Sequence[Path]) -> Iterator[str]:
+    """Explain each file that looks like a specification, but is neither checked nor imported."""
+    others = [file for name in named for file in files_in(name) if file not in checked]
+    python = [file for file in checked if file.suffix != ".tla"] if others else []
+    imported = {path for file in python for _, path in neighbours(file)}
+    for file in others:
+        if has_list(file):
+            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
+        elif lacks_models(file) and file.resolve() not in imported:
+            yield f"{file} has a protocol and no MODELS"
+    tla = [file for name in named for end in (".tla", ".cfg") for file in files_in(name, end)]
+    yield from unpaired_tla_files(tla, checked)
+
+
+def unpaired_tla_files(files: Sequence[Path], checked: Sequence[Path]) -> Iterator[str]:
+    """Explain each unused TLA+ module without a configuration, and each .cfg without a module."""
+    modules = [file for file in files if file.suffix == ".tla" and file.is_file()]
+    used = {
+        module.with_stem(name)
+        for module in modules
+        for names in TLA_IMPORT.findall(module.read_text(encoding="utf-8", errors="ignore"))
+        for name in re.findall(r"\w+", names)
+    }
+    for module in modules:
+        if module not in checked and module not in used:
+            yield f"{module} has no {module.stem}.cfg"
+    folders = {module.parent for module in modules}
+    for file in files:
+        if file.suffix == ".cfg" and file.parent in folders:
+            if not file.with_suffix(".tla").is_file():
+                yield f"{file} has no {file.stem}.tla"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import linecache
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -38,15 +38,26 @@ class Span:
     end_column: int
 
     def __str__(self) -> str:
-        return f"{shown_path(self.file)}:{self.line}:{self.column + 1}"
+        shown = self.original()
+        return f"{shown_path(shown.file)}:{shown.line}:{shown.column + 1}"
+
+    def original(self) -> Span:
+        """The span itself; in a generated file, the span of the text that it was generated from."""
+        return SOURCE_MAPS[self.file](self) if self.file in SOURCE_MAPS else self
 
     def excerpt(self) -> str:
         """The first source line of the span, with a caret under every character meant."""
+        if self.file in SOURCE_MAPS:
+            return self.original().excerpt()
         source = linecache.getline(self.file, self.line).rstrip("\n")
         end = self.end_column if self.end_line == self.line else len(source.rstrip())
         indent = len(source) - len(source.lstrip())
         carets = " " * (self.column - indent) + "^" * max(1, end - self.column)
         return f"    {source.strip()}\n    {carets}"
+
+
+SOURCE_MAPS: dict[str, Callable[[Span], Span]] = {}
+"""For each generated file, a function from its spans to those that messages show instead."""
 
 
 def shown_path(file: str) -> str:

@@ -9,9 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from weakref import WeakKeyDictionary
 
-__all__ = ["restrict", "restrictions_of"]
+__all__ = ["drop_properties", "dropped_properties", "restrict", "restrictions_of"]
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
+_DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()
 
 
 def restrict(
@@ -31,6 +32,19 @@ def restrict(
         known_sizes, known_conditions = _DECLARED.setdefault(protocol, ({}, []))
         known_sizes.update(sizes or {})
         known_conditions += [conditions] if isinstance(conditions, str) else conditions
+
+
+def drop_properties(protocol: type, names: Sequence[str]) -> None:
+    """Record that a protocol stands in for a design, but lacks these properties of it.
+
+    Unlike a restriction, this makes a bounded check or a proof that passes inconclusive.
+    """
+    _DROPPED[protocol] = tuple(dict.fromkeys(names))
+
+
+def dropped_properties(protocol: type) -> tuple[str, ...]:
+    """The names that :func:`drop_properties` has recorded for a protocol."""
+    return _DROPPED.get(protocol, ())
 
 
 def restrictions_of(*protocols: type) -> tuple[dict[str, int], tuple[str, ...]]:

@@ -2,7 +2,8 @@
 
 A Python file that imports ballotproof and has a list ``MODELS`` or ``PROOFS`` gives a test for each
 of them. A model passes if it yields what it is expected to, or holds if nothing is expected; a
-proof passes if it is complete. What fails is shown as ``ballotproof check`` shows it.
+proof passes if it is complete. A TLA+ module with a .cfg of its name gives one test, which fails
+where ``ballotproof ci`` does. A failure is shown as ``ballotproof check`` shows it.
 
 pytest loads this file at each start, so it imports nothing of ours before there is such a file.
 """
@@ -13,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
+from warnings import warn
 
 import pytest
 
@@ -20,7 +22,8 @@ if TYPE_CHECKING:
     from .model_check.frontend.discover import Found, FoundProof
 
 
-LACKING = pytest.StashKey[list[Path]]()
+WARNINGS = pytest.StashKey[list[str]]()
+TLA_FILES = pytest.StashKey[list[Path]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -30,42 +33,57 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="store_true",
         help="check models and proofs too that are marked slow=True",
     )
-    parser.addini("ballotproof", "collect MODELS and PROOFS of files", type="bool", default=True)
+    parser.addini(
+        "ballotproof", "collect models, proofs and TLA+ modules", type="bool", default=True
+    )
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Specification | None:
-    if file_path.suffix != ".py" or not parent.config.getini("ballotproof"):
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
+    if file_path.suffix not in (".py", ".tla", ".cfg") or not parent.config.getini("ballotproof"):
         return None
-    from .model_check.frontend.specifications import has_models, lacks_models  # noqa: PLC0415
+    from .model_check.frontend import specifications  # noqa: PLC0415  # see above
 
-    if has_models(file_path):
-        return Specification.from_parent(parent, path=file_path)
+    stash, named = parent.config.stash, parent.session.isinitpath(file_path)
     # On its way down to a folder, pytest shows us the files beside it too.
-    asked = any(map(parent.session.isinitpath, (file_path, *file_path.parents)))
-    if asked and lacks_models(file_path):
-        parent.config.stash.setdefault(LACKING, []).append(file_path)
+    requested = named or any(map(parent.session.isinitpath, file_path.parents))
+    if file_path.suffix == ".py":
+        if specifications.is_specification(file_path):
+            return Specification.from_parent(parent, path=file_path)
+        if requested and specifications.lacks_models(file_path):
+            stash.setdefault(WARNINGS, []).append(
+                f"{file_path.name} has a protocol and no models, so it was not checked; add "
+                "MODELS = [Model(name=..., protocol=..., sizes=...)]"
+            )
+    elif named or not specifications.is_toolbox_copy(file_path):
+        if requested:
+            stash.setdefault(TLA_FILES, []).append(file_path)
+        if specifications.is_specification(file_path) or (named and file_path.suffix == ".tla"):
+            return TlaModule.from_parent(parent, path=file_path)
     return None
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
     """Receive the warnings of an xdist worker, since collection happens in the workers."""
-    if files := getattr(node, "workeroutput", {}).get("ballotproof"):
-        node.config.stash[LACKING] = [Path(file) for file in files]
+    if warnings := getattr(node, "workeroutput", {}).get("ballotproof"):
+        node.config.stash[WARNINGS] = warnings
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
-    output = getattr(session.config, "workeroutput", {})
-    output["ballotproof"] = [str(file) for file in session.config.stash.get(LACKING, [])]
+    warnings = session.config.stash.setdefault(WARNINGS, [])
+    if files := list(dict.fromkeys(session.config.stash.get(TLA_FILES, []))):
+        from .model_check.frontend import specifications  # noqa: PLC0415  # see above
+
+        checked = list(filter(specifications.is_specification, files))
+        reasons = specifications.unpaired_tla_files(files, checked)
+        warnings += [f"{reason}, so it was not checked" for reason in reasons]
+    getattr(session.config, "workeroutput", {})["ballotproof"] = warnings
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
     """Report specifications that were not checked, so that nobody assumes that they were."""
-    for file in config.stash.get(LACKING, []):
-        terminalreporter.write_line(
-            f"ballotproof: {file.name} has a protocol and no models, so it was not checked; add "
-            "MODELS = [Model(name=..., protocol=..., sizes=...)]"
-        )
+    for warning in config.stash.get(WARNINGS, []):
+        terminalreporter.write_line(f"ballotproof: {warning}")
 
 
 class Specification(pytest.File):
@@ -88,6 +106,13 @@ class Specification(pytest.File):
                 yield kind.from_parent(self, name=name, found=found)
         except BallotproofError as error:
             raise self.CollectError(str(error)) from None
+
+
+class TlaModule(pytest.File):
+    """A TLA+ module, which its configuration makes one model."""
+
+    def collect(self) -> Iterator[pytest.Item]:
+        yield TlaItem.from_parent(self, name=self.path.stem)
 
 
 class Refuted(Exception):
@@ -135,6 +160,24 @@ class ModelItem(_Item):
         # A model without properties passes too; with `expect`, its counts are what is checked.
         if result or (isinstance(result.verdict, Holds) and self.model.expect is None):
             result.warn()
+
+
+class TlaItem(_Item):
+    slow = False
+
+    def runtest(self) -> None:
+        from .model_check.answers.reports import Place  # noqa: PLC0415  # see above
+        from .model_check.commands.entries import examined  # noqa: PLC0415  # likewise
+        from .model_check.commands.options import Options  # noqa: PLC0415  # likewise
+
+        entry = examined(self.path, Place(str(self.path)), Options())
+        if entry.code:
+            raise Refuted(f"{entry.headline}\n\n{entry.text}")
+        if entry.unearned:
+            warn(f"{self.name}: {entry.headline}", stacklevel=1)
+
+    def reportinfo(self) -> tuple[Path, int | None, str]:
+        return self.path, 0, self.name
 
 
 class ProofItem(_Item):

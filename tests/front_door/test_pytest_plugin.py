@@ -8,6 +8,9 @@ import sys
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
 
 LEASE = '''\
 from ballotproof import *
@@ -126,3 +129,33 @@ def test_a_model_that_claims_nothing_passes_with_a_warning(tmp_path: Path) -> No
     said = run(tmp_path)
     assert "UserWarning: Lock: nothing is claimed" in said
     assert "1 passed" in said
+
+
+TANK = """\
+---- MODULE {name} ----
+EXTENDS Naturals
+VARIABLE level
+Init == level = 0
+Next == level' = (level + 1) % {capacity}
+Fits == level <= 3
+====
+"""
+
+
+def test_tla_modules_are_collected_and_fail_where_ci_fails(tmp_path: Path) -> None:
+    (tmp_path / "pytest.ini").write_text("[pytest]\n", encoding="utf-8")
+    (tmp_path / "Tank.toolbox").mkdir()
+    modules = {"Tank": 4, "Spill": 5, "Wrong": 0, "Alone": 5, "Tank.toolbox/Spill": 5}
+    for name, capacity in modules.items():
+        file = tmp_path / f"{name}.tla"
+        file.write_text(TANK.format(name=file.stem, capacity=capacity), encoding="utf-8")
+        if name != "Alone":
+            file.with_suffix(".cfg").write_text("INIT Init NEXT Next INVARIANT Fits", "utf-8")
+    said = run(tmp_path, "-rA")
+    assert "2 failed, 1 passed" in said
+    assert "Fits violated in 4 steps" in said
+    assert "Alone.tla has no Alone.cfg, so it was not checked" in said
+    assert "Traceback" not in said
+    in_ci = CliRunner().invoke(main, ["ci", "--jobs", "1", str(tmp_path)]).stdout
+    failed_in_ci = set(re.findall(r"FAIL  \S+\.tla/(\w+):", in_ci))
+    assert set(re.findall(r"FAILED \S+::(\w+)", said)) == failed_in_ci == {"Spill", "Wrong"}

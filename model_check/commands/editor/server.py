@@ -62,7 +62,7 @@ class Server(LanguageServer):
     def read(self, uri: str) -> None:
         self.close(uri)
         file = Path(to_fs_path(uri) or "")
-        if file.suffix == ".py" and is_specification(file):
+        if file.suffix == ".py" and should_analyse(file):
             document = self.documents[uri] = Document(file)
             document.reading = asyncio.create_task(self._read(uri, document))
 
@@ -188,7 +188,7 @@ class Server(LanguageServer):
             yield lsp.CodeLens(self.location(subject.at).range, command)
 
 
-def is_specification(file: Path) -> bool:
+def should_analyse(file: Path) -> bool:
     """Whether to analyse a file. That runs it, so a script that only imports ballotproof is not."""
     return has_models(file) or lacks_models(file)
 

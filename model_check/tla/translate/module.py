@@ -76,8 +76,9 @@ class Imported:
         return [f"Left out: {x}." for x in self.left] + [NOT_COMPARED] * (NOT_COMPARED in self.text)
 
 
-def imported(model: Model) -> Imported:
-    """As :func:`write`, with what is left out."""
+def imported(model: Model, *, with_expectation: bool = True) -> Imported:
+    """As :func:`write`, with what is left out. ``with_expectation`` searches the whole module
+    for the model's ``expect``."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     check(replace(model, symmetry=[]), limits=Limits(states=1))  # what is wrong is said as such
@@ -87,7 +88,8 @@ def imported(model: Model) -> Imported:
             writer = _Writer(machine, lessons)
             try:
                 writer.settle()
-                return Imported(writer.text(*tried(writer.trial())), writer.left())
+                results = tried(writer.trial(), with_expectation=with_expectation)
+                return Imported(writer.text(*results), writer.left())
             except Again:
                 continue
             except Rejected as rejected:

@@ -95,7 +95,7 @@ class Trial:
         return Rejected("a claim whose translation has another verdict", method)
 
 
-def tried(trial: Trial) -> tuple[str, str]:
+def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
     """What the model is to expect, and a remark if the two were not compared to the end.
 
     **Errors** Rejected."""
@@ -138,6 +138,8 @@ def tried(trial: Trial) -> tuple[str, str]:
         if complete
         else f"Compared with the module for the first {theirs.evidence.states:,} states."
     )
+    if not with_expectation:
+        return "", said
     if violations_of(first):
         return expectation(first, {name: name for name in trial.marked}), said
     whole = theirs if complete else trial.module(COUNTED, safety=not late, keep_going=False)

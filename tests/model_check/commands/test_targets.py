@@ -43,7 +43,7 @@ def test_tla_is_sent_to_the_command_that_takes_it() -> None:
     write(MODULES)
     assert "`ballotproof import specs/Up.tla`" in afresh("prove", "specs/Up.tla")[1]
     assert "--config specs/Up.cfg" in afresh("check", "specs/Up.cfg")[1]
-    assert "`ballotproof ci specs` checks them" in afresh("check", "specs")[1]
+    assert "`ballotproof check specs` checks them" in afresh("bound", "specs")[1]
     write({"specs/c.py": counter("MOST = 2")})
     assert "the TLA+ modules there are left out" in afresh("check", "specs")[1]
 
