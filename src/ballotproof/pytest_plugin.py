@@ -71,7 +71,8 @@ def pytest_testnodedown(node: Any) -> None:
 
 def pytest_collection_finish(session: pytest.Session) -> None:
     warnings = session.config.stash.setdefault(WARNINGS, [])
-    if files := list(dict.fromkeys(session.config.stash.get(TLA_FILES, []))):
+    seen = session.config.stash.get(TLA_FILES, [])
+    if files := list(dict.fromkeys(seen)):
         from .model_check.frontend import specifications  # noqa: PLC0415  # see above
 
         checked = list(filter(specifications.is_specification, files))
