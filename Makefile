@@ -88,20 +88,20 @@ pyright: $(READY_DEV)
 	nice $(BIN)/basedpyright
 
 conform: $(READY)  ## the programs held against their specifications, three ways (three to four minutes)
-	$(BIN)/python -m ballotproof.impl.refine.conform
+	$(BIN)/ballotproof impl conform
 
 conform-deep: $(READY)  ## every interleaving, as deep as memory allows, of three Raft servers, two terms and a crash (five minutes, 4 GB; WORLDS=)
-	$(BIN)/python -m ballotproof.impl.refine.conform --deep $(or $(WORLDS),20000000)
+	$(BIN)/ballotproof impl conform --deep $(or $(WORLDS),20000000)
 
 mutants: $(READY_DEV)  ## known mistakes made in the programs, and what notices each (a minute)
 	$(BIN)/python tests/impl/mutants.py
 
 soak-cluster: $(READY_DEV)  ## `serve` under faults: 2,000 simulated runs, 200 real ones (root; 40 minutes)
-	$(BIN)/python -m ballotproof.impl.refine.cluster.soak --runs 2000 --conform 20
+	$(BIN)/ballotproof impl soak-cluster --runs 2000 --conform 20
 	$(BIN)/python -m tests.impl.host.cluster.faults 200
 
 soak-sim: $(READY)  ## 100,000 simulated clusters; goes on where it was left (half an hour)
-	$(BIN)/python -m ballotproof.impl.refine.soak --runs 100000 --resume soak-sim.txt
+	$(BIN)/ballotproof impl soak --runs 100000 --resume soak-sim.txt
 
 docs: $(READY_DEV)  ## the documentation, into docs/_build/html (half a minute the first time)
 	$(SPHINX) --doctree-dir docs/_build/doctrees docs docs/_build/html

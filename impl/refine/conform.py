@@ -1,8 +1,8 @@
 """The programs held against their specifications, three ways, with a table of which actions of the
 specification each way has exercised.
 
-    python -m ballotproof.impl.refine.conform
-    python -m ballotproof.impl.refine.conform --deep 20000000    three servers, two terms, a crash
+    ballotproof impl conform
+    ballotproof impl conform --deep 20000000    three servers, two terms, a crash
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Many runs of the simulator, each judged: nothing happened that must never happen, and what
 clients saw is linearizable. A run that fails is made as small as it gets, and told step by step.
 
-    python -m ballotproof.impl.refine.soak --runs 500
-    python -m ballotproof.impl.refine.soak --first 123 --runs 1 --journal
+    ballotproof impl soak --runs 500
+    ballotproof impl soak --first 123 --runs 1 --journal
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The command ``ballotproof`` as a whole: its help, and what it says when something is wrong."""
+"""The top-level ``ballotproof`` command: its help, and the handling of errors and exit codes."""
 
 from __future__ import annotations
 
@@ -14,19 +14,38 @@ import click
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
 
-__all__ = ["EXIT_CODES", "Ballotproof", "main"]
+__all__ = ["EXIT_CODES", "SECTIONS", "Ballotproof", "main"]
 
 USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
 STDOUT = 1
 
 YOUNG = 200_000
-"""After so many new objects Python looks for cycles. Modules, programs and states stay to the end,
-and to look at them after every 700 takes a fifth of a short run."""
+"""The number of allocations after which Python collects cycles. Modules, programs and states live
+until the process ends, and collecting after every 700 allocations costs a fifth of a short run."""
+
+SECTIONS = {
+    "Write a specification": ("example", "new", "list", "show", "import", "export"),
+    "Model checking": (
+        "check",
+        "resume",
+        "simulate",
+        "bound",
+        "sweep",
+        "compare",
+        "explore",
+        "replay",
+    ),
+    "Proofs": ("prove", "suggest", "mutate"),
+    "Whole projects and editors": ("ci", "survey", "lsp"),
+    "Test an implementation": ("conform", "linearize", "impl"),
+    "Run Raft": ("serve", "cluster", "live"),
+}
+"""The commands by task, in the order of ``--help``."""
 
 
 class Ballotproof(click.Group):
-    """The group of commands. Whatever goes wrong below it ends here: with a message that says what
-    to do, and its exit code; never with a traceback, unless ``--debug`` asks for it."""
+    """The group of all commands. It turns every error into a message and an exit code, and shows a
+    traceback only with ``--debug``."""
 
     debug = False
 
@@ -35,7 +54,7 @@ class Ballotproof(click.Group):
         settings["standalone_mode"] = False
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
-                stream.reconfigure(errors="replace")  # a word of a docstring is no reason to fail
+                stream.reconfigure(errors="replace")  # do not fail on an unencodable character
         thresholds = gc.get_threshold()
         gc.set_threshold(YOUNG)
         try:
@@ -48,21 +67,29 @@ class Ballotproof(click.Group):
             click.echo("interrupted", err=True)
             code = INTERRUPTED
         except (BrokenPipeError, SystemExit):
-            # Whoever reads our output has seen enough; click ends with SystemExit only then.
-            # Nothing more may be written when Python ends.
+            # The reader closed the pipe; click raises SystemExit only in that case.
+            # Python must not flush anything more when it exits.
             os.dup2(os.open(os.devnull, os.O_WRONLY), STDOUT)
             code = BROKEN_PIPE
         except Exception as error:
             code = self.explain(error)
         finally:
-            if not args and settings.get("args") is None:  # the process's own command line: it ends
-                gc.freeze()  # or Python takes every module and state apart first
+            if not args and settings.get("args") is None:  # run as a program, which now exits
+                gc.freeze()  # or Python frees every module and state before it exits
             gc.set_threshold(*thresholds)
         sys.exit(code if isinstance(code, int) else 0)
 
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """List the commands by task, in columns that line up across the sections."""
+        width = max(map(len, self.commands))
+        for title, names in SECTIONS.items():
+            rows = [(x.ljust(width), self.commands[x].get_short_help_str()) for x in names]
+            with formatter.section(title):
+                formatter.write_dl(rows)
+
     def explain(self, error: Exception) -> int:
-        """Say what is wrong; the exit code."""
-        import tempfile  # noqa: PLC0415  # like the rest, only when something is wrong
+        """Print an error and return its exit code."""
+        import tempfile  # noqa: PLC0415  # these are needed only after an error
         import traceback  # noqa: PLC0415
 
         from ...spec.lang.errors import BallotproofError  # noqa: PLC0415
@@ -80,7 +107,7 @@ class Ballotproof(click.Group):
             traceback.print_exception(error, file=report)
         click.echo(
             f"internal error: {type(error).__name__}: {error}\n"
-            f"This is a mistake of ballotproof, not of your specification. Please report it with\n"
+            f"This is a bug in ballotproof, not in your specification. Please report it with\n"
             f"{report.name}; --debug shows the same here.",
             err=True,
         )
@@ -91,17 +118,17 @@ EXIT_CODES = """
 \b
 Exit codes; with several models the worst decides, in this order:
   70   internal error, or engines disagree
-  65   a mistake in a specification           64   wrong usage
+  65   an error in a specification            64   wrong usage
   130  interrupted
-  12   an invariant is violated, or what must be reachable is not
-  13   a refinement is violated, or what is claimed of the long run
+  12   an invariant is violated, or a @reachable state is not reached
+  13   a refinement or a liveness property is violated
   11   deadlock
-  10   an assumption is false of the instance
-  1    a model does not yield what it is expected to
+  10   an assumption is false for the instance
+  1    a model does not give its expected result
   20   stopped at a limit of states, time or memory
-  14   inconclusive: depth limit, sampling only, or no state to look at
-  15   holds, but something that is written had no effect (--strict)
-  0    holds, or yields exactly what is expected
+  14   inconclusive: depth limit, sampling only, or no state to check
+  15   holds, but part of the specification had no effect (--strict)
+  0    holds, or gives exactly the expected result
 """
 
 
@@ -112,16 +139,16 @@ Exit codes; with several models the worst decides, in this order:
 )
 @click.version_option(__version__, prog_name="ballotproof")
 def main() -> None:
-    """Check consensus protocols written in typed Python: every interleaving of a finite instance,
-    or the shortest behaviour that breaks a property.
+    """A model checker and prover for distributed protocols written in typed Python or TLA+. It
+    explores every interleaving of a finite instance, and shows the shortest counterexample.
 
     \b
-    ballotproof example lease > lease.py      a protocol to begin with
-    ballotproof list                          what is there
-    ballotproof check                         all shipped models that are quick, in a minute
+    ballotproof example lease > lease.py      a protocol to start from
+    ballotproof list                          the shipped models
+    ballotproof check                         all quick shipped models, in a minute
     ballotproof check single_decree           one of them, with details
     ballotproof check mine.py::MyPaxos        your own protocol
-    ballotproof bound single_decree           the first steps, by Z3
+    ballotproof bound single_decree           bounded model checking, with Z3
     ballotproof prove single_decree           every size, by induction
     ballotproof survey paxos                  all three, in one table
 

@@ -82,8 +82,7 @@ def _line(error: click.UsageError) -> str:
             return f"{text}. A name or value with spaces stands in quotes."
         case _:
             pass
-    command = f" {error.ctx.info_name}" if error.ctx is not None and error.ctx.parent else ""
-    return f"{text} See `python -m ballotproof.impl.host.live{command} --help`."
+    return text if error.ctx is None else f"{text} See `{error.ctx.command_path} --help`."
 
 
 def common(f: F) -> F:

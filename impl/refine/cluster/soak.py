@@ -1,7 +1,7 @@
 """Random runs of a simulated cluster in which everything goes wrong, each judged.
 
-    python -m ballotproof.impl.refine.cluster.soak --runs 200
-    python -m ballotproof.impl.refine.cluster.soak --first 17 --runs 1     one of them again
+    ballotproof impl soak-cluster --runs 200
+    ballotproof impl soak-cluster --first 17 --runs 1     one of them again
 
 Power fails, also during a sync and on all servers at once; servers stand still; links are cut, one
 way or both; frames are lost, repeated and late; clocks drift and jump. Meanwhile ranges are split,

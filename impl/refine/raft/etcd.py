@@ -4,8 +4,8 @@ So a specification that was not written here can judge the programs: ``Traceetcd
 trace against ``etcdraft.tla``, line by line (github.com/etcd-io/raft, directory ``tla``, at
 cdfbeed3149e). :mod:`.etcd_rules` holds a trace against the same rules without TLC.
 
-    python -m ballotproof.impl.refine.raft.etcd --seed 1 > trace.ndjson
-    python -m ballotproof.impl.refine.raft.etcd_rules trace.ndjson
+    ballotproof impl etcd-trace --seed 1 > trace.ndjson
+    ballotproof impl etcd-check trace.ndjson
 
 **What the format asks of the program** No PreVote and no CheckQuorum, of which the specification
 knows nothing, and nothing else that it has no message for: snapshots, transfers and changes of the

@@ -9,7 +9,7 @@ Two rules are stricter than there. An answer to another server has to be written
 not only when it arrives; and times must increase, because a script sorts by them. What servers do
 about their membership after they have started, and snapshots, are refused as not judged.
 
-    python -m ballotproof.impl.refine.raft.etcd_rules trace.ndjson
+    ballotproof impl etcd-check trace.ndjson
 """
 
 from __future__ import annotations

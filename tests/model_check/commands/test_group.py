@@ -112,7 +112,7 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
         "ballotproof.spec.lang",
         "ballotproof.spec.lang.classes",
         "ballotproof.spec.lang.stack",
-        *(".cli", ".commands", "ballotproof.cluster_commands"),
+        *(".cli", ".commands", "ballotproof.cluster_commands", "ballotproof.impl_commands"),
         *(f".commands.{name}" for name in declared),
     }
 

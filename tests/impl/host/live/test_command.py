@@ -78,7 +78,7 @@ def test_what_cannot_be_meant(tmp_path: Path, arguments: list[str], said: str) -
         (["serve", PEER, "--data=data"], "Missing option '--id'. Add --id s1"),
         (["serve", "--id=s1", "--data=data"], "Add --peer s1=HOST:PORT, once for each server"),
         (["serve", "--id=s1", PEER], "Add --data DIRECTORY"),
-        ([*SERVE, "--tick-ms=0"], "0.0 is not in the range 1<=x<=1000. See `python -m "),
+        ([*SERVE, "--tick-ms=0"], "0.0 is not in the range 1<=x<=1000. See `main serve --help`"),
         ([*SERVE, "--nwe"], "--nwe"),
         (["serv"], "No such command 'serv'"),
         (["put", PEER, "--insecure", "x"], "Missing argument 'VALUE'. Add a value"),
