@@ -21,14 +21,14 @@ from .answers.rendering import render
 from .engine import universe_of
 from .frontend.read import read
 from .native.machine.cache import Cache, folder, key
-from .native.program.programs import own_text
+from .native.program.programs import source_digest
 
 __all__ = ["CacheKeys", "verdict_cache"]
 
 
 def verdict_cache(*, enabled: bool = True) -> Cache:
     """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
-    there = folder() if enabled and own_text() else None
+    there = folder() if enabled and source_digest() else None
     return Cache(None if there is None else there / "verdicts")
 
 
@@ -46,7 +46,7 @@ class CacheKeys:
             if isinstance(subject, Model)
             else self._proof_key_parts(subject)
         )
-        return key([own_text(), *question, *parts])
+        return key([source_digest(), *question, *parts])
 
     def _model_key_parts(self, model: Model) -> Iterator[str]:
         universe = universe_of(model)

@@ -5,9 +5,7 @@ This is what the command line calls, and what a test of a user's own protocol ca
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
-from contextlib import nullcontext
 from dataclasses import replace
 from enum import Enum
 from functools import partial
@@ -52,9 +50,6 @@ __all__ = [
     "with_options",
 ]
 
-
-LARGE = 50_000
-"""For a search that is expected to have so many states, better code is begun at once."""
 
 WORTH_WALKING = 500_000
 """From so many steps on walks are native unasked. The walks of a seed depend on it."""
@@ -267,7 +262,6 @@ def check(
                 system,
                 claims.anew(),
                 rest,
-                large=True,
                 keep_going=keep_going,
                 cache=cache,
                 report=report,
@@ -380,20 +374,17 @@ def natively(
     report: Report | None,
     symmetry: Symmetry | None,
     resources: Resources,
-    large: bool = False,
 ) -> Exploration:
     """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
     from .backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
-    from .native.machine.aside import ASIDE  # noqa: PLC0415  # likewise
     from .native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
     from .native.machine.machine import Compiled  # noqa: PLC0415  # likewise
+    from .native.search.search import native  # noqa: PLC0415  # likewise
 
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
     quick = resources.memory_bytes is None
-    expected = getattr(system.model.expect, "states", None) or 0
-    large = large or min(expected, limits.states or expected) >= LARGE
-    code = partial(Compiled, cache=cache, checked=checked, quick=quick, large=large)
+    code = partial(Compiled, cache=cache, checked=checked, quick=quick)
     make = None
     if resources.cluster is not None:
         from .native.search.cluster import Clustered, Spread  # noqa: PLC0415  # only when it is asked for
@@ -402,25 +393,19 @@ def natively(
             resources.workers, resources.cluster, every_s=resources.every_s, cache=cache
         )
         make = partial(Clustered, spread=spread)
-    with ASIDE.allowed() if quick and make is None and not checked else nullcontext():
-        kept = Cache(folder() if cache else None, kind=PROGRAM)
-        if kept.folder is None or not os.path.isdir(kept.folder):
-            ASIDE.prepare()
-        from .native.search.search import native  # noqa: PLC0415  # while LLVM is loaded
-
-        return native(
-            system,
-            claims,
-            limits,
-            keep_going=keep_going,
-            report=report,
-            code=code,
-            symmetry=symmetry,
-            resources=resources,
-            checked=checked,
-            make=make,
-            kept=kept,
-        )
+    return native(
+        system,
+        claims,
+        limits,
+        keep_going=keep_going,
+        report=report,
+        code=code,
+        symmetry=symmetry,
+        resources=resources,
+        checked=checked,
+        make=make,
+        kept=Cache(folder() if cache else None, kind=PROGRAM),
+    )
 
 
 def symmetry_of(system: System) -> Symmetry:

@@ -19,12 +19,12 @@ from ..backends.interpret import Interpreter
 from ..explore.claims import Claims
 from ..explore.search import Limits, MistakeFound
 from ..ir import nodes as n
-from . import driver
+from . import standalone_main
+from .kernels import intrinsics
 from .lower.bounds import Bounds
 from .lower.flow import kinds_of
-from .machine import intrinsics
 from .machine.machine import Compiled
-from .program.programs import Programs
+from .program.programs import ProgramCache
 from .program.source import Source
 from .search.room import cells_of, sample
 from .search.search import with_room
@@ -43,7 +43,7 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
     **Errors** Unsupported for what this engine cannot do.
     """
     system = Interpreter(spec, model)
-    programs = Programs(system)
+    programs = ProgramCache(system)
     bounds = Bounds(kinds_of(system.inlined))
     sample(system, bounds)
     bounds.level()
@@ -76,7 +76,7 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
             "",
             *_figures(source, spec, model, states),
             "",
-            _body(inspect.getsource(driver), head=False),
+            _body(inspect.getsource(standalone_main), head=False),
         ]
     )
 
@@ -137,7 +137,7 @@ def _program(source: Source, spec: n.Spec) -> Iterable[str]:
             if early and ast.get_docstring(definition) is None:
                 yield f"    {' = '.join(early)} = 0"
             continue
-        span = source.origin(number) if line.startswith("    ") else None
+        span = source.span_of_line(number) if line.startswith("    ") else None
         if span is not None and (span.file, span.line) != said and line != "    return o":
             said = (span.file, span.line)
             yield f"{line[: len(line) - len(line.lstrip())]}# {_quoted(span)}"
@@ -233,9 +233,10 @@ def _figures(
 ) -> Iterable[str]:
     """What the search has to know besides."""
     yield "SCRATCH = " + str(source.scratch)
-    yield "DEADLOCK_IS_WRONG = " + str(int(model.deadlock))
+    yield "THIN = NEVER  # so that run() starts every level by itself"
+    yield "CHECKS_DEADLOCK = " + str(int(model.deadlock))
     yield "ACTIONS: tuple[str, ...] = " + _tuple(repr(a.name) for a in spec.actions)
-    yield "AWAITED: tuple[str, ...] = " + _tuple(map(repr, source.pending))
+    yield "PENDING_NAMES: tuple[str, ...] = " + _tuple(map(repr, source.pending))
     yield "BOUNDS: tuple[tuple[str, str], ...] = " + _tuple(map(repr, source.bounds.keys))
     yield "INITIAL: tuple[tuple[int, ...], ...] = " + _tuple(_tuple(map(str, s)) for s in states)
 

@@ -18,7 +18,8 @@ from ballotproof.model_check.native.lower import (
     shapes,
     write,
 )
-from ballotproof.model_check.native.program import expansion, kernel, sowing
+from ballotproof.model_check.native.machine import interface
+from ballotproof.model_check.native.program import builder, scratch_layout
 from ballotproof.model_check.native.search import (
     ahead,
     freezer,
@@ -60,7 +61,7 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.object(choice, "FEW_ENTRIES", 0))
             stack.enter_context(patch.object(sequences, "FEW_ROWS", 0))
         if seed % 13 < 4:
-            stack.enter_context(patch.object(sowing, "MANY", 0))
+            stack.enter_context(patch.object(interface, "MANY_INITIAL_STATES", 0))
         if seed % 19 < 3:
             stack.enter_context(patch.object(write, "FLAT", 1 + seed % 19))
         if seed % 17 == 3:
@@ -81,10 +82,10 @@ def as_if_large(chance: Random) -> Iterator[None]:
 
     settings = {
         ahead: {"WIDE": pick((1, 8)), "SORTED": pick((1, 20)), "RENUMBERED": -100},
-        expansion: {"CROWD": pick((1, 64)), "THIN": pick((3, 10, 40))},
+        scratch_layout: {"GROUP_STEPS": pick((1, 64)), "THIN": pick((3, 10, 40))},
         freezer: {"FROM_BYTES": 0, "FROM_STATES": 0, "AT_ONCE": 64},
         home: {"SAMPLE": 40, "deciding": pick((home.deciding, any_bits))},
-        kernel: {"MOST_BATCHED": pick((1, 2))},
+        builder: {"MOST_BATCHED": pick((1, 2))},
         levels: {
             "STATES_TO_DIVIDE": pick((4, 30, 100)),
             "FROZEN_ANYWAY": 0,

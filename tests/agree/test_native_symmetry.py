@@ -28,7 +28,7 @@ from ballotproof.model_check.native.lower.bounds import Bounds, OutOfBounds
 from ballotproof.model_check.native.lower.flow import kinds_of
 from ballotproof.model_check.native.lower.orders import plain_changes, tour
 from ballotproof.model_check.native.machine.machine import Code, Interpreted
-from ballotproof.model_check.native.program.kernel import program
+from ballotproof.model_check.native.program.builder import generate_program
 from ballotproof.model_check.native.search.room import cells_of, sample, targets_of
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
@@ -198,7 +198,7 @@ def lawful(model: Model, states: int) -> None:
     sample(system, bounds)
     bounds.level()
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
-    source = program(inline(idle), system.codec, bounds, (), {}, symmetry)
+    source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
     code = Interpreted(source.text)
     memory, scratch = code.memory(source.words), code.memory(max(1, source.scratch))
 

@@ -23,6 +23,7 @@ ROAD = (
     "engine",
     "answers",
     "validation",
+    "native.kernels",
     "native.machine",
     "native.lower",
     "native.program",

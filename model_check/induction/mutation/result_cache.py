@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ...backends.fol.solver import z3_version
 from ...native.machine.cache import key
-from ...native.program.programs import own_text
+from ...native.program.programs import source_digest
 from ..cache import JsonCache, universe_key
 from ..prover import ProverSettings
 from .classification import MutantClassifier, MutantResult
@@ -24,11 +24,11 @@ class CachingClassifier:
         self, judge: MutantClassifier, settings: ProverSettings, *, enabled: bool = True
     ) -> None:
         self._judge = judge
-        self._kept = JsonCache("mutants", MutantResult, enabled=enabled and bool(own_text()))
+        self._kept = JsonCache("mutants", MutantResult, enabled=enabled and bool(source_digest()))
         models = (*judge.models, *judge.larger, *judge.finite_models)
         self._common = [
             "mutant 2",
-            own_text(),
+            source_digest(),
             z3_version(),
             repr(judge.effort),
             repr((settings.resources, settings.solver, judge.induction.solver)),

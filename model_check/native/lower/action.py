@@ -29,7 +29,7 @@ from .sieve import where_visited
 from .static import Static
 from .terms import FALSE, TRUE, Const, Name, Term
 from .values import Computed, Entries, Known, Scan, Val, known
-from .write import Lines, Program
+from .write import Lines, Program, if_line
 
 __all__ = ["Action", "Arrival"]
 
@@ -349,11 +349,11 @@ class Action(Body):
             self.line(f"{going.text} = 0")
         then_lines, else_lines = blocks
         if then_lines:
-            self.lines += [f"if {t.show(test)}:", then_lines]
+            self.lines += [if_line(test), then_lines]
             if else_lines:
                 self.lines += ["else:", else_lines]
         elif else_lines:
-            self.lines += [f"if {t.show(t.negation(test))}:", else_lines]
+            self.lines += [if_line(t.negation(test)), else_lines]
         first, second = ends
         if first is None and second is None:
             return

@@ -34,7 +34,7 @@ from .moving import Mover
 from .orders import all_orders, tour
 from .signature import Signer
 from .terms import Name
-from .write import Lines, Program, Writer, Written, render, written
+from .write import Program, Writer, Written, render
 
 __all__ = ["canonical", "is_exact"]
 
@@ -62,8 +62,7 @@ def _most_tried(pairs: int) -> int:
 def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> str:
     """``canonical(st, s, tmp)``: turn the state at ``st[s:]`` into the representative of its orbit.
 
-    Its helpers are added to the program. So is ``presorted``, for vectors: it only orders by
-    signatures, which gives the same state unless a word more says that orders are left to try.
+    Its helpers are added to the program.
     """
     factors = () if symmetry is None else symmetry.factors
     if symmetry is None or not factors:
@@ -76,19 +75,11 @@ def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> st
     words = layout.words
     starts = [program.scratch(words) for _ in levels]
     end = program.scratch(words)
-    straight: Lines = [*(f"w{k} = ld(st, s + {k})" for k in range(words)), "doubt = 0"]
-    in_vectors = True
     for i, factor in enumerate(levels):
         following = starts[i + 1] if i + 1 < len(levels) else None
         later = frozenset(s.name for f in levels[i + 1 :] for s in f.sorts)
         level = _Level(layout, program, symmetry, i, starts[i], end, following, later)
         level.write(factor)
-        in_vectors = in_vectors and bool(level.straight)
-        straight += [*level.straight, "doubt = doubt | open"]
-    if in_vectors:
-        results = [*(f"w{k}" for k in range(words)), "doubt"]
-        straight += [*(f"sto(out, {k}, {x})" for k, x in enumerate(results)), "return 0"]
-        program.functions.append(written("presorted", "st, s, out", straight))
     lines = ["def canonical(st, s, tmp):"]
     lines += [f"    sto(tmp, {starts[0] + k}, ld(st, s + {k}))" for k in range(words)]
     lines.append("    r = least_0(tmp)")
@@ -120,7 +111,6 @@ class _Level:
         self.next = end if following is None else following
         self.later = later
         self.words = layout.words
-        self.straight: Lines = []  # what comes before any order is tried
         self.names = [Name(f"w{i}") for i in range(self.words)]
 
     def write(self, factor: Factor) -> None:
@@ -166,7 +156,6 @@ class _Level:
                     new = Mover(f, self.symmetry, exchanges[x, y]).words(self.layout, self.names)
                     same = t.both(map(t.equal, new, self.names))
                     f.line(f"open = {t.show(t.negation(same))}")
-        self.straight = list(f.lines)
         for k, word in enumerate(self.names):
             f.line(f"sto(tmp, {self.next + k}, {word.text})")
         self.moves([exchanges[pair] for pair in neighbours])

@@ -58,6 +58,7 @@ from .shapes import SeqShape
 from .static import can_fail
 from .terms import FALSE, TRUE, Const, Term
 from .values import Display, Entries, Known, Optional, Product, Val
+from .write import if_line
 
 __all__ = ["Body", "attribute", "narrowed"]
 
@@ -298,9 +299,9 @@ def conditional(f: Function, e: n.If) -> Val:
     if then_lines or else_lines:
         test = f.assigned(test, "b")
         if then_lines:
-            f.lines += [f"if {t.show(test)}:", then_lines]
+            f.lines += [if_line(test), then_lines]
         if else_lines:
-            f.lines += [f"if {t.show(t.negation(test))}:", else_lines]
+            f.lines += [if_line(t.negation(test)), else_lines]
     return chosen(f, test, then, orelse)
 
 

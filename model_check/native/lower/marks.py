@@ -16,6 +16,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 
+from ..kernels import kernel_text
 from .packing import Packing
 
 __all__ = ["BITS", "LEAST", "MARK", "Marks", "factors_of", "marking"]
@@ -92,56 +93,5 @@ def marking(packing: Packing, mark: int = MARK) -> str:
         whole = f"lshr(s{2 * i}, 32) | wmul(lshr(s{2 * i + 1}, 32), {1 << 32})"
         whole = whole if mask == ALL else f"({whole}) & {mask}"
         lines += [f"    m{i} = {whole}", f"    sto(q, j + HASH + {2 + i}, m{i})"]
-    return "\n".join([*lines, "    return blended(m0, m1)", f"\nMARK = {mark}"]) + MARKED
-
-
-MARKED = """
-
-def blended(f, g):
-    h = mixed(-7046029254386353131 ^ f)
-    h = mixed(h ^ g)
-    h = wmul(h ^ lshr(h, 32), -2961627143540010093)
-    return h ^ lshr(h, 32)
-
-def second(st, n):
-    return ldu(st, MARK * n + 8) if MARK > 8 else 0
-
-def hash_stored(st, n, tmp):
-    return blended(ldu(st, MARK * n), second(st, n))
-
-def frozen_states(more):
-    return 0
-
-def recognise(par, more, cold, rec, first, tmp):
-    return 0
-
-def known(st, par, more, n, rec, k):
-    return stored_as(st, n, rec, k)
-
-def stored_as(st, n, rec, k):
-    return ldu(st, MARK * n) == ld(rec, k + HASH + 2) and second(st, n) == ld(rec, k + HASH + 3)
-
-def store(rec, k, st, n, more, fresh):
-    \"\"\"What follows a short mark is overwritten. The key goes to more.\"\"\"
-    stu(st, MARK * n, ld(rec, k + HASH + 2))
-    stu(st, MARK * n + 8, ld(rec, k + HASH + 3))
-    put(rec, k, more, (n - fresh) * WIDTH)
-    return 0
-
-def carry(st, n, to, m, tmp):
-    stu(to, MARK * m, ldu(st, MARK * n))
-    stu(to, MARK * m + 8, second(st, n))
-    return 0
-
-def hand(st, first, end, start, src, to, at, meta, tmp):
-    \"\"\"Give a shard the keys of those states that it is dealt; where the next one goes.\"\"\"
-    of = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
-    while first < end:
-        if (lshr(hash_stored(st, first, tmp), 8) & 16777215) * of >> 24 == me:
-            fetch(src, (first - start) * WIDTH, tmp, KEY)
-            put(tmp, KEY, to, at * WIDTH)
-            at = at + 1
-        first = first + 1
-    return at
-"""
+    lines += ["    return hash_fingerprint(m0, m1)", f"\nFINGERPRINT_BYTES = {mark}"]
+    return "\n".join([*lines, kernel_text("fingerprints")])

@@ -1,13 +1,13 @@
-"""States as few bytes: the bits of all words, one after the other.
+"""Pack a state into a compact key: the bits of all its words, concatenated.
 
-A program computes with *words* that use up to 63 bits, no value straddling two. What is kept of a
-state is its *key*: the bits that are used, without gaps, in as many bytes as they need. Keys are
-compared, hashed and stored, one after the other; a state is unpacked when it is expanded or judged.
+A program computes with *words* that use up to 63 bits, and no value straddles two words. A stored
+state is its *key*: the used bits without gaps, in as few bytes as possible. Keys are compared,
+hashed and stored consecutively. A state is unpacked when it is expanded or checked.
 
-Bits of sets whose elements are believed never to occur (:mod:`.patterns`) are not kept. ``kept``
-tests that none is set.
+The bits of set elements that are assumed never to occur (:mod:`.patterns`) are dropped.
+``check_dropped_bits`` tests that none of them is set.
 
-Bytes stand lowest first, as in the machines that the native engine runs on.
+Bytes are little-endian, like the machines that the native engine runs on.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from __future__ import annotations
 from functools import cached_property
 
 from ....spec.lang.classes import dataclass
-from ..machine.intrinsics import gather, scatter
+from ..kernels.intrinsics import gather, scatter
 from .layout import Layout
 
 __all__ = ["Packing"]
@@ -102,7 +102,7 @@ class Packing:
         eight bytes anywhere."""
         return "\n\n".join(
             [
-                f"NARROWED = {int(bool(self.never))}",
+                f"DROPS_BITS = {int(bool(self.never))}",
                 self._kept(),
                 self._pack(),
                 self._unpack(),
@@ -114,9 +114,9 @@ class Packing:
         )
 
     def _kept(self) -> str:
-        """``kept(p, i)``: 0 if every bit that is set in the state at word ``i`` is kept; else what
-        a function returns that could not go on."""
-        lines = ["def kept(p, i):"]
+        """Generate ``check_dropped_bits(p, i)``: 0 if the state at word ``i`` has no dropped bit
+        set, else the error code of the violated bound."""
+        lines = ["def check_dropped_bits(p, i):"]
         if len(self.never) > 1:
             columns = [(w, sum(row[w] for _, row in self.never)) for w in range(len(self.masks))]
             lines += [f"    if ({_any(columns)}) == 0:", "        return 0"]
@@ -155,15 +155,15 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _put(self) -> str:
-        """``put(q, j, st, b)``: store a key at byte ``b``. What follows is overwritten, so keys are
-        stored in order."""
-        lines = ["def put(q, j, st, b):"]
+        """Generate ``put_key(q, j, st, b)``, which stores a key at byte ``b``. It overwrites the
+        bytes that follow, so keys must be stored in order."""
+        lines = ["def put_key(q, j, st, b):"]
         lines += [f"    stu(st, b + {8 * k}, ld(q, j + {k}))" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
     def _move(self) -> str:
-        """``move(q, j, st, b)``: the same, and what follows stays as it is."""
-        lines = ["def move(q, j, st, b):"]
+        """``overwrite_key(q, j, st, b)``: the same, and what follows stays as it is."""
+        lines = ["def overwrite_key(q, j, st, b):"]
         for k in range(self.words):
             word, left = f"ld(q, j + {k})", self.size - 8 * k
             if left < 8:
@@ -172,14 +172,14 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _fetch(self) -> str:
-        """``fetch(st, b, q, j)``: a stored key."""
-        lines = ["def fetch(st, b, q, j):"]
+        """``fetch_key(st, b, q, j)``: a stored key."""
+        lines = ["def fetch_key(st, b, q, j):"]
         lines += [f"    sto(q, j + {k}, {self._stored(k)})" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
     def _agree(self) -> str:
-        """``agree(st, b, q, j)``: whether the key stored at byte ``b`` is this one."""
-        lines = ["def agree(st, b, q, j):", "    d = 0"]
+        """``key_equals(st, b, q, j)``: whether the key stored at byte ``b`` is this one."""
+        lines = ["def key_equals(st, b, q, j):", "    d = 0"]
         lines += [f"    d = d | {self._stored(k)} ^ ld(q, j + {k})" for k in range(self.words)]
         return "\n".join([*lines, "    return d == 0"])
 

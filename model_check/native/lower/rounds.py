@@ -118,13 +118,13 @@ def _each_in_bits(
 def _each_in_list(
     f: Writer, shape: ListShape, lanes: Sequence[Term], visit: Callable[[Val], None], copies: bool
 ) -> None:
-    # A list of the state is stored word by word, which vectors can do for several states at once.
+    # Unrolled code stores a list of the state word by word, without the calls that fill an area.
     of_state = isinstance(lanes[0], t.Bits) and lanes[0].word.text[0] == "w"
     if is_long(lanes) and (f.program.compact or not of_state):
         at = Area.holding(f, lanes)
     else:
         at = _in_memory(f, (*lanes, Const(0)))
-    place = f.fresh("u").text  # it counts alike in all states: see ..machine.vectors
+    place = f.fresh("u").text
     once = isinstance(shape.sort, BagSort) and not copies
     last = tuple(f.assigned(Const(0), "c") for _ in shape.groups if once)
     f.line(f"{place} = {at}")

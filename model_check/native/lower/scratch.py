@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from ..kernels import kernel_functions
 from . import terms as t
 from .codes import Code, is_below, is_same
 from .terms import Const, Name, Term
-from .write import Lines, Writer, written
+from .write import Lines, Writer, Written, written
 
 __all__ = ["Area", "is_long", "is_part"]
 
@@ -42,13 +43,13 @@ class Area:
         f, lanes = self._f, _trimmed(lanes)
         source = f.areas.get(lanes)
         copied = 0 if source is None else len(lanes)
-        f.line(_call(f, "area_filled", FILLED, self.start, self.end, source or 0, copied))
+        f.line(_call_kernel(f, "fill_area", self.start, self.end, source or 0, copied))
         i = copied
         while i < len(lanes):
             x, count = lanes[i], _run(lanes, i)
             if isinstance(x, t.Bits) and count > 2:
                 whole = t.show(t.Bits(x.word, x.offset, count * x.width))
-                f.line(_call(f, "area_spread", SPREAD, self.start + i, whole, x.width))
+                f.line(_call_kernel(f, "spread_into_area", self.start + i, whole, x.width))
                 i += count
                 continue
             if x != ZERO:
@@ -102,16 +103,9 @@ def _call(f: Writer, name: str, function: tuple[str, Lines], *given: object) -> 
     return f"{name}({', '.join(map(str, given))}, tmp)"
 
 
-FILLED: tuple[str, Lines] = "p, end, source, copied, tmp", [
-    "i = 0",
-    "while i < copied:", ["sto(tmp, p + i, ld(tmp, source + i))", "i = i + 1"],
-    "while p + i < end:", ["sto(tmp, p + i, 0)", "i = i + 1"],
-    "return 0",
-]  # fmt: skip
-SPREAD: tuple[str, Lines] = "p, word, width, tmp", [
-    "while word:", ["sto(tmp, p, word & (1 << width) - 1)", "word = word >> width", "p = p + 1"],
-    "return 0",
-]  # fmt: skip
+def _call_kernel(f: Writer, name: str, *given: object) -> str:
+    f.program.helper(name, partial(Written, name, kernel_functions("scratch_areas")[name]))
+    return f"{name}({', '.join(map(str, given))}, tmp)"
 
 
 def _inserting(words: int) -> tuple[str, Lines]:

@@ -116,7 +116,9 @@ class Signer:
         f = self.function
         name = f.fresh("h")
         shown = t.show(term)
-        f.line(f"{name.text} = mixed({shown if before is None else f'{before.text} ^ ({shown})'})")
+        f.line(
+            f"{name.text} = mix_bits({shown if before is None else f'{before.text} ^ ({shown})'})"
+        )
         return name
 
     def summed(self, parts: Sequence[Sequence[Feature]], when: Sequence[Term]) -> Feature:

@@ -26,7 +26,17 @@ from .shapes import Shape
 from .terms import FALSE, TRUE, Name, Term
 from .values import Computed, Display, Entries, Known, Optional, Product, Val
 
-__all__ = ["Lines", "MISTAKE", "Program", "TooLong", "Writer", "Written", "render", "written"]
+__all__ = [
+    "Lines",
+    "MISTAKE",
+    "Program",
+    "TooLong",
+    "Writer",
+    "Written",
+    "if_line",
+    "render",
+    "written",
+]
 
 R = TypeVar("R")
 
@@ -71,8 +81,16 @@ class Line(str):
     """A line of the program that knows what it is made of. Of others, it is what the line before
     them is made of."""
 
-    __slots__ = ("span",)
+    __slots__ = ("guard", "span")
     span: Span | None
+    guard: Term | None  # the condition, if the line begins an ``if``
+
+
+def if_line(condition: Term) -> Line:
+    """Return the head of an ``if`` statement that remembers its condition."""
+    line = Line(f"if {t.show(condition)}:")
+    line.span, line.guard = None, condition
+    return line
 
 
 @dataclass(frozen=True)
@@ -87,6 +105,8 @@ class Written:
     """What each line of the text is made of."""
     result: Shape | None = None
     """What a helper gives."""
+    guards: tuple[Term, ...] = ()
+    """The conditions of the function's ``if`` statements."""
 
 
 def written(
@@ -101,7 +121,17 @@ def written(
     body = rendered(lines)
     text = "\n".join([f"def {name}({parameters}):", *(line for line, _ in body)])
     spans = (body[0][1], *(span for _, span in body))
-    return Written(name, text, constant, successors, spans, result)
+    return Written(name, text, constant, successors, spans, result, tuple(_guards_in(lines)))
+
+
+def _guards_in(lines: Lines) -> Iterator[Term]:
+    work = lines[::-1]
+    while work:
+        x = work.pop()
+        if not isinstance(x, str):
+            work += x[::-1]
+        elif isinstance(x, Line) and x.guard is not None:
+            yield x.guard
 
 
 @dataclass
@@ -113,8 +143,6 @@ class Program:
 
     bounds: Bounds
     checked: bool = False
-    finished: Callable[[str], None] | None = None
-    """Who is told the text of each function as soon as it is written."""
     functions: list[Written] = field(default_factory=list)
     helpers: dict[Hashable, Written] = field(default_factory=dict)
     scratch_words: int = 0
@@ -125,12 +153,6 @@ class Program:
 
     def function(self, name: str, write: Callable[[], Written]) -> Written:
         """What ``write`` makes: written out or, if that is too long, compact."""
-        made = self._function(name, write)
-        if self.finished and made.constant is None and not self.checked:
-            self.finished(made.text)
-        return made
-
-    def _function(self, name: str, write: Callable[[], Written]) -> Written:
         outer, frames = (self.compact, self._left), sys.getrecursionlimit()
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
@@ -221,7 +243,7 @@ class Writer:
         if self.program.lines > MOST_LINES:
             raise self.unsupported(f"the program would have more than {MOST_LINES:,} lines")
         line = Line(text)
-        line.span = span
+        line.span, line.guard = span, text.guard if isinstance(text, Line) else None
         return line
 
     def fresh(self, prefix: str = "x") -> Name:
@@ -256,7 +278,7 @@ class Writer:
         if condition == TRUE:
             yield
         else:
-            with self.under(f"if {t.show(condition)}:", condition):
+            with self.under(if_line(condition), condition):
                 yield
 
     @contextmanager
@@ -355,7 +377,7 @@ class Writer:
                     result = self.fresh("b")
                     self.line(f"{result.text} = {int(stop)}")
                     lines.append(f"{result.text} = {t.show(term)}")
-                    self.lines += [f"if {t.show(open_)}:", lines]
+                    self.lines += [if_line(open_), lines]
                     so_far, term = [], result
             so_far.append(t.negation(term) if stop else term)
             if so_far[-1] == FALSE:

@@ -8,7 +8,7 @@ from . import objects
 from .interface import LOOPS, SWITCHES
 from .objects import Tier
 
-__all__ = ["Order", "assembly_of", "object_of"]
+__all__ = ["Order", "object_of"]
 
 
 class Order(NamedTuple):
@@ -20,23 +20,15 @@ class Order(NamedTuple):
     tier: Tier
 
 
-def assembly_of(order: Order) -> str:
-    """Only the best code has vectors, and what a program guards with ``TUNED``.
-    **Errors** Unsupported."""
+def object_of(order: Order) -> bytes:
+    """Compile functions to an object file. Only the best tier includes the code that a program
+    guards with ``TUNED``. **Errors** Unsupported."""
     from .emit import to_llvm  # noqa: PLC0415  # loads LLVM
 
-    source, given = order.source, None
+    source = order.source
     if order.tier is not Tier.BEST:
         source = source.replace("\nTUNED = 1\n", "\nTUNED = 0\n")
-    elif not order.checked:
-        from .abreast import abreast  # noqa: PLC0415  # likewise
-
-        source, given = abreast(source)
-    return to_llvm(
-        source, order.functions, checked=order.checked, inlined=SWITCHES, apart=LOOPS, given=given
+    assembly = to_llvm(
+        source, order.functions, checked=order.checked, inlined=SWITCHES, apart=LOOPS
     )
-
-
-def object_of(order: Order) -> bytes:
-    """**Errors** Unsupported."""
-    return objects.object_code(assembly_of(order), order.tier)
+    return objects.object_code(assembly, order.tier)

@@ -15,17 +15,17 @@ from __future__ import annotations
 
 import ast
 import re
-from contextlib import suppress
 from functools import cached_property
 from typing import NamedTuple
 
 from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has no types
 
 from ....spec.lang.errors import InternalError, Unsupported
+from ..kernels import kernel_text
 from .assembly import Assembly
 from .broken import Breach
 
-__all__ = ["INTRINSICS", "foresee", "forget", "to_llvm"]
+__all__ = ["INTRINSICS", "forget", "to_llvm"]
 
 INTRINSICS = {
     "ld": 2,  # the word number i of a memory
@@ -74,22 +74,6 @@ MOST_RUNS = 2
 """With more runs of bits, x86's instructions of its own for them are used where it has them."""
 
 MOVES = ("@llvm.x86.bmi.pdep.64", "@llvm.x86.bmi.pext.64")
-BY_RUNS = """
-def gather_by_runs(x, mask):
-    while mask:
-        run = mask & ~(mask + (mask & -mask))
-        made = made | lshr(x & run, ctz(run) - at)
-        at = at + popcount(run)
-        mask = mask ^ run
-    return made
-def scatter_by_runs(x, mask):
-    while mask:
-        run = mask & ~(mask + (mask & -mask))
-        made = made | x << ctz(run) - at & run
-        at = at + popcount(run)
-        mask = mask ^ run
-    return made"""
-"""For masks that are not constant, where these instructions are missing."""
 
 SMALL = 900
 """A function of at most so many characters is written out where it is called."""
@@ -168,14 +152,6 @@ def to_llvm(
     return "\n".join(module.parts) + "\n"
 
 
-def foresee(source: str) -> None:
-    """Do for some functions what can be done before the rest of their program is known."""
-    module = _Module(source, checked=False, whole=False)
-    for text, line in module.functions.values():
-        with suppress(InternalError, Unsupported):  # it needs a constant
-            _translated(module, text, line)
-
-
 def forget() -> None:
     """Give back the memory of the translations that are kept."""
     _KEPT.clear()
@@ -223,8 +199,8 @@ def _parsed(text: str) -> ast.FunctionDef:
 
 
 class _Module:
-    def __init__(self, source: str, checked: bool, whole: bool = True) -> None:
-        self.checked, self.whole = checked, whole
+    def __init__(self, source: str, checked: bool) -> None:
+        self.checked = checked
         self.gathers = bool(llvm.get_host_cpu_features().get("bmi2"))
         self.parts = [f'target triple = "{llvm.get_default_triple()}"', DECLARED, NOTING * checked]
         self.constants: dict[str, str] = {}
@@ -232,10 +208,10 @@ class _Module:
         self.functions: dict[str, tuple[str, int]] = {}  # their texts, and the lines before each
         self.given: dict[str, str] = {}
         line = 0
-        for text in STATEMENT.split(source + BY_RUNS):
+        for text in STATEMENT.split(source + kernel_text("bit_runs")):
             if text.startswith("def "):
                 self.functions[text[4 : text.index("(")]] = text.rstrip(), line
-            elif whole and text.strip() and not text.startswith("#"):
+            elif text.strip() and not text.startswith("#"):
                 try:
                     self.constant(text)
                 except ValueError:
@@ -244,7 +220,7 @@ class _Module:
             line += text.count("\n") + 1
 
     def has(self, function: str) -> bool:
-        return function in self.functions or function in self.given or not self.whole
+        return function in self.functions or function in self.given
 
     def constant(self, text: str) -> None:
         name, value = text.strip().split(" = ")

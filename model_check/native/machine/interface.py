@@ -16,36 +16,89 @@ __all__ = [
     "SWITCHES",
     "TRAILED",
     "WALKS_EXPORTED",
+    "MANY_INITIAL_STATES",
+    "ROWS",
     "Meta",
+    "Node",
+    "Tally",
+    "Walk",
     "Status",
 ]
 
-WALKS_EXPORTED = ("walks", "rehash", "all_successors", "within")
+WALKS_EXPORTED = ("run_walks", "rehash", "all_successors", "within_constraint")
 """The functions of a program for random walks that are called from outside."""
 
-OF_GRAPH = ("graph_roots", "graph_steps", "graph_truth", "graph_reach", "graph_stop", "graph_cycle")
+OF_GRAPH = (
+    "graph_add_roots",
+    "graph_add_edges",
+    "graph_evaluate_property",
+    "graph_list_reachable",
+    "graph_find_stuttering",
+    "graph_find_fair_component",
+)
 
 EXPORTED = (
-    "sow", *OF_GRAPH,
-    "run", "accept", "rehash", "recount", "deal", "canonical", "mark", "sift", "settle",
-    "summed", "hand", "collect", "freeze", "thaw", "home", "empty", "sort", "widen", "adopt",
-    "highest",
-)  # fmt: skip
+    "pack_initial_states",
+    *OF_GRAPH,
+    "run",
+    "receive_records",
+    "rehash",
+    "recount_steps",
+    "repartition",
+    "canonical",
+    "mark_candidates",
+    "strike_duplicates",
+    "admit_candidates",
+    "checksum_keys",
+    "repartition_keys",
+    "drain_inboxes",
+    "compress_blocks",
+    "decompress_states",
+    "set_partition_mask",
+    "clear_table",
+    "sort_level",
+    "widen_states",
+    "store_states",
+    "max_rank",
+)
 
-FIRST = ("run", "rehash", "recount", "canonical", "empty")
+FIRST = ("run", "rehash", "recount_steps", "canonical", "clear_table")
 """Those of them that a small search needs."""
-SHARED = ("accept", "collect", "home")
+SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
 """What threads need besides, and has most of its code in common with those."""
 
-LOOPS = ("area_filled", "area_spread", "area_inserted_1",
-    "grouped", "taken", "moving", "ordered", "routed", "expanded", "probed", "doubtful", "entered",
-    "recognise", "screened", "passed", "one_by_one", "insert", "frozen_as", "all_successors",
-)  # fmt: skip
+LOOPS = (
+    "fill_area",
+    "spread_into_area",
+    "area_inserted_1",
+    "unpack_group",
+    "apply_to_group",
+    "list_changing_steps",
+    "order_by_source",
+    "route_to_outboxes",
+    "expand_group",
+    "probe_table",
+    "filter_duplicates",
+    "store_new_states",
+    "match_compressed",
+    "is_batch_clean",
+    "try_admit_batch",
+    "admit_one_by_one",
+    "insert_records",
+    "compressed_key_equals",
+    "all_successors",
+)
 """Functions that are never written out where they are called: each needs the registers."""
-SWITCHES = ("perform", "steps")
+SWITCHES = ("apply_action", "check_step", "visit_successor")
 """And those that always are."""
 
 NEVER = (1 << 62) - 1
+
+MANY_INITIAL_STATES = 5_000
+"""From this many initial states on, it pays to check and pack them in native code."""
+ROWS = 2
+"""Rows of the concern table before those of the labels: the concerns of strong fairness, and those
+of them that the current component neglects."""
 
 BUCKET = 12
 """States in eight words of the table."""
@@ -111,3 +164,44 @@ class Meta(IntEnum):
     FORGETS = 32  # whether successors beyond the constraint are only checked
     WITNESS = 33  # numbers of states in which something pending was seen
     TRAIL = 97  # INSIDE at the start of the level; then COUNT and INSIDE at that of each one begun
+
+
+class Walk(IntEnum):
+    """The words through which Python and ``walks`` talk, besides those of ``Meta``."""
+
+    SEED = 0
+    CHANCE = 1  # the state of the generator
+    WALK = 2  # the number of the walk being taken
+    LAST = 3  # the number of the first that is not to be taken
+    LENGTH = 4  # steps of a walk at most
+    AT = 5  # steps taken of this one; -1 before it begins
+    NOW = 6  # the number of the state where it is, -1 if that is not kept
+    STEPS = 7  # steps to take before returning
+    INITIALS = 8  # how many initial states there are
+    CHOSEN = 9  # which of them it begins at
+    JUDGED = 10  # whether that has been judged
+    FULL = 11  # whether no more states can be kept
+
+
+class Node(IntEnum):
+    """What is known of a state. RANK is 0 before it is visited, its place on the stack from 1
+    while it is there, then -1, or -2 if it is to be visited again."""
+
+    PARENT = 0
+    DEPTH = 1
+    TRUTH = 2
+    BEFORE = 3  # on the way from a source; a source has itself, and -1 is not reached
+    RANK = 4
+    LOW = 5
+    CURSOR = 6
+    CALLER = 7
+
+
+class Tally(IntEnum):
+    """The words of ``meta``. Each count is followed by its limit."""
+
+    STATES = 0
+    LABELS = 2
+    EDGES = 4
+    WIDE = 6
+    AT = 7  # the state that could not be judged, or where a fair component begins on the stack

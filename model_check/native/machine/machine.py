@@ -19,11 +19,11 @@ from types import CodeType
 from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
-from . import intrinsics, objects
-from .aside import ASIDE
+from ..kernels import intrinsics
+from . import objects
 from .broken import BoundBroken, Breach
 from .cache import Cache, folder, key
-from .compiler import Order
+from .compiler import Order, object_of
 from .interface import EXPORTED, FIRST, SHARED
 from .objects import Tier
 from .shedding import shed
@@ -215,14 +215,10 @@ PATIENCE_S = 3e-6
 """For each character of a program, how much time it must have before it to win back fair code."""
 FOR_BEST = 14
 """And how many times as much for the best."""
-MEANWHILE = 6
 AGAIN = 3
-"""So many times less is enough for fair code that is made meanwhile, and for the best code of a
-program that is run again."""
+"""The best code of a program that is run again from the cache needs this many times less."""
 GAIN = 0.6
 """The time of fair code, as a part of that of quick code."""
-OVERDUE_S = 1e-4
-"""For each character, after how long code that was begun is no longer expected."""
 AHEAD = 4.5
 MOST_AHEAD = 20.0
 """How many times its work so far a program is thought to have before it, unless told, and at most.
@@ -235,8 +231,7 @@ class Compiled:
     Most searches are over before LLVM could have optimised them. So the first code is made
     ``quick``, and replaced between two calls once that is likely to pay; a program keeps nothing
     but in its memories. Until it is the best, what only large searches need is compiled when it is
-    called. Better code is made :mod:`.aside` if possible; for a search that is ``large``, from the
-    start.
+    called.
     """
 
     def __init__(
@@ -247,7 +242,6 @@ class Compiled:
         cache: bool = True,
         exported: tuple[str, ...] = EXPORTED,
         quick: bool = True,
-        large: bool = False,
     ) -> None:
         self._sizes = {
             line[4 : line.index("(")]: line.count(",") + 1
@@ -262,17 +256,17 @@ class Compiled:
         self._shed_at = 0
         self._lock = threading.Lock()
         self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
-        self._begun: tuple[Order, int, float] | None = None  # its ticket, and when it is overdue
         self.tier, self._again = Tier.QUICK, False
         for tier in reversed(Tier) if quick else [Tier.BEST]:
             order = self._order(tier)
             if (kept := self._cache.get(self._named(order))) is not None:
                 self._again = tier is Tier.FAIR
                 self._install(order, kept)
-                return
-        if quick and large:
-            self._begin(self._order(Tier.FAIR))
-        self._load(self._order(Tier.QUICK if quick else Tier.BEST))
+                break
+        else:
+            self._load(self._order(Tier.QUICK if quick else Tier.BEST))
+        if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
+            self.shed()
 
     def _order(self, tier: Tier, *functions: str) -> Order:
         if not functions:
@@ -284,15 +278,10 @@ class Compiled:
     def _named(self, order: Order) -> str:
         return key([self._name, order.tier.name, *order.functions])
 
-    def _begin(self, order: Order) -> bool:
-        if (ticket := ASIDE.begin(order)) is not None:
-            self._begun = order, ticket, time.monotonic() + OVERDUE_S * len(order.source)
-        return ticket is not None
-
-    def _load(self, order: Order, made: bytes | None = None) -> None:
+    def _load(self, order: Order) -> None:
         name = self._named(order)
         if (code := self._cache.get(name)) is None:
-            code = made or ASIDE.compiled(order)
+            code = object_of(order)
             self._cache.put(name, code)
         self._install(order, code)
 
@@ -307,25 +296,16 @@ class Compiled:
         broken = called("broken", 1) if self._checked else None
         self._calls |= {x: (called(x, self._sizes[x]), broken) for x in order.functions}
         if order.tier > self.tier:
-            self.tier, self._begun = order.tier, None
+            self.tier = order.tier
             self._spent_s *= GAIN
 
     def _improve(self) -> None:
         """Take better code if it is ready, or have it made if it would pay."""
-        if self._begun is not None:
-            order, ticket, overdue_s = self._begun
-            if (made := ASIDE.finished(ticket)) or time.monotonic() > overdue_s:
-                self._load(order, made)
-            return
         coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
         quick = self.tier is Tier.QUICK
-        if quick and coming_s * MEANWHILE > fair_s and self._begin(self._order(Tier.FAIR)):
-            return
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # to wait costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
-            order = self._order(Tier.BEST)
-            if self._again or not self._begin(order):  # or each run might begin it in vain
-                self._load(order)
+            self._load(self._order(Tier.BEST))
         elif quick and coming_s > fair_s:
             self._load(self._order(Tier.FAIR))
 
@@ -367,8 +347,6 @@ class Compiled:
     def shed(self) -> bool:
         loaded, self._shed_at = self._shed_at, len(self._engines)
         if loaded < self._shed_at:
-            if self.tier is Tier.BEST:
-                ASIDE.close()
             if emit := sys.modules.get(f"{__package__}.emit"):
                 emit.forget()
             shed("llvmlite")

@@ -13,8 +13,6 @@ from typing import Any
 
 import llvmlite  # type: ignore[import-untyped]  # it says nothing about its types
 
-from .linking import linked, processor
-
 __all__ = ["Tier", "identity", "loaded", "machine_code", "object_code"]
 
 
@@ -45,8 +43,7 @@ are compiled in a third of the time. NewGVN is left out: on large programs it ab
 TRANSLATOR = (
     "emit.py",
     "assembly.py",
-    "abreast.py",
-    "vectors.py",
+    "../kernels/bit_runs.py",
     "interface.py",
     "objects.py",
     "compiler.py",
@@ -88,8 +85,8 @@ def object_code(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
 
 def identity() -> tuple[str, ...]:
     """What machine code depends on besides its source: this translator, LLVM, the processor."""
-    texts = (Path(__file__).with_name(name).read_text(encoding="utf-8") for name in TRANSLATOR)
-    return (*texts, llvmlite.__version__, processor() or host())
+    texts = ((Path(__file__).parent / name).read_text(encoding="utf-8") for name in TRANSLATOR)
+    return (*texts, llvmlite.__version__, host())
 
 
 def host() -> str:
@@ -112,8 +109,6 @@ def target_machine(level: int = 2) -> Any:
 
 def loaded(code: bytes) -> Any:
     """An engine with an object file in memory."""
-    if (ours := linked(code)) is not None:
-        return ours
     llvm, target = binding(), target_machine()
     empty = llvm.parse_assembly(f'target triple = "{llvm.get_default_triple()}"')
     engine = llvm.create_mcjit_compiler(empty, target)

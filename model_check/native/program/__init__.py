@@ -1,1 +1,1 @@
-"""One generated program for each model: the search around its actions and claims."""
+"""Assemble a model's generated functions and the kernels into a program, and cache it."""

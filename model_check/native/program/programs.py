@@ -1,14 +1,12 @@
-"""Programs, and those that are kept between runs.
+"""Build the program for a model, and cache it between runs.
 
-To make a program takes many times as long as to read the specification. So one that was made is
-kept, under a hash of everything that it was made of: the IR of the specification with its helpers
-and properties as the front end has just read them, the elements and constants of the model, what is
-checked and how, the room that there is for ints, and the text of every module of ours that may have
-taken part. Whatever is edited, the name is another. Spans are left out: they have no part in a
-program.
+Generating a program takes many times as long as reading the specification. So a generated program
+is cached under a hash of all its inputs: the IR of the specification with its helpers and
+properties, the elements and constants of the model, what is checked and how, the bounds of
+integers, and the text of every module of ours that may have taken part. Any edit changes the key.
+Source spans are left out, because they do not affect the program.
 
-What was seen in the states that are looked at beforehand (:func:`..search.room.sample`) is kept
-likewise.
+The bounds found by sampling states before the search are cached in the same way.
 """
 
 from __future__ import annotations
@@ -33,25 +31,24 @@ from ...passes.confine import confine
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
-from ..machine.aside import ASIDE
+from ..machine import interface
 from ..machine.cache import Cache, key
-from . import sowing
 from .source import Source
 
 __all__ = [
-    "NOTHING_KEPT",
-    "Programs",
-    "described",
-    "made_program",
-    "own_text",
-    "selected_of",
+    "NO_CACHE",
+    "ProgramCache",
+    "describe_model",
+    "build_program",
+    "source_digest",
+    "selected_properties",
 ]
 
-NOTHING_KEPT = Cache(None)
+NO_CACHE = Cache(None)
 
 
-class Room(msgspec.Struct):
-    """What :class:`..lower.bounds.Bounds` knows."""
+class SavedBounds(msgspec.Struct):
+    """The serialised form of :class:`..lower.bounds.Bounds`."""
 
     low: dict[str, int]
     high: dict[str, int]
@@ -61,7 +58,7 @@ class Room(msgspec.Struct):
     tried: list[str]
 
     @classmethod
-    def of(cls, bounds: Bounds) -> Room:
+    def of(cls, bounds: Bounds) -> SavedBounds:
         patterns = bounds.patterns
         return cls(
             bounds.low,
@@ -72,17 +69,17 @@ class Room(msgspec.Struct):
             sorted(patterns.tried),
         )
 
-    def give(self, bounds: Bounds) -> None:
-        """Let these bounds be as those were."""
+    def restore_into(self, bounds: Bounds) -> None:
+        """Set the bounds to the saved values."""
         bounds.restore(self.low, self.high, self.room, self.keys)
         bounds.patterns.restore(self.patterns, self.tried)
 
 
-class Entry(msgspec.Struct):
-    """A program as it is kept: what :class:`.source.Source` has, and what became of the bounds."""
+class CachedProgram(msgspec.Struct):
+    """The serialised form of :class:`.source.Source`, with the bounds after generating it."""
 
     text: str
-    room: Room
+    room: SavedBounds
     masks: tuple[int, ...]
     never: tuple[tuple[int, tuple[int, ...]], ...]
     words: int
@@ -98,27 +95,25 @@ class Entry(msgspec.Struct):
     counted: tuple[int, ...]
 
 
-class Programs:
-    """The programs of one model, of which a cache may keep some."""
+class ProgramCache:
+    """Builds the programs of one model, or loads them from the cache."""
 
-    def __init__(self, system: Interpreter, kept: Cache = NOTHING_KEPT) -> None:
+    def __init__(self, system: Interpreter, kept: Cache = NO_CACHE) -> None:
         self._system = system
-        self._kept = kept if kept.folder is not None and own_text() else NOTHING_KEPT
-        self._model = key(described(system)) if self._kept.folder is not None else ""
+        self._kept = kept if kept.folder is not None and source_digest() else NO_CACHE
+        self._model = key(describe_model(system)) if self._kept.folder is not None else ""
 
-    def observed(self, bounds: Bounds) -> bool:
-        """Whether it is kept what the states looked at beforehand need; the bounds have room for it
-        then."""
-        found = self._kept.get(self._name("room"))
+    def load_sampled_bounds(self, bounds: Bounds) -> bool:
+        """Restore the bounds found by an earlier sampling, and return whether they were cached."""
+        found = self._kept.get(self._cache_key("room"))
         if found is None:
-            ASIDE.prepare()  # nor is a program, then
             return False
-        msgspec.json.decode(found, type=Room).give(bounds)
+        msgspec.json.decode(found, type=SavedBounds).restore_into(bounds)
         return True
 
-    def keep_observed(self, bounds: Bounds) -> None:
+    def save_sampled_bounds(self, bounds: Bounds) -> None:
         if self._kept.folder is not None:
-            self._kept.put(self._name("room"), msgspec.json.encode(Room.of(bounds)))
+            self._kept.put(self._cache_key("room"), msgspec.json.encode(SavedBounds.of(bounds)))
 
     def program(
         self,
@@ -129,22 +124,23 @@ class Programs:
         checked: bool = False,
         mark: int = 0,
     ) -> Source:
-        """The program that searches for what breaks the claims. **Errors** Unsupported."""
-        if self._kept.folder is None or checked:  # what a bound stands for is asked of a made one
-            return made_program(self._system, claims, bounds, symmetry, checked=checked, mark=mark)
-        options = f"{symmetry is not None} {mark} {selected_of(claims)}"
-        before = msgspec.json.encode(Room.of(bounds)).decode()
-        name = self._name("program", options, before)
+        """Return the program that searches for violations of the properties. **Errors**
+        Unsupported."""
+        if self._kept.folder is None or checked:  # a cached program has no source spans
+            return build_program(self._system, claims, bounds, symmetry, checked=checked, mark=mark)
+        options = f"{symmetry is not None} {mark} {selected_properties(claims)}"
+        before = msgspec.json.encode(SavedBounds.of(bounds)).decode()
+        name = self._cache_key("program", options, before)
         found = self._kept.get(name)
         if found is not None:
-            return self._source(msgspec.json.decode(found, type=Entry), bounds)
-        source = made_program(self._system, claims, bounds, symmetry, mark=mark)
+            return self._restore_program(msgspec.json.decode(found, type=CachedProgram), bounds)
+        source = build_program(self._system, claims, bounds, symmetry, mark=mark)
         if all(which != "size" for which, _ in bounds.keys):  # these name lines, which may move
-            self._kept.put(name, msgspec.json.encode(_entry(source)))
+            self._kept.put(name, msgspec.json.encode(_cache_entry(source)))
         return source
 
-    def _source(self, entry: Entry, bounds: Bounds) -> Source:
-        entry.room.give(bounds)
+    def _restore_program(self, entry: CachedProgram, bounds: Bounds) -> Source:
+        entry.room.restore_into(bounds)
         return Source(
             entry.text,
             Layout(self._system.spec, self._system.codec, bounds),
@@ -164,14 +160,14 @@ class Programs:
             entry.counted,
         )
 
-    def _name(self, *parts: str) -> str:
-        return key((own_text(), self._model, *parts)) if self._model else ""
+    def _cache_key(self, *parts: str) -> str:
+        return key((source_digest(), self._model, *parts)) if self._model else ""
 
 
-def _entry(source: Source) -> Entry:
-    return Entry(
+def _cache_entry(source: Source) -> CachedProgram:
+    return CachedProgram(
         source.text,
-        Room.of(source.bounds),
+        SavedBounds.of(source.bounds),
         source.packing.masks,
         source.packing.never,
         source.words,
@@ -188,31 +184,31 @@ def _entry(source: Source) -> Entry:
     )
 
 
-def described(system: Interpreter) -> Iterator[str]:
-    """All that a program knows of a model."""
+def describe_model(system: Interpreter) -> Iterator[str]:
+    """Yield everything about a model that its program depends on."""
     model, codec = system.model, system.codec
     yield repr(system.spec)
     yield repr(model.network)
-    yield repr((model.lengths, model.integers))  # where steps beyond them end, sampling does
+    yield repr((model.lengths, model.integers))  # sampling stops at these limits too
     for element, pool in codec.universe.elements.items():
         members = [sorted(x.index for x in e) if isinstance(e, Iterable) else None for e in pool]
         yield f"{element.__name__} {members}"
     for one in (codec, *abstract_codecs(system).values()):
         for name, sort in one.spec.constants:
-            yield f"{name} {_in_order(one.constant(name, sort))!r}"
+            yield f"{name} {_deterministic(one.constant(name, sort))!r}"
 
 
-def _in_order(value: Any) -> Any:
-    """A value of the interpreter whose text is the same in each process, which that of a set is
-    not."""
+def _deterministic(value: Any) -> Any:
+    """Convert an interpreter value to one whose text is the same in every process, which that of a
+    set is not."""
     if isinstance(value, frozenset):
-        return sorted(map(repr, map(_in_order, value)))
-    return tuple(map(_in_order, value)) if isinstance(value, tuple) else value
+        return sorted(map(repr, map(_deterministic, value)))
+    return tuple(map(_deterministic, value)) if isinstance(value, tuple) else value
 
 
 @cache
-def own_text() -> str:
-    """A name for the text of our modules, and for Python; empty if they cannot be read."""
+def source_digest() -> str:
+    """Return a hash of our modules' source and the Python version; empty if they cannot be read."""
     parts = [sys.version]
     try:
         for folder in (Path(__file__).parents[2], *map(Path, lang.__path__)):
@@ -227,7 +223,7 @@ def own_text() -> str:
 
 
 def abstract_codecs(system: Interpreter) -> dict[str, Codec]:
-    """For each refinement, what translates the values of the abstract specification."""
+    """Return, for each refinement, the codec for the values of the abstract specification."""
     codec = system.codec
     return {
         r.name: Codec(
@@ -241,7 +237,7 @@ def abstract_codecs(system: Interpreter) -> dict[str, Codec]:
     }
 
 
-def made_program(
+def build_program(
     system: Interpreter,
     claims: Claims,
     bounds: Bounds,
@@ -251,30 +247,31 @@ def made_program(
     walks: bool = False,
     mark: int = 0,
 ) -> Source:
-    """The program that searches a model for what breaks the claims, or takes random walks.
-    **Errors** Unsupported."""
-    from .kernel import program  # noqa: PLC0415  # only when one is made
+    """Generate the program that searches a model for violations, or takes random walks. **Errors**
+    Unsupported."""
+    from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
-    return program(
+    return generate_program(
         close(confine(system.inlined, system.model)),
         system.codec,
         bounds,
-        selected_of(claims),
+        selected_properties(claims),
         abstract_codecs(system),
         symmetry,
         checked=checked,
         walks=walks,
         mark=mark,
-        sown=not walks and _has_many_initial(system),
+        bulk_initial=not walks and _has_many_initial_states(system),
     )
 
 
-def _has_many_initial(system: Interpreter) -> bool:
+def _has_many_initial_states(system: Interpreter) -> bool:
     try:
-        return len(system.initial()) >= sowing.MANY
+        return len(system.initial()) >= interface.MANY_INITIAL_STATES
     except SpecError:
-        return False  # the search itself will meet the mistake
+        return False  # the search itself will report the error
 
 
-def selected_of(claims: Claims) -> Collection[str]:
+def selected_properties(claims: Claims) -> Collection[str]:
+    """Return the names of the safety and reachability properties that are checked."""
     return (*claims.invariants, *claims.step_invariants, *claims.reachables, *claims.refinements)

@@ -1,14 +1,13 @@
-"""Levels that no step can lead back to need not be in the table.
+"""The sweep-line method: levels that no step can return to are removed from the hash table.
 
-In many specifications every step that changes anything sends one new message, and none is taken
-back. The *rank* of a state, the size of that set, then tells its level. So a successor can only be
-a state of the level being reached, and the table is emptied for each level: it stays small enough
-for the processor's caches, and past states are never entered again.
+In many specifications, every step that changes anything sends one new message, and no message is
+ever removed. The *rank* of a state, the size of that set, then determines its level. A successor
+can only equal a state of the level being built, so the table is cleared for each level and stays
+small enough for the processor's caches.
 
-The set is guessed from the text and never trusted. A program tests the rank of every successor
-before it is looked up. At the first that has another, all states return to the table for good.
-
-This is the sweep-line method, but that past states are still kept, frozen.
+The set is guessed from the specification and never trusted. The program tests the rank of every
+successor before looking it up. At the first unexpected rank, all states return to the table for
+good. So, unlike in the usual sweep-line method, past states are kept, in compressed form.
 """
 
 from __future__ import annotations
@@ -17,14 +16,16 @@ from collections.abc import Sequence
 
 from ...ir import nodes as n
 from ...ir import walk
+from ..kernels import kernel_text
 from ..lower.layout import Layout
 from ..lower.shapes import SetShape, SplitShape
 
-__all__ = ["counted_bits", "rank_of", "ranking"]
+__all__ = ["rank_bits", "rank_of", "rank_text"]
 
 
-def counted_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
-    """For each word, the bits of a set that all actions write; nothing if there is no such set."""
+def rank_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
+    """Return, for each word, the bits of a set that all actions write; () if there is no such
+    set."""
     written = [walk.fields_written(a.body) for a in spec.actions]
     for name, shape in layout.fields.items():
         parts = shape.parts if isinstance(shape, SplitShape) else (shape,)
@@ -37,23 +38,12 @@ def counted_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
 
 
 def rank_of(words: Sequence[int], masks: tuple[int, ...]) -> int:
+    """Return the rank of an unpacked state."""
     return sum((word & mask).bit_count() for word, mask in zip(words, masks, strict=True))
 
 
-def ranking(masks: tuple[int, ...]) -> str:
-    """The same in a program."""
+def rank_text(masks: tuple[int, ...]) -> str:
+    """Return the functions that compute ranks in a generated program."""
     terms = [f"popcount(ld(p, i + {w}) & {mask:#x})" for w, mask in enumerate(masks) if mask]
     head = f"RANKED = {int(bool(masks))}\n\ndef rank(p, i):\n    return {' + '.join(terms) or 0}\n"
-    return head + HIGHEST * bool(masks)
-
-
-HIGHEST = """
-def highest(st, first, end, tmp):
-    most = 0
-    while first < end:
-        fetch(st, first * STRIDE, tmp, KEY)
-        unpack(tmp, KEY, tmp, OLD)
-        most = max(most, rank(tmp, OLD))
-        first = first + 1
-    return most
-"""
+    return head + (kernel_text("max_rank") if masks else "")

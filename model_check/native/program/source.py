@@ -1,4 +1,4 @@
-"""The program for one model, and what Python has to know of it."""
+"""The text of a model's generated program, and the facts about it that the search needs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["Source"]
 
 @dataclass(frozen=True)
 class Source:
-    """The program for one model, and what Python has to know of it."""
+    """A generated program with its state layout, bounds and buffer sizes."""
 
     MOST_PENDING: ClassVar[int] = 60
 
@@ -33,23 +33,25 @@ class Source:
     saved: int
     pending: tuple[str, ...]
     spans: Mapping[str, tuple[Span | None, ...]]
-    """For each function that is made of the specification, what its lines are made of."""
+    """For each function generated from the specification, the source span of each line."""
     factors: int | None = None
-    """Where in scratch memory those of the marks are, if marks are kept in the place of keys."""
+    """Where the fingerprint's random factors are in scratch memory; None if whole keys are
+    stored."""
     mark: int = 0
-    """Bytes of each, then."""
+    """Bytes of a fingerprint, if fingerprints are stored."""
     counted: tuple[int, ...] = ()
-    """The bits of each word that make the rank of a state (:mod:`.rank`), if it has one."""
+    """The bits of each word that make up a state's rank (:mod:`.rank`), if it has one."""
     remembered: int = 0
-    """The bits of a key by which claims are remembered (:mod:`.memo`)."""
+    """The bits of a key by which properties are memoised (:mod:`.property_memo`)."""
 
     @property
     def stride(self) -> int:
-        """Bytes that are kept of each state."""
+        """The number of bytes stored for each state."""
         return self.packing.size if self.factors is None else self.mark
 
-    def origin(self, line: int) -> Span | None:
-        """What a line of the program is made of; lines count from 1."""
+    def span_of_line(self, line: int) -> Span | None:
+        """Return the source span from which a line of the program was generated. Lines count from
+        1."""
         above = self.text.splitlines()[:line]
         start = next((i for i in range(line - 1, -1, -1) if above[i].startswith("def ")), None)
         if start is None:

@@ -58,7 +58,7 @@ def _worth_renumbering(shards: Sequence[Shard]) -> bool:
 
 
 def _highest(shard: Shard) -> int:
-    highest, parts = shard.code.function("highest"), shard.parts(0, shard.count)
+    highest, parts = shard.code.function("max_rank"), shard.parts(0, shard.count)
     return max((highest(keys, *span, shard.scratch) for keys, _, *span in parts), default=0)
 
 

@@ -29,15 +29,16 @@ from ...explore.claims import Claims
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import Limits, Report, Stopped, Why
 from ...explore.system import State
+from ..kernels import kernel_text
 from ..lower.bounds import Bounds
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.machine import Code
-from ..program.programs import Programs
+from ..program.programs import ProgramCache
 from .connect import Lost, Spread, failure, start
 from .deal import dealt
 from .interruption import interruptions
 from .levels import Native
-from .member import UNSENT, Member, Plan, words_of
+from .member import Member, Plan, words_of
 from .store import OUTSIDE, Shard
 
 __all__ = ["Clustered", "Spread"]
@@ -175,7 +176,7 @@ class Clustered(Native):
         code: Callable[[str], Code],
         bounds: Bounds,
         symmetry: Symmetry | None,
-        programs: Programs,
+        programs: ProgramCache,
         resources: Resources = NO_RESOURCES,
         checked: bool = False,
         spread: Spread,
@@ -236,7 +237,7 @@ class Clustered(Native):
         hired: list[Shard] = []
         for i in range(spread.workers):
             plan = Plan(
-                text=source.text + UNSENT,
+                text=source.text + kernel_text("send_filter"),
                 cache=spread.cache,
                 checked=self.checked,
                 number=i,

@@ -110,13 +110,13 @@ class Dealer:
             new.make_room(new.held, end - first)
             meta[Meta.FROM], meta[Meta.SETTLED] = begin - new.base, NEVER
             at = new.count - begin
-            code.function("deal")(
+            code.function("repartition")(
                 keys, parents, old.acts, first, end, start, old.number, len(self._old), self._was,
                 self._now, new.keys, new.parents, new.acts, int(self._last), meta, new.scratch,
             )  # fmt: skip
             new.first = begin if self._last else new.count
             if new.marks is not None and self._last:
-                hand = code.function("hand")
+                hand = code.function("repartition_keys")
                 hand(keys, first, end, start, old.reached, new.reached, at, meta, new.scratch)
 
         (self._team if end - first >= TOGETHER else Team(1)).each(take, self._new)

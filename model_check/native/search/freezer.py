@@ -1,4 +1,4 @@
-"""The frozen states of a shard (:mod:`..program.frozen`), and the memory that they give back."""
+"""The compressed states of a shard (:mod:`..kernels.compression`), and the memory they free."""
 
 from __future__ import annotations
 
@@ -6,8 +6,7 @@ import sys
 from typing import Any
 
 from ..machine.machine import Code
-from ..program import frozen
-from ..program.frozen import BLOCK
+from ..program.compression import BLOCK, FIRST_BLOCK, max_block_words
 
 __all__ = ["Freezer"]
 
@@ -38,8 +37,8 @@ class Freezer:
         if end < FROM_STATES or shards * end * (self._size + BESIDES) < FROM_BYTES:
             return False
         if not self.count:
-            self.memory[1] = frozen.FIRST_BLOCK
-        needed = self.memory[1] + (end - self.count) // BLOCK * frozen.block_words(self._size) + 1
+            self.memory[1] = FIRST_BLOCK
+        needed = self.memory[1] + (end - self.count) // BLOCK * max_block_words(self._size) + 1
         if needed > len(self.memory):
             self.memory = self._code.grown(self.memory, needed + self.memory[1])
         return True
@@ -50,7 +49,7 @@ class Freezer:
         end -= end % BLOCK
         while self.count < end:
             first, stop = self.count, min(end, self.count + AT_ONCE)
-            code.function("freeze")(keys, parents, self.memory, stop)
+            code.function("compress_blocks")(keys, parents, self.memory, stop)
             self.count = stop
             code.release(keys, 0, first * size, stop * size)
             code.release(parents, 8 * (stop // BLOCK + 1), 4 * first, 4 * stop)
@@ -61,5 +60,5 @@ class Freezer:
         if self._thawed is None:
             self._thawed = memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
         end = min(end, self.count, first + AT_ONCE)
-        self._code.function("thaw")(parents, self.memory, first, end, *self._thawed)
+        self._code.function("decompress_states")(parents, self.memory, first, end, *self._thawed)
         return *self._thawed, end - first

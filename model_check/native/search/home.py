@@ -6,7 +6,8 @@ are correct; they are chosen from a sample of states and of their steps.
 
 Between two shards the *parity* of some bits decides. That takes far fewer bits than a hash to come
 out even, since the biases of independent bits multiply. Those by which claims are remembered
-(:mod:`..program.memo`) are tried first: then the two never ask the same question. Among more shards
+(:mod:`..program.property_memo`) are tried first: then the two never ask the same question.
+Among more shards
 a hash of some bits decides; several parities would save work, but deal it less evenly.
 
 A *home* is both masks in one number, each as wide as the words of a key, that of the hash lower.

@@ -20,8 +20,8 @@ from ...explore.search import (
 )
 from ...explore.system import State, Transition
 from ..lower.bounds import OutOfBounds
+from ..machine import interface
 from ..machine.interface import Meta, Status
-from ..program import sowing
 from . import room
 from .room import TooNarrow, observe_state, targets_of
 from .states import States
@@ -71,7 +71,7 @@ class Judge:
         found that the claims have nothing to say of it."""
         states = self.system.initial()
         try:
-            if len(states) < sowing.MANY:
+            if len(states) < interface.MANY_INITIAL_STATES:
                 yield from map(self._alone, states)
             else:
                 for start in range(0, len(states), SOWN):
@@ -95,7 +95,7 @@ class Judge:
         words, keys, flags = (code.memory(x // 8 + 2) for x in (len(data), end * size, end))
         code.view(words, 0, len(data))[:] = data
         stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
-        sow, scratch, first = code.function("sow"), self.stored.shards[0].scratch, 0
+        sow, scratch, first = code.function("pack_initial_states"), self.stored.shards[0].scratch, 0
         while first < end:
             stop = sow(words, first, end, self.pending(), keys, flags, scratch)
             for i in range(first, stop):

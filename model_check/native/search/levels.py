@@ -28,7 +28,7 @@ from ..lower.bounds import Bounds
 from ..lower.marks import Marks
 from ..machine.interface import Meta, Status
 from ..machine.machine import Code
-from ..program.programs import Programs
+from ..program.programs import ProgramCache
 from ..program.source import Source
 from . import room, rounds, thin
 from .ahead import Ahead, forecast, is_large
@@ -80,7 +80,7 @@ class Native(Search):
         code: Callable[[str], Code],
         bounds: Bounds,
         symmetry: Symmetry | None,
-        programs: Programs,
+        programs: ProgramCache,
         resources: Resources,
         checked: bool = False,
     ) -> None:

@@ -19,9 +19,9 @@ from ...explore.search import Exploration, Suspects
 from ...explore.system import Form, LongRun, State
 from ...validation.disagreement import Disagreement
 from ..lower.bounds import Bounds
+from ..machine.interface import ROWS, Node, Tally
 from ..machine.machine import Code
-from ..program.cycles import ROWS, Node, Tally
-from ..program.long_run import LongRunProgram
+from ..program.liveness import LivenessProgram
 from .memory import claim_for_long_run
 from .room import TooNarrow, columns_of
 
@@ -58,7 +58,9 @@ class Sifter:
         while True:
             try:
                 if self._graph is None:
-                    program = LongRunProgram(self._system, self._bounds, self._names, self._demands)
+                    program = LivenessProgram(
+                        self._system, self._bounds, self._names, self._demands
+                    )
                     self._graph = _Graph(self._system, program, self._code(program.text), look)
                     size = self._found.states, self._found.transitions
                     claim_for_long_run(self._graph.needed_bytes(*size), self._memory_bytes)
@@ -70,10 +72,10 @@ class Sifter:
 
 
 class _Graph:
-    """The memories of :mod:`..program.cycles`."""
+    """The memories of :mod:`..kernels.cycles`."""
 
     def __init__(
-        self, system: Interpreter, program: LongRunProgram, code: Code, look: Look
+        self, system: Interpreter, program: LivenessProgram, code: Code, look: Look
     ) -> None:
         self.system, self.program, self.code, self.look = system, program, code, look
         self.words = program.layout.words
@@ -111,11 +113,13 @@ class _Graph:
         numbering = self.states, table, labels, index, meta
         initial = self.system.initial()
         roots = self.holding(self.program.layout.packed(columns_of(self.system, initial)))
-        failed = self.call("roots", *numbering, roots, len(initial), self.tmp)
+        failed = self.call("add_roots", *numbering, roots, len(initial), self.tmp)
         self.initial = meta[Tally.STATES]
         for v in range(0, states, ROUND):
             self.code.expect(2 * states / (v + 1) - 1)
-            failed = failed or self.call("steps", *numbering, *self.links, v, v + ROUND, self.tmp)
+            failed = failed or self.call(
+                "add_edges", *numbering, *self.links, v, v + ROUND, self.tmp
+            )
         if failed or meta[Tally.STATES] != states:
             raise InternalError("engines disagree: the graph is not that of the search")
         self.demands, self.validated = demands, set[int]()
@@ -126,7 +130,7 @@ class _Graph:
         rows = [0] * (ROWS + 1)
         self.met = [frozenset[Concern]()]
         for label in range(1, self.meta[Tally.LABELS]):
-            met = list(concerns_of(demands, self.program.step_of(self.row(labels, label))))
+            met = list(concerns_of(demands, self.program.transition_of(self.row(labels, label))))
             self.met.append(frozenset(met))
             rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
         rows[0] = sum(bit for (number, _), bit in bits.items() if demands[number].strong)
@@ -135,19 +139,22 @@ class _Graph:
 
     def suspects(self, claim: LongRun) -> Suspects:
         states, spoken = self.meta[Tally.STATES], 0
-        which = self.program.names.index(claim.name), self.holding(self.program.choice(claim))
+        which = (
+            self.program.names.index(claim.name),
+            self.holding(self.program.argument_words(claim)),
+        )
         for v in range(0, states, ROUND):
             end = min(states, v + ROUND)
             spoken |= self.call(
-                "truth", self.states, self.node, self.meta, *which, v, end, self.tmp
+                "evaluate_property", self.states, self.node, self.meta, *which, v, end, self.tmp
             )
             if spoken < 0:  # a mistake, which the interpreter will meet
                 return Suspects(True, self.from_the_start([self.meta[Tally.AT]]))
         self.validate(claim)
         anywhere = claim.form is Form.EVENTUALLY_ALWAYS
         sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
-        listed = self.call("reach", *self.links, self.order, sources, int(anywhere))
-        stop = self.call("stop", *self.links, self.order, listed)
+        listed = self.call("list_reachable", *self.links, self.order, sources, int(anywhere))
+        stop = self.call("find_stuttering", *self.links, self.order, listed)
         ends = self.nearest_component(stop) + ([self.order[stop]] if stop < listed else [])
         ways: set[int] = set()
         for end in ends:
@@ -198,7 +205,7 @@ class _Graph:
 
         def top(horizon: int) -> int:
             memories = *self.links, self.order, self.stack, self.concerns, self.meta
-            return self.call("cycle", *memories, horizon)
+            return self.call("find_fair_component", *memories, horizon)
 
         if not top(listed):
             return []

@@ -17,46 +17,15 @@ from ..machine.interface import EXPORTED, Meta, Status
 from ..machine.machine import Compiled
 from .store import Shard
 
-__all__ = ["CLUSTER_EXPORTED", "UNSENT", "Member", "Plan", "words_of"]
+__all__ = ["CLUSTER_EXPORTED", "Member", "Plan", "words_of"]
 
-CLUSTER_EXPORTED = (*EXPORTED, "unsent")
+CLUSTER_EXPORTED = (*EXPORTED, "drop_already_sent")
 """The functions of a program for a cluster that are called from outside."""
 
 FILTER = 1 << 16
 """How many of the states that were sent last are remembered, so as not to be sent again."""
 
 NO_LIMIT = 1 << 60
-
-UNSENT = '''
-def unsent(box, first, end, fil, mask):
-    """Leave out of a box what was sent before by the same action or an earlier one; how many are
-    left. States are compared as a whole, so that none is left out by mistake."""
-    x = first
-    y = first
-    while x < end:
-        k = x * R
-        f = (lshr(ld(box, k + HASH), 40) & mask) * R
-        a = (ld(box, k + HASH + 1) >> 32) + 1
-        b = ld(fil, f + HASH)
-        known = b > 0 and b <= a
-        i = 0
-        while known and i < HASH:
-            known = ld(fil, f + i) == ld(box, k + i)
-            i = i + 1
-        if known == 0:
-            o = y * R
-            i = 0
-            while i < HASH:
-                sto(fil, f + i, ld(box, k + i))
-                sto(box, o + i, ld(box, k + i))
-                i = i + 1
-            sto(fil, f + HASH, a)
-            sto(box, o + HASH, ld(box, k + HASH))
-            sto(box, o + HASH + 1, ld(box, k + HASH + 1))
-            y = y + 1
-        x = x + 1
-    return y - first
-'''
 
 
 class Plan(msgspec.Struct, frozen=True, kw_only=True):
@@ -120,8 +89,8 @@ class Member:
         self.box = self.shard.box
         self.inbox = self.code.memory(max(1, self.box * given.record))
         self.filter = self.code.memory(FILTER * given.record)
-        self._unsent = self.code.function("unsent")
-        self._accept = self.code.function("accept")
+        self._unsent = self.code.function("drop_already_sent")
+        self._accept = self.code.function("receive_records")
 
     def figures(self, status: Status = Status.EDGE) -> bytes:
         shard = self.shard

@@ -24,7 +24,7 @@ __all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
 
 class SearchProbe:
     """A :class:`...explore.probe.Probe`. It runs one level of a search in an empty store, so the
-    very functions that made the verdict are tested: vectors, packing and symmetry included."""
+    very functions that made the verdict are tested: packing and symmetry included."""
 
     def __init__(self, stored: States, marks: Marks | None, actions: Sequence[str]) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
@@ -69,7 +69,7 @@ class WalkProbe:
 
     def expand(self, states: Sequence[State]) -> Expansion | None:
         source, memory, cells = self._source, self._code.memory, self._system.cells
-        successors, within = map(self._code.function, ("all_successors", "within"))
+        successors, within = map(self._code.function, ("all_successors", "within_constraint"))
         given, out = memory(source.words), memory(source.successors * source.words)
         tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
         scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
@@ -117,7 +117,7 @@ class ActionWitnesses:
     def _search(self, shard: Shard, wanted: list[int], first: int) -> None:
         stored, code = self._stored, self._stored.code
         meta, scratch = code.memory(Meta.WITNESS), code.memory(stored.source.scratch)
-        counts, recount = code.memory(5 * stored.source.actions), code.function("recount")
+        counts, recount = code.memory(5 * stored.source.actions), code.function("recount_steps")
 
         def enables(action: int, keys: Any, parents: Any, start: int, last: int) -> bool:
             meta[Meta.NEXT], counts[action] = start, 0

@@ -119,7 +119,7 @@ class Rewriter:
     """Of the keys of one search into those of a wider one. **Errors** TooNarrow."""
 
     def __init__(self, program: Code, scratch_words: int, to: States) -> None:
-        self._to, self._widen = to, program.function("widen")
+        self._to, self._widen = to, program.function("widen_states")
         memory, source = to.code.memory, to.source
         self._words = memory(WINDOW * source.words + 1)
         self._scratch = memory(scratch_words), memory(source.scratch)
@@ -132,19 +132,19 @@ class Rewriter:
     def of(cls, old: States, to: States, code: Callable[[str], Code]) -> Rewriter | None:
         """None if only marks are kept. Where an orbit has several representatives, two may become
         one, which is then stored and counted twice, as before."""
-        from ..program.widening import widening  # noqa: PLC0415  # only when a program is made
+        from ..program.widening import widening_program  # noqa: PLC0415  # only when a program is made
 
         if any(s.marks for s in (*old.shards, *to.shards)):
             return None
         try:
-            text, scratch = widening(old.source, to.source)
+            text, scratch = widening_program(old.source, to.source)
             return cls(code(text), scratch, to)
         except Unsupported:
             return None
 
     def parts(self, old: Shard, first: int, end: int) -> Iterator[Part]:
         """As :meth:`.Shard.parts`."""
-        adopt, view = self._to.code.function("adopt"), self._to.code.view
+        adopt, view = self._to.code.function("store_states"), self._to.code.view
         while first < end:
             keys, parents, start, stop = next(old.parts(first, min(end, first + WINDOW)))
             some = stop - start

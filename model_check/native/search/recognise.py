@@ -29,7 +29,7 @@ from ..lower.bounds import OutOfBounds
 from ..machine.cache import key
 from ..machine.interface import Meta, Status
 from ..machine.machine import Code
-from ..program.programs import described, own_text, selected_of
+from ..program.programs import describe_model, selected_properties, source_digest
 from ..program.source import Source
 from .checkpoint import Archive, Header
 from .states import States
@@ -50,7 +50,9 @@ Level = tuple[int, int, int]
 
 def identity(system: Interpreter, claims: Claims, symmetry: Symmetry | None) -> str:
     """A name for a model and what is checked of it, whatever program is made of them."""
-    return key([*described(system), *sorted(selected_of(claims)), str(symmetry is not None)])
+    return key(
+        [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
+    )
 
 
 def program_name(source: Source) -> str:
@@ -82,7 +84,7 @@ def is_known(
 
 def _is_of_today(header: Header) -> bool:
     """Whether this ballotproof wrote a checkpoint: the same model has the same name then."""
-    return bool(header.written_by) and header.written_by == own_text()
+    return bool(header.written_by) and header.written_by == source_digest()
 
 
 def _another(header: Header, archive: Archive) -> CheckpointError:
@@ -155,7 +157,7 @@ class Stored:
 
     def sum(self, shard: int, first: int, end: int) -> int:
         """The sum of keys, whatever their order."""
-        summed = self._code.function("summed")
+        summed = self._code.function("checksum_keys")
         parts = self._read(shard, first, end)
         return reduce(xor, (summed(self._keys, 0, n, self._scratch) for _, n in parts), 0)
 
@@ -190,7 +192,7 @@ class Stored:
         if sum(ends) > COUNTED:
             return True
         parents, meta = memory(WINDOW, half=True), memory(Meta.WITNESS + 64)
-        recount, counts = code.function("recount"), memory(5 * source.actions)
+        recount, counts = code.function("recount_steps"), memory(5 * source.actions)
         for shard, end in enumerate(ends):
             for first, states in self._read(shard, 0, end):
                 with code.view(parents, 0, states * 4) as view:

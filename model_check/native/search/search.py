@@ -29,7 +29,7 @@ from ..lower.flow import kinds_of
 from ..machine.broken import BoundBroken
 from ..machine.cache import Cache
 from ..machine.machine import Code, Compiled
-from ..program.programs import NOTHING_KEPT, Programs, selected_of
+from ..program.programs import NO_CACHE, ProgramCache, selected_properties
 from .checkpoint import has_checkpoint, read_header
 from .levels import Native
 from .memory import peak_bytes
@@ -58,7 +58,7 @@ def native(
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
     make: Callable[..., Native] | None = None,
-    kept: Cache = NOTHING_KEPT,
+    kept: Cache = NO_CACHE,
 ) -> Exploration:
     """Explore until everything is seen, a claim breaks (unless ``keep_going``) or a limit is met.
 
@@ -72,12 +72,12 @@ def native(
     **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
     this engine cannot do; BoundBroken for a program that is wrong.
     """
-    programs = Programs(system, kept)
+    programs = ProgramCache(system, kept)
     bounds = Bounds(kinds_of(system.inlined))
-    if not programs.observed(bounds):
+    if not programs.load_sampled_bounds(bounds):
         sample(system, bounds)
         bounds.level()
-        programs.keep_observed(bounds)
+        programs.save_sampled_bounds(bounds)
     folder, earlier_s = resources.checkpoint, 0.0
     if folder is not None and resources.resume:
         header = read_header(folder)
@@ -116,7 +116,7 @@ def native(
                 result.seconds = time.monotonic() - start_s
             return result
         broken = {f.name for f in found if f.kind is not Kind.DEADLOCK}
-        left = [name for name in selected_of(claims) if name not in broken]
+        left = [name for name in selected_properties(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is Kind.DEADLOCK for f in found)
         claims = Claims(system, left, deadlock=deadlock)
 
@@ -142,7 +142,7 @@ def with_room(
     code: Callable[[str], Code],
     bounds: Bounds,
     symmetry: Symmetry | None,
-    programs: Programs,
+    programs: ProgramCache,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
     make: Callable[..., Native] | None = None,
@@ -171,7 +171,7 @@ def with_room(
                 result = search.run()
                 break
             except BoundBroken as error:
-                raise error.at(search.source.origin(error.line)) from None
+                raise error.at(search.source.span_of_line(error.line)) from None
             except TooNarrow as narrow:
                 bounds.widen(narrow.number)
                 if search.result.states > furthest.states:
@@ -182,7 +182,7 @@ def with_room(
                 search.observe_last()
                 for shard in search.shards:
                     shard.retire()
-                claims = Claims(system, selected_of(claims), deadlock=claims.deadlock)
+                claims = Claims(system, selected_properties(claims), deadlock=claims.deadlock)
             finally:
                 reached, clock = search.reached, search.clock
     finally:

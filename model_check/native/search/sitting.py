@@ -10,7 +10,7 @@ from ...explore.search import (
     Search,
 )
 from ..machine.interface import Meta
-from ..program.programs import own_text
+from ..program.programs import source_digest
 from .checkpoint import Header, read_header
 from .disk import Disk, would_fit
 from .judge import Judge
@@ -69,7 +69,7 @@ class Sitting:
             header = Header(
                 program=program_name(self.source),
                 model=identity(self.system, self.claims, self.symmetry),
-                written_by=own_text(),
+                written_by=source_digest(),
                 actions=list(self.system.actions),
                 options=self.resources.options,
                 shards=archive.put(self.stored.shards, self.stored.starts[-1], self.place),

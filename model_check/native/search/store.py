@@ -3,8 +3,8 @@
 Memory for keys is asked for far ahead, since what is not written costs nothing. The table is made
 anew when it is full, from the keys, after the old one is given back: there are never two.
 
-The first states of a shard may be on disk only (see :mod:`..program.external`): ``base`` of them.
-Numbers count all states of the shard, those in :class:`~..program.kernel.Meta` only the others.
+The first states of a shard may be on disk only (see :mod:`..kernels.disk`): ``base`` of them.
+Numbers count all states of the shard, those in :class:`~..machine.interface.Meta` only the others.
 
 **Units** bytes, unless a name says otherwise.
 """
@@ -115,14 +115,14 @@ class Shard:
         self.sent = memory(shards)
         self.scratch = memory(source.scratch)
         self._run = code.function("run")
-        self._collect = code.function("collect")
+        self._collect = code.function("drain_inboxes")
         self._rehash = code.function("rehash")
-        self._recount = code.function("recount")
+        self._recount = code.function("recount_steps")
         if marks is None:
-            self._mark = code.function("mark")
-            self._sift = code.function("sift")
-            self._settle = code.function("settle")
-            self._summed = code.function("summed")
+            self._mark = code.function("mark_candidates")
+            self._sift = code.function("strike_duplicates")
+            self._settle = code.function("admit_candidates")
+            self._summed = code.function("checksum_keys")
         meta = self.meta
         meta[Meta.SHARD] = number
         meta[Meta.SHARDS] = shards
@@ -243,7 +243,7 @@ class Shard:
             self.places = min(self.places, max(2 * STATES, 2 * self.size + self.batch))
             self.fill()
         else:
-            self.code.function("empty")(self.table, self._buckets)
+            self.code.function("clear_table")(self.table, self._buckets)
         self._settle_room()
 
     def sort(self) -> None:
@@ -251,7 +251,7 @@ class Shard:
         if self.room < self.held + self.size:
             self._enlarge(2 * self.room)
         bins = self.code.memory(1 << SORTED_BITS, half=True)
-        sort = self.code.function("sort")
+        sort = self.code.function("sort_level")
         buckets = 0 if self.past or self._stale else self._buckets
         sort(
             self.keys, self.parents, self.first, self.held, bins, self.table, buckets, self.scratch
@@ -665,7 +665,7 @@ def shards_of(
         shard.meta[Meta.HOMED] = int(home % (1 << width) != 0)
         shard.meta[Meta.HALVED] = int(number == 2 and home >> width != 0)
         for k, bits in enumerate(array("q", data)):
-            code.function("home")(shard.scratch, k, bits)
+            code.function("set_partition_mask")(shard.scratch, k, bits)
     return made
 
 

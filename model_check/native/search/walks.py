@@ -33,10 +33,9 @@ from ...explore.system import State, Transition
 from ..lower.bounds import Bounds, OutOfBounds, observe
 from ..lower.flow import kinds_of
 from ..machine.broken import BoundBroken
-from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status
+from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
 from ..machine.machine import Code, Compiled
-from ..program.programs import made_program, selected_of
-from ..program.walking import Walk
+from ..program.programs import build_program, selected_properties
 from .interruption import interruptions
 from .probe import WalkProbe
 from .room import TooNarrow, cells_of, sample
@@ -100,7 +99,7 @@ def native_walks(
         try:
             result = search.run()
         except BoundBroken as error:
-            raise error.at(search.source.origin(error.line)) from None
+            raise error.at(search.source.span_of_line(error.line)) from None
         except TooNarrow as narrow:
             bounds.widen(narrow.number)
             with suppress(SpecError):  # the walks themselves will meet the mistake
@@ -114,7 +113,7 @@ def native_walks(
             result.findings = found
             return result
         broken = {f.name for f in found if f.kind is not Kind.DEADLOCK}
-        left = [name for name in selected_of(claims) if name not in broken]
+        left = [name for name in selected_properties(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is Kind.DEADLOCK for f in found)
         claims = Claims(system, left, deadlock=deadlock)
 
@@ -139,7 +138,7 @@ class NativeWalks(Search):
     ) -> None:
         super().__init__(system, claims, limits, keep_going=False, report=report)
         self.plan = plan
-        self.source = made_program(system, claims, bounds, None, checked=checked, walks=True)
+        self.source = build_program(system, claims, bounds, None, checked=checked, walks=True)
         self.code = code(self.source.text)
         self.most = most
         self._path: Path | None = None
@@ -157,7 +156,7 @@ class NativeWalks(Search):
         self.record = memory(source.record)
         self.trail = memory((plan.steps + 2) * (source.words + 1))
         self.scratch = memory(source.scratch)
-        self._walks = self.code.function("walks")
+        self._walks = self.code.function("run_walks")
         self._rehash = self.code.function("rehash")
 
     # ---------------------------------------------------------------------------- memory

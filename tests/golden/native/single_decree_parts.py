@@ -92,7 +92,7 @@ def inv_agreement_0(st, s, tmp):
     w0 = ld(st, s)
     return (((not (w0 & 0x88000000000000 == 0x88000000000000)) and (not (w0 & 0x808000000000000 == 0x808000000000000)) and (not (w0 & 0x880000000000000 == 0x880000000000000)) and (not (w0 & 0x220000000000000 == 0x220000000000000)) and (not (w0 & 0x2020000000000000 == 0x2020000000000000)) and (not (w0 & 0x2200000000000000 == 0x2200000000000000))) or ((not (w0 & 0x110000000000000 == 0x110000000000000)) and (not (w0 & 0x1010000000000000 == 0x1010000000000000)) and (not (w0 & 0x1100000000000000 == 0x1100000000000000)) and (not (w0 & 0x440000000000000 == 0x440000000000000)) and (not (w0 & 0x4040000000000000 == 0x4040000000000000)) and (not (w0 & 0x4400000000000000 == 0x4400000000000000)))) and (((not (w0 & 0x110000000000000 == 0x110000000000000)) and (not (w0 & 0x1010000000000000 == 0x1010000000000000)) and (not (w0 & 0x1100000000000000 == 0x1100000000000000)) and (not (w0 & 0x440000000000000 == 0x440000000000000)) and (not (w0 & 0x4040000000000000 == 0x4040000000000000)) and (not (w0 & 0x4400000000000000 == 0x4400000000000000))) or ((not (w0 & 0x88000000000000 == 0x88000000000000)) and (not (w0 & 0x808000000000000 == 0x808000000000000)) and (not (w0 & 0x880000000000000 == 0x880000000000000)) and (not (w0 & 0x220000000000000 == 0x220000000000000)) and (not (w0 & 0x2020000000000000 == 0x2020000000000000)) and (not (w0 & 0x2200000000000000 == 0x2200000000000000))))
 
-def check(st, s, a, tmp):
+def check_invariants(st, s, a, tmp):
     if a == 1:
         k0 = ~(gather(ld(st, s), 0x7ff87ffffffe0000) << 0)
         p = 0 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
@@ -123,11 +123,11 @@ def check(st, s, a, tmp):
             sto(tmp, p + 0, k0)
         return 1
     return 1
-def within(st, s, tmp):
+def within_constraint(st, s, tmp):
     return 1
-def terminal(st, s, tmp):
+def is_terminal(st, s, tmp):
     return 0
-def reached(st, s, left, tmp):
+def update_pending(st, s, left, tmp):
     if left & 1:
         r = see_0_agreement(st, s, tmp)
         if r < -1:
@@ -147,11 +147,11 @@ def reached(st, s, left, tmp):
         if r == 1:
             left = left - 4
     return left
-def steps(st, s, out, t, a, tmp):
+def check_step(st, s, out, t, a, tmp):
     return 1
-def still(st, s, tmp):
+def check_stuttering_step(st, s, tmp):
     return 1
-def all_steps(st, s, out, t, tmp):
+def check_step_fully(st, s, out, t, tmp):
     return 1
 def canonical(st, s, tmp):
     return 0

@@ -1,7 +1,7 @@
 W = 1
 NA = 6
-MOST = 384
-AHEAD = 32
+BATCH_STEPS = 384
+LOOKAHEAD = 32
 STRIDE = 2
 WIDTH = 2
 COLUMNS = 1
@@ -10,11 +10,11 @@ FULL_COLUMN = 72057594037927935
 LAST_COLUMN = 65535
 R = 3
 HASH = 1
-NUMBER = 4294967295
+LOW_HALF = 4294967295
 BUCKET = 12
 APART = 16
 NEVER = 4611686018427387903
-STRUCK = -1
+DUPLICATE = -1
 SAVED = 8194
 OLD = 8195
 NEW = 8196
@@ -24,31 +24,27 @@ HASHES = 8200
 NUMBERS = 8232
 GROUP = 64
 THIN = 1000
-CROWD = 384
-ONE_OF_W = 4294967296
-ONE_OF_R = 1431655766
-ACCEPTED = 256
-TAKEN = 8264
-DOUBTFUL = 9032
-TURNS = 9417
-AGAIN = 9802
-OLDS = 10572
-PLACES = 10636
-STEPS = 10700
-THOROUGH = 10765
-BEGINS = 10829
+GROUP_STEPS = 384
+INVERSE_W = 4294967296
+INVERSE_R = 1431655766
+RECEIVE_BATCH = 256
+RECEIVED = 8264
+MAYBE_NEW = 9032
+QUEUE = 9417
+REDISCOVERED = 9802
+GROUP_STATES = 10572
+GROUP_PLACES = 10636
+RECORD_COUNTS = 10700
+CHECK_FULLY = 10765
+STEP_SOURCES = 10829
 ENABLED = 11214
-TALLY = 11215
-ABREAST = 0
-OLD_COLUMNS = 11218
-NEW_COLUMNS = 11282
-MOVES = 12066
-ORDER = 12450
-MADE = 12834
-AWAY = 13986
-OWNERS = 15138
-LEAVING = 15522
-OUT = 15523
+MOVES = 11215
+RECORD_SOURCES = 11599
+RECORDS = 11983
+OUTGOING = 13135
+OWNERS = 14287
+OUTGOING_COUNT = 14671
+OUT = 14672
 NEXT = 0
 END = 1
 FROM = 2
@@ -92,6 +88,11 @@ IS_BROKEN = 4
 IS_BROKEN_STEP = 5
 IS_STUCK = 6
 IS_FAILED = 7
+TUNED = 1
+CHECKS_STEPS = 1
+CHECKS_STUTTERING = 0
+CONSTRAINED = 0
+SYMMETRIC = 0
 
 
 def act_0(st, s, out, o, tmp):
@@ -253,7 +254,7 @@ def refine_transaction_commit(st, s, out, t, tmp):
         return r
     return 0
 
-def perform(a, st, s, out, o, tmp):
+def apply_action(a, st, s, out, o, tmp):
     if a == 0:
         return act_0(st, s, out, o, tmp)
     if a == 1:
@@ -267,7 +268,7 @@ def perform(a, st, s, out, o, tmp):
     if a == 5:
         return act_5(st, s, out, o, tmp)
     return o
-def check(st, s, a, tmp):
+def check_invariants(st, s, a, tmp):
     if a == 0:
         r = inv_agreement_0(st, s, tmp)
         if r != 1:
@@ -294,11 +295,11 @@ def check(st, s, a, tmp):
             sto(tmp, p + 0, k0)
         return 1
     return 1
-def within(st, s, tmp):
+def within_constraint(st, s, tmp):
     return 1
-def terminal(st, s, tmp):
+def is_terminal(st, s, tmp):
     return 0
-def reached(st, s, left, tmp):
+def update_pending(st, s, left, tmp):
     if left & 1:
         r = see_0_all_committed(st, s, tmp)
         if r < 0:
@@ -318,7 +319,7 @@ def reached(st, s, left, tmp):
         if r == 1:
             left = left - 4
     return left
-def steps(st, s, out, t, a, tmp):
+def check_step(st, s, out, t, a, tmp):
     if a == 0 or a == 1 or a == 5:
         k0 = ~(gather(ld(out, t), 0xf) << 0 | gather(ld(st, s), 0xf) << 4)
         p = 4098 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
@@ -337,9 +338,9 @@ def steps(st, s, out, t, a, tmp):
             return r
         return 1
     return 1
-def still(st, s, tmp):
+def check_stuttering_step(st, s, tmp):
     return 1
-def all_steps(st, s, out, t, tmp):
+def check_step_fully(st, s, out, t, tmp):
     r = step_irrevocability_0(st, s, out, t, tmp)
     if r != 1:
         return r
@@ -355,48 +356,54 @@ def canonical(st, s, tmp):
 
 DIGITS = 2048
 
-def digit(st, n):
+def sort_digit(st, n):
     return gather(ldu(st, n * STRIDE + 0), 0xfdf) << 0
 
-def brought_back(p, first, end):
-    """Replace these bytes by those that follow them."""
+def copy_back(p, first, end):
+    """Overwrite the bytes from ``first`` to ``end`` with the equally many bytes that follow
+    them."""
     b = first
     while b < end:
         stu(p, b, ldu(p, b + end - first))
         b = b + 8
     return 0
 
-def renumbered(st, numbers, first, end, tab, size, tmp):
+def renumber_states(keys, numbers, first, end, table, size, tmp):
+    """Replace each state's number in the hash table by its entry in ``numbers``."""
     x = first
-    while x < end + AHEAD:
-        at = HASHES + (x & AHEAD - 1)
-        if x - AHEAD >= first:
-            renumber(tab, size, ld(tmp, at), x - AHEAD, ld32(numbers, x - AHEAD))
+    while x < end + LOOKAHEAD:
+        at = HASHES + (x & LOOKAHEAD - 1)
+        if x - LOOKAHEAD >= first:
+            renumber_state(table, size, ld(tmp, at), x - LOOKAHEAD, ld32(numbers, x - LOOKAHEAD))
         if x < end:
-            sto(tmp, at, hash_stored(st, x, tmp))
-            prefetch(tab, 8 * place(ld(tmp, at), size))
+            sto(tmp, at, hash_stored(keys, x, tmp))
+            prefetch(table, 8 * home_bucket(ld(tmp, at), size))
         x = x + 1
     return 0
 
-def renumber(tab, size, h, old, new):
-    """It may come upon a state with the same eight bits that has just got the old number. The two
-    then change places, and both are still found: all buckets between them are full."""
-    b = place(h, size)
+def renumber_state(table, size, h, old, new):
+    """Replace the number ``old`` of a state with hash ``h`` by ``new``.
+
+    The probe may first meet a state with the same tag that has just been given the number ``old``.
+    The two then swap slots, and both can still be found, because all buckets between them are full.
+    """
+    b = home_bucket(h, size)
     while 1:
-        m = alike(tab, b, h)
+        m = matching_slots(table, b, h)
         while m:
-            if ld32(tab, 16 * b + 4 + ctz(m)) == old:
-                return sto32(tab, 16 * b + 4 + ctz(m), new)
+            if ld32(table, 16 * b + 4 + ctz(m)) == old:
+                return sto32(table, 16 * b + 4 + ctz(m), new)
             m = m & m - 1
         b = b + 1 if b + 1 < size else 0
-    return 0
 
-def sort(st, par, first, end, bins, tab, size, tmp):
-    """Sort the last states, by way of the room behind them. bins has a 0 for each digit. The size
-    of the table is given as 0 if they are not in it."""
+def sort_level(keys, parents, first, end, bins, table, size, tmp):
+    """Sort the last states, using the free space behind them as a buffer.
+
+    ``bins`` holds a 0 for each digit. ``size`` is 0 if the states are not in the hash table.
+    """
     n = first
     while n < end:
-        d = digit(st, n)
+        d = sort_digit(keys, n)
         sto32(bins, d, ld32(bins, d) + 1)
         n = n + 1
     at = 0
@@ -408,32 +415,29 @@ def sort(st, par, first, end, bins, tab, size, tmp):
         d = d + 1
     n = first
     while n < end:
-        d = digit(st, n)
+        d = sort_digit(keys, n)
         at = ld32(bins, d)
         sto32(bins, d, at + 1)
         if STRIDE < 8:
-            fetch(st, n * STRIDE, tmp, KEY)
-            move(tmp, KEY, st, (end + at) * STRIDE)
+            fetch_key(keys, n * STRIDE, tmp, KEY)
+            overwrite_key(tmp, KEY, keys, (end + at) * STRIDE)
         else:
             b = 0
             while b < STRIDE - 8:
-                stu(st, (end + at) * STRIDE + b, ldu(st, n * STRIDE + b))
+                stu(keys, (end + at) * STRIDE + b, ldu(keys, n * STRIDE + b))
                 b = b + 8
-            stu(st, (end + at + 1) * STRIDE - 8, ldu(st, (n + 1) * STRIDE - 8))
-        sto32(par, end + at, ld32(par, n))
-        sto32(par, n, first + at)
+            stu(keys, (end + at + 1) * STRIDE - 8, ldu(keys, (n + 1) * STRIDE - 8))
+        sto32(parents, end + at, ld32(parents, n))
+        sto32(parents, n, first + at)
         n = n + 1
     if size:
-        renumbered(st, par, first, end, tab, size, tmp)
-    brought_back(st, first * STRIDE, end * STRIDE)
-    return brought_back(par, 4 * first, 4 * end)
+        renumber_states(keys, parents, first, end, table, size, tmp)
+    copy_back(keys, first * STRIDE, end * STRIDE)
+    return copy_back(parents, 4 * first, 4 * end)
 
-def in_columns(p, i, j):
-    sto(p, j + 0 * GROUP, ld(p, i + 0))
-    return 0
-NARROWED = 0
+DROPS_BITS = 0
 
-def kept(p, i):
+def check_dropped_bits(p, i):
     return 0
 
 def pack(p, i, q, j):
@@ -445,19 +449,19 @@ def unpack(q, j, p, i):
     sto(p, i + 0, (ld(q, j + 0)) & 4095)
     return 0
 
-def put(q, j, st, b):
+def put_key(q, j, st, b):
     stu(st, b + 0, ld(q, j + 0))
     return 0
 
-def move(q, j, st, b):
+def overwrite_key(q, j, st, b):
     stu(st, b + 0, ld(q, j + 0) | ldu(st, b + 0) & -65536)
     return 0
 
-def fetch(st, b, q, j):
+def fetch_key(st, b, q, j):
     sto(q, j + 0, ldu(st, b + 0) & 65535)
     return 0
 
-def agree(st, b, q, j):
+def key_equals(st, b, q, j):
     d = 0
     d = d | ldu(st, b + 0) & 65535 ^ ld(q, j + 0)
     return d == 0
@@ -466,104 +470,113 @@ RANKED = 0
 def rank(p, i):
     return 0
 
-TUNED = 1
-STEPPING = 1
-STILL = 0
-CONSTRAINED = 0
-SYMMETRIC = 0
+def mix_key_words(q, j, h):
+    h = mix_bits(h ^ ld(q, j + 0))
+    return h
 
-def copy(p, i, q, j):
-    return transfer(p, i, q, j, W)
+def mix_partition_bits(q, j, tmp):
+    h = 0
+    h = mix_bits(h ^ ld(q, j + 0) & ld(tmp, HOME + 0))
+    return h
 
-def send(p, i, q, j):
-    return transfer(p, i, q, j, R)
+def partition_parity_bits(q, j, tmp):
+    return ld(q, j + 0) & ld(tmp, HOME + HASH + 0)
 
-def owner_of(q, j, h, shards, meta, tmp):
-    """The shard of a key with this hash: by the hash, unless only some bits decide."""
-    if ld(meta, HALVED):
-        return popcount(ld(q, j + 0) & ld(tmp, HOME + HASH + 0)) & 1
-    if ld(meta, HOMED):
-        h = 0
-        h = mixed(h ^ ld(q, j + 0) & ld(tmp, HOME + 0))
-        h = lshr(mixed(h), 32)
-    return (lshr(h, 8) & 16777215) * shards >> 24
-
-def home(tmp, k, bits):
-    """Say which bits of a word of a key decide."""
-    return sto(tmp, HOME + k, bits)
-
-def mixed(h):
+def mix_bits(h):
+    """Scramble a word by one multiplication and one xorshift."""
     h = wmul(h, -6962139563870052059)
     return h ^ lshr(h, 35)
 
-def hashed(q, j):
-    """The murmur finalizer over all words of a key."""
-    h = -7046029254386353131
-    h = mixed(h ^ ld(q, j + 0))
+def hash_key(q, j):
+    """Hash the key at ``q[j:]``: mix all its words, then apply a MurmurHash finalizer."""
+    h = mix_key_words(q, j, -7046029254386353131)
     h = wmul(h ^ lshr(h, 32), -2961627143540010093)
     h = wmul(h ^ lshr(h, 32), -2961627143540010093)
     return h ^ lshr(h, 32)
 
-def place(h, size):
-    """In which of so many buckets to look first."""
+def owner_shard(q, j, h, shards, meta, tmp):
+    """Return the shard that owns the key at ``q[j:]``, whose hash is ``h``. The hash decides,
+    unless the search partitions by selected bits of the key."""
+    if ld(meta, HALVED):
+        return popcount(partition_parity_bits(q, j, tmp)) & 1
+    if ld(meta, HOMED):
+        h = lshr(mix_bits(mix_partition_bits(q, j, tmp)), 32)
+    return (lshr(h, 8) & 16777215) * shards >> 24
+
+def set_partition_mask(tmp, k, bits):
+    """Select the bits of key word ``k`` that decide which shard owns a state."""
+    return sto(tmp, HOME + k, bits)
+
+def copy_state(p, i, q, j):
+    """Copy the W words of a state from ``p[i:]`` to ``q[j:]``."""
+    return transfer(p, i, q, j, W)
+
+def copy_record(p, i, q, j):
+    """Copy the R words of a successor record from ``p[i:]`` to ``q[j:]``."""
+    return transfer(p, i, q, j, R)
+
+def home_bucket(h, size):
+    """Return the first bucket to probe for a hash, in a table of ``size`` buckets."""
     return lshr(lshr(h, 32) * size, 32)
 
-def alike(tab, b, h):
-    """A bit for each state of a bucket that may have this hash."""
-    return matches(tab, 64 * b, h & 255) & (1 << ld8(tab, 64 * b + 12)) - 1
+def matching_slots(table, b, h):
+    """Return a bit for each slot of bucket ``b`` whose tag matches the hash."""
+    return matches(table, 64 * b, h & 255) & (1 << ld8(table, 64 * b + 12)) - 1
 
-def find(st, par, more, tab, size, rec, k, h):
-    """The number of the state with this key and hash; -1 if it is not there."""
-    b = place(h, size)
+def find_state(keys, parents, extra, table, size, records, k, h):
+    """Return the number of the state with the key at ``records[k:]`` and hash ``h``, or -1."""
+    b = home_bucket(h, size)
     while 1:
-        m = alike(tab, b, h)
+        m = matching_slots(table, b, h)
         while m:
-            n = ld32(tab, 16 * b + 4 + ctz(m))
-            if known(st, par, more, n, rec, k):
+            n = ld32(table, 16 * b + 4 + ctz(m))
+            if state_has_key(keys, parents, extra, n, records, k):
                 return n
             m = m & m - 1
-        if ld8(tab, 64 * b + 12) < BUCKET:
+        if ld8(table, 64 * b + 12) < BUCKET:
             break
         b = b + 1 if b + 1 < size else 0
     return -1
 
-def enter(tab, size, h, n):
-    """Put the number of a state that is not there."""
-    b = place(h, size)
-    while ld8(tab, 64 * b + 12) == BUCKET:
+def insert_number(table, size, h, n):
+    """Insert the number ``n`` of a state that is not in the table yet."""
+    b = home_bucket(h, size)
+    while ld8(table, 64 * b + 12) == BUCKET:
         b = b + 1 if b + 1 < size else 0
-    i = ld8(tab, 64 * b + 12)
-    st8(tab, 64 * b + i, h)
-    st8(tab, 64 * b + 12, i + 1)
-    sto32(tab, 16 * b + 4 + i, n)
+    i = ld8(table, 64 * b + 12)
+    st8(table, 64 * b + i, h)
+    st8(table, 64 * b + 12, i + 1)
+    sto32(table, 16 * b + 4 + i, n)
     return 0
 
-def empty(tab, size):
+def clear_table(table, size):
+    """Mark all buckets as empty."""
     b = 0
     while b < size:
-        st8(tab, 64 * b + 12, 0)
+        st8(table, 64 * b + 12, 0)
         b = b + 1
     return 0
 
-def rehash(st, tab, first, end, shift, size, tmp):
-    """Put the states from first to end into the table; their numbers are so much higher."""
+def rehash(keys, table, first, end, shift, size, tmp):
+    """Insert the states from ``first`` to ``end``, each under its number plus ``shift``."""
     x = first
-    while x < end + AHEAD:
-        at = HASHES + (x & AHEAD - 1)
-        if x - AHEAD >= first:
-            enter(tab, size, ld(tmp, at), x - AHEAD + shift)
+    while x < end + LOOKAHEAD:
+        at = HASHES + (x & LOOKAHEAD - 1)
+        if x - LOOKAHEAD >= first:
+            insert_number(table, size, ld(tmp, at), x - LOOKAHEAD + shift)
         if x < end:
-            h = hash_stored(st, x, tmp)
+            h = hash_stored(keys, x, tmp)
             sto(tmp, at, h)
-            prefetch(tab, 8 * place(h, size))
+            prefetch(table, 8 * home_bucket(h, size))
         x = x + 1
     return 0
 
-def admitted(meta, inside, tmp):
-    """Whether the new state lies within the constraint: 1 or 0; 2 and a status to stop."""
+def admit_state(meta, inside, tmp):
+    """Return 1 if the new state is within the constraint and 0 if it is not. Return 2 plus a status
+    if a limit or an error stops the search."""
     counted = 1
     if CONSTRAINED:
-        counted = within(tmp, NEW, tmp)
+        counted = within_constraint(tmp, NEW, tmp)
         if counted < 0:
             sto(meta, CODE, counted)
             return 2 + IS_FAILED
@@ -574,12 +587,14 @@ def admitted(meta, inside, tmp):
             return 2 + IS_STATES
     return counted
 
-def judged(meta, number, a, tmp):
-    """A status: whether the new state, which got this number, breaks an invariant."""
-    r = check(tmp, NEW, a, tmp)
+def check_new_state(meta, number, a, tmp):
+    """Check the invariants that action ``a`` can break in the new state, and return a status. The
+    state's ``number`` is recorded as a witness if it satisfies a pending reachability property or
+    premise."""
+    r = check_invariants(tmp, NEW, a, tmp)
     left = ld(meta, PENDING)
     if left > 0 and r >= 0:
-        v = reached(tmp, NEW, left, tmp)
+        v = update_pending(tmp, NEW, left, tmp)
         if v < 0:
             r = v
         elif v != left:
@@ -593,387 +608,267 @@ def judged(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
-def hash_record(q, j, tmp):
-    return hashed(q, j)
-
-def hash_stored(st, n, tmp):
-    fetch(st, n * STRIDE, tmp, KEY)
-    return hashed(tmp, KEY)
-
-def frozen_states(more):
-    return ld(more, 0)
-
-def stored_as(st, n, rec, k):
-    return agree(st, n * STRIDE, rec, k)
-
-def store(rec, k, st, n, more, fresh):
-    return put(rec, k, st, n * STRIDE)
-
-def adopt(p, states, st, tmp):
-    """Store so many states, given as words; 0, or why one has no room."""
-    n = 0
-    while n < states:
-        canonical(p, n * W, tmp)
-        r = kept(p, n * W)
-        if r != 0:
-            return r
-        pack(p, n * W, tmp, KEY)
-        put(tmp, KEY, st, n * STRIDE)
-        n = n + 1
-    return 0
-
-def carry(st, n, to, m, tmp):
-    fetch(st, n * STRIDE, tmp, KEY)
-    return put(tmp, KEY, to, m * STRIDE)
-
-def freeze(st, par, more, end):
-    """Freeze the blocks before this state."""
-    n = ld(more, 0)
-    at = ld(more, 1)
-    while n < end:
-        i = n
-        some0 = ldu(st, i * STRIDE + 0)
-        varying0 = 0
-        some1 = ld32(par, i)
-        varying1 = 0
-        while i < n + 64:
-            varying0 = varying0 | ldu(st, i * STRIDE + 0) ^ some0
-            varying1 = varying1 | ld32(par, i) ^ some1
-            i = i + 1
-        varying0 = varying0 & LAST_COLUMN
-        width0 = popcount(varying0)
-        sto(more, at + 2 * 0, varying0)
-        sto(more, at + 2 * 0 + 1, some0 & LAST_COLUMN & ~varying0)
-        varying1 = varying1 & NUMBER
-        width1 = popcount(varying1)
-        sto(more, at + 2 * 1, varying1)
-        sto(more, at + 2 * 1 + 1, some1 & NUMBER & ~varying1)
-        to = 8 * (at + HEAD)
-        waiting = 0
-        held = 0
-        i = n
-        while i < n + 64:
-            waiting = waiting | gather(ldu(st, i * STRIDE + 0), varying0) << held
-            stu(more, to, waiting)
-            held = held + width0
-            to = to + (held >> 3)
-            waiting = waiting >> (held & 56)
-            held = held & 7
-            waiting = waiting | gather(ld32(par, i), varying1) << held
-            stu(more, to, waiting)
-            held = held + width1
-            to = to + (held >> 3)
-            waiting = waiting >> (held & 56)
-            held = held & 7
-            i = i + 1
-        stu(par, n >> 3, at)
-        at = to >> 3
-        n = n + 64
-        stu(par, n >> 3, at)
-    sto(more, 0, n)
-    sto(more, 1, at)
-    return 0
-
-def block_of(par, n):
-    return ldu(par, n >> 6 << 3)
-
-def row_of(par, n):
-    """The bit at which the row of a state begins."""
-    rows = block_of(par, n) + HEAD
-    return 64 * rows + (n & 63) * (block_of(par, n + 64) - rows)
-
-def cell(more, at, bit):
-    """What a row has from this bit on for the column whose two words are here."""
-    return scatter(ldu(more, bit >> 3) >> (bit & 7), ld(more, at)) | ld(more, at + 1)
-
-def thaw(par, more, first, end, to, to_par):
-    """The keys and parents of some frozen states, as they were."""
-    n = first
-    while n < end:
-        at = block_of(par, n)
-        bit = row_of(par, n)
-        stop = min(end, (n | 63) + 1)
-        while n < stop:
-            x = cell(more, at + 2 * 0, bit)
-            bit = bit + popcount(ld(more, at + 2 * 0))
-            stu(to, (n - first) * STRIDE + 0, x)
-            x = cell(more, at + 2 * 1, bit)
-            bit = bit + popcount(ld(more, at + 2 * 1))
-            sto32(to_par, n - first, (x ^ 2147483648) - 2147483648)
-            n = n + 1
-    return 0
-
-def frozen_as(par, more, n, rec, k):
-    at = block_of(par, n)
-    bit = row_of(par, n)
-    differs = 0
-    c = 0
-    while c < COLUMNS:
-        bits = LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
-        differs = differs | cell(more, at + 2 * c, bit) ^ ldu(rec, 8 * k + 7 * c) & bits
-        bit = bit + popcount(ld(more, at + 2 * c))
-        c = c + 1
-    return differs == 0
-
-def known(st, par, more, n, rec, k):
-    """Whether the state with this number has the key of a record."""
-    if n >= ld(more, 0):
-        return agree(st, n * STRIDE, rec, k)
-    return frozen_as(par, more, n, rec, k)
-
-def recognise(par, more, cold, rec, first, tmp):
-    """Compare the records that TURNS lists with the frozen states that DOUBTFUL names for them;
-    it then has -2 where they agree, else -1."""
-    y = 0
-    while y < cold:
-        n = ld(tmp, DOUBTFUL + ld(tmp, TURNS + y))
-        prefetch(more, block_of(par, n))
-        prefetch(more, block_of(par, n) + HEAD - 3)
-        prefetch(more, row_of(par, n) >> 6)
-        prefetch(more, (row_of(par, n) >> 6) + 2)
-        y = y + 1
-    y = 0
-    while y < cold:
-        x = ld(tmp, TURNS + y)
-        same = frozen_as(par, more, ld(tmp, DOUBTFUL + x), rec, first + x * R)
-        sto(tmp, DOUBTFUL + x, -1 - same)
-        y = y + 1
-    return 0
-
-def probed(st, act, tab, meta, rec, first, records, more, tmp):
-    """For each record, the first state that the table names, or -1; its memory is asked for.
-    TURNS lists the records for which that one is frozen; how many these are."""
+def probe_table(keys, actions, table, meta, records, first, total, extra, tmp):
+    """List in MAYBE_NEW the first state whose tag matches each record, or -1, and prefetch it. List
+    in QUEUE the records for which that state is compressed, and return their number."""
     size = ld(meta, SIZE)
     fresh = ld(meta, FRESH)
     before = ld(meta, BEFORE)
-    warm = frozen_states(more)
-    cold = 0
+    compressed = compressed_count(extra)
+    queued = 0
     x = 0
-    while x < records:
-        h = ld(rec, first + x * R + HASH)
-        b = place(h, size)
-        m = alike(tab, b, h)
-        n = ld32(tab, 16 * b + 4 + ctz(m | 2048)) | -(m == 0)
-        sto(tmp, DOUBTFUL + x, n)
-        prefetch(st, max(n, warm) * STRIDE >> 3)
-        prefetch(act, max(n - fresh, 0) + before >> 3)
-        prefetch(tab, 8 * (b + ((ld8(tab, 64 * b + 12) | m << 4) == BUCKET)))
-        sto(tmp, TURNS + cold, x)
-        cold = cold + (n & NUMBER < warm)
+    while x < total:
+        h = ld(records, first + x * R + HASH)
+        b = home_bucket(h, size)
+        m = matching_slots(table, b, h)
+        n = ld32(table, 16 * b + 4 + ctz(m | 2048)) | -(m == 0)
+        sto(tmp, MAYBE_NEW + x, n)
+        prefetch(keys, max(n, compressed) * STRIDE >> 3)
+        prefetch(actions, max(n - fresh, 0) + before >> 3)
+        prefetch(table, 8 * (b + ((ld8(table, 64 * b + 12) | m << 4) == BUCKET)))
+        sto(tmp, QUEUE + queued, x)
+        queued = queued + (n & LOW_HALF < compressed)
         x = x + 1
-    return cold
+    return queued
 
-def doubtful(st, par, act, tab, meta, rec, first, records, more, tmp):
-    """List those of the records from a word on that may tell something new; how many. Most are of
-    the first state that the table names for them, which is found out without a jump."""
+def filter_duplicates(keys, parents, actions, table, meta, records, first, total, extra, tmp):
+    """List in MAYBE_NEW the records from word ``first`` on that may add information, and return
+    their number. Most records equal the first state whose tag matches, which is detected without a
+    branch."""
     x = 0
     if not TUNED:
-        while x < records:
-            sto(tmp, DOUBTFUL + x, first + x * R)
+        while x < total:
+            sto(tmp, MAYBE_NEW + x, first + x * R)
             x = x + 1
-        return records
-    cold = probed(st, act, tab, meta, rec, first, records, more, tmp)
-    if cold:
-        recognise(par, more, cold, rec, first, tmp)
+        return total
+    queued = probe_table(keys, actions, table, meta, records, first, total, extra, tmp)
+    if queued:
+        match_compressed(parents, extra, queued, records, first, tmp)
     fresh = ld(meta, FRESH)
     before = ld(meta, BEFORE)
-    warm = frozen_states(more)
-    left = 0
-    while x < records:
+    compressed = compressed_count(extra)
+    listed = 0
+    while x < total:
         k = first + x * R
-        n = ld(tmp, DOUBTFUL + x)
-        later = ld8(act, max(n - fresh, 0) + before) <= ld(rec, k + HASH + 1) >> 32
-        met = (n >= warm) & stored_as(st, max(n, warm), rec, k) & ((n < fresh) | later)
-        sto(tmp, DOUBTFUL + left, k)
-        left = left + 1 - (met | (n == -2))
+        n = ld(tmp, MAYBE_NEW + x)
+        later = ld8(actions, max(n - fresh, 0) + before) <= ld(records, k + HASH + 1) >> 32
+        duplicate = (
+            (n >= compressed)
+            & stored_key_equals(keys, max(n, compressed), records, k)
+            & ((n < fresh) | later)
+        )
+        sto(tmp, MAYBE_NEW + listed, k)
+        listed = listed + 1 - (duplicate | (n == -2))
         x = x + 1
-    return left
+    return listed
 
-def entered(st, par, act, tab, meta, rec, left, more, tmp):
-    """Store the new states among the records in TURNS, which then lists only these; how many.
-    The hash of a record gives way to 1 if it is new, else to 0. AGAIN gets two words for each state
-    that may have another discoverer: its number with the action, and the count at that time."""
+def store_new_states(keys, parents, actions, table, meta, records, queued, extra, tmp):
+    """Store the new states among the records in QUEUE, leave only those in QUEUE, and return their
+    number.
+
+    The hash in each record is replaced by 1 if it is new, else by 0. REDISCOVERED gets two words
+    for each state whose credited action may change: its number with the action, and the state count
+    at that time.
+    """
     size = ld(meta, SIZE)
     first = ld(meta, COUNT)
     fresh = ld(meta, FRESH)
     shift = ld(meta, BEFORE) - fresh
     count = first
-    again = AGAIN
+    again = REDISCOVERED
     x = 0
-    while x < left:
-        k = ld(tmp, TURNS + x)
-        h = ld(rec, k + HASH)
-        w = ld(rec, k + HASH + 1)
-        n = find(st, par, more, tab, size, rec, k, h)
-        sto(rec, k + HASH, n < 0)
+    while x < queued:
+        k = ld(tmp, QUEUE + x)
+        h = ld(records, k + HASH)
+        w = ld(records, k + HASH + 1)
+        n = find_state(keys, parents, extra, table, size, records, k, h)
+        sto(records, k + HASH, n < 0)
         if n < 0:
-            prefetch(st, (count * STRIDE >> 3) + 64)
-            prefetch(par, (count >> 1) + 16)
-            store(rec, k, st, count, more, fresh)
-            st8(act, count + shift, w >> 32)
-            sto32(par, count, w & NUMBER)
-            enter(tab, size, h, count)
-            sto(tmp, TURNS + count - first, k)
+            prefetch(keys, (count * STRIDE >> 3) + 64)
+            prefetch(parents, (count >> 1) + 16)
+            store_key(records, k, keys, count, extra, fresh)
+            st8(actions, count + shift, w >> 32)
+            sto32(parents, count, w & LOW_HALF)
+            insert_number(table, size, h, count)
+            sto(tmp, QUEUE + count - first, k)
             count = count + 1
         else:
-            sto(tmp, again, n | w & ~NUMBER)
+            sto(tmp, again, n | w & ~LOW_HALF)
             sto(tmp, again + 1, count)
-            again = again + 2 * ((n >= fresh) & (w >> 32 < ld8(act, max(n, fresh) + shift)))
+            again = again + 2 * ((n >= fresh) & (w >> 32 < ld8(actions, max(n, fresh) + shift)))
         x = x + 1
     sto(tmp, again + 1, NEVER)
     return count - first
 
-def screened(rec, news, meta, tmp):
-    """Whether nothing is to be said of the new states whose records DOUBTFUL lists, in the order of
-    their actions. In the place of its hash each gets whether it lies within the constraint."""
+def is_batch_clean(records, new_count, meta, tmp):
+    """Test that no new state in MAYBE_NEW raises an error, violates an invariant or is a witness.
+
+    The records are in the order of their actions. The hash in each is replaced by whether the state
+    is within the constraint.
+    """
     left = ld(meta, PENDING)
     x = 0
-    while x < news:
-        k = ld(tmp, DOUBTFUL + x)
-        unpack(rec, k, tmp, NEW)
+    while x < new_count:
+        k = ld(tmp, MAYBE_NEW + x)
+        unpack(records, k, tmp, NEW)
         if CONSTRAINED:
-            r = within(tmp, NEW, tmp)
+            r = within_constraint(tmp, NEW, tmp)
             if r < 0:
                 return 0
-            sto(rec, k + HASH, r)
-        if check(tmp, NEW, ld(rec, k + HASH + 1) >> 32, tmp) != 1:
+            sto(records, k + HASH, r)
+        if check_invariants(tmp, NEW, ld(records, k + HASH + 1) >> 32, tmp) != 1:
             return 0
-        if left > 0 and reached(tmp, NEW, left, tmp) != left:
+        if left > 0 and update_pending(tmp, NEW, left, tmp) != left:
             return 0
         x = x + 1
     return 1
 
-def passed(par, meta, cnt, rec, news, tmp):
-    """Count all new states at once, if none of them stops the search; whether that was so."""
+def try_admit_batch(parents, meta, counts, records, new_count, tmp):
+    """Count all new states at once if none of them stops the search, and return whether that was
+    done."""
     inside = ld(meta, INSIDE)
-    if ld(meta, DEEPER) == 0 or inside + news > ld(meta, LIMIT):
+    if ld(meta, DEEPER) == 0 or inside + new_count > ld(meta, LIMIT):
         return 0
     n = 0
     x = 0
-    while n < news:
-        k = ld(tmp, DOUBTFUL + x)
-        sto(tmp, DOUBTFUL + n, k)
-        n = n + ld(rec, k + HASH)
+    while n < new_count:
+        k = ld(tmp, MAYBE_NEW + x)
+        sto(tmp, MAYBE_NEW + n, k)
+        n = n + ld(records, k + HASH)
         x = x + 1
-    if not screened(rec, news, meta, tmp):
+    if not is_batch_clean(records, new_count, meta, tmp):
         return 0
     first = ld(meta, COUNT)
     x = 0
-    while x < news:
-        inside = inside + tallied(par, cnt, first + x, rec, ld(tmp, TURNS + x))
+    while x < new_count:
+        inside = inside + count_new_state(parents, counts, first + x, records, ld(tmp, QUEUE + x))
         x = x + 1
-    sto(meta, COUNT, first + news)
+    sto(meta, COUNT, first + new_count)
     sto(meta, INSIDE, inside)
     return 1
 
-def tallied(par, cnt, n, rec, k):
-    """Note whether a new state lies within the constraint, as its record says; 1 if it does."""
-    w = ld(rec, k + HASH + 1)
+def count_new_state(parents, counts, n, records, k):
+    """Record whether new state ``n`` is within the constraint, as its record says. Return 1 if it
+    is."""
+    w = ld(records, k + HASH + 1)
     inside = 1
     if CONSTRAINED:
-        inside = ld(rec, k + HASH)
-        sto32(par, n, (w & NUMBER) + (inside - 1 << 31))
-    sto(cnt, 2 * NA + (w >> 32), ld(cnt, 2 * NA + (w >> 32)) + inside)
+        inside = ld(records, k + HASH)
+        sto32(parents, n, (w & LOW_HALF) + (inside - 1 << 31))
+    sto(counts, 2 * NA + (w >> 32), ld(counts, 2 * NA + (w >> 32)) + inside)
     return inside
 
-def one_by_one(par, meta, cnt, rec, news, tmp):
-    """Judge and count the new states in turn; a status. After one that stops, none is counted."""
+def admit_one_by_one(parents, meta, counts, records, new_count, tmp):
+    """Check and count the new states in order, and return a status. No state is counted after one
+    that stops the search."""
     x = 0
-    while x < news:
-        k = ld(tmp, TURNS + x)
-        unpack(rec, k, tmp, NEW)
-        r = admitted(meta, ld(meta, INSIDE), tmp)
+    while x < new_count:
+        k = ld(tmp, QUEUE + x)
+        unpack(records, k, tmp, NEW)
+        r = admit_state(meta, ld(meta, INSIDE), tmp)
         status = r - 2
         if r < 2:
             n = ld(meta, COUNT)
             sto(meta, COUNT, n + 1)
-            sto(rec, k + HASH, r)
-            sto(meta, INSIDE, ld(meta, INSIDE) + tallied(par, cnt, n, rec, k))
-            status = judged(meta, n, ld(rec, k + HASH + 1) >> 32, tmp)
+            sto(records, k + HASH, r)
+            sto(meta, INSIDE, ld(meta, INSIDE) + count_new_state(parents, counts, n, records, k))
+            status = check_new_state(meta, n, ld(records, k + HASH + 1) >> 32, tmp)
         if status != IS_EDGE:
             sto(meta, TARGET, 1)
-            sto(meta, SOURCE, ld(rec, k + HASH + 1) & NUMBER)
-            copy(tmp, NEW, tmp, SAVED)
+            sto(meta, SOURCE, ld(records, k + HASH + 1) & LOW_HALF)
+            copy_state(tmp, NEW, tmp, SAVED)
             return status
         x = x + 1
     return IS_EDGE
 
-def insert(st, par, act, tab, meta, cnt, rec, left, more, tmp):
-    """Keep and judge what is new among the records that TURNS lists; a status. If it is not EDGE,
-    the table may name states that are not counted. DOUBTFUL lists the same records in any order."""
-    news = entered(st, par, act, tab, meta, rec, left, more, tmp)
+def insert_records(keys, parents, actions, table, meta, counts, records, queued, extra, tmp):
+    """Store and check the new states among the records in QUEUE, and return a status.
+
+    MAYBE_NEW lists the same records in any order. If the status is not EDGE, the table may contain
+    states that are not counted.
+    """
+    new_count = store_new_states(keys, parents, actions, table, meta, records, queued, extra, tmp)
     settled = ld(meta, SETTLED)
     status = IS_EDGE
     if settled < NEVER:
-        sto(meta, COUNT, ld(meta, COUNT) + news)
-    elif not (TUNED and passed(par, meta, cnt, rec, news, tmp)):
-        status = one_by_one(par, meta, cnt, rec, news, tmp)
+        sto(meta, COUNT, ld(meta, COUNT) + new_count)
+    elif not (TUNED and try_admit_batch(parents, meta, counts, records, new_count, tmp)):
+        status = admit_one_by_one(parents, meta, counts, records, new_count, tmp)
     shift = ld(meta, BEFORE) - ld(meta, FRESH)
     end = ld(meta, COUNT) - (status == IS_BROKEN)
-    x = AGAIN
+    x = REDISCOVERED
     while ld(tmp, x + 1) <= end:
-        n = ld(tmp, x) & NUMBER
-        o = ld8(act, n + shift)
+        n = ld(tmp, x) & LOW_HALF
+        o = ld8(actions, n + shift)
         a = min(ld(tmp, x) >> 32, o)
-        st8(act, n + shift, a)
-        if n < settled and (CONSTRAINED == 0 or ld32(par, n) >= 0):
-            sto(cnt, 2 * NA + o, ld(cnt, 2 * NA + o) - 1)
-            sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
+        st8(actions, n + shift, a)
+        if n < settled and (CONSTRAINED == 0 or ld32(parents, n) >= 0):
+            sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
+            sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
         x = x + 2
     return status
 
-def accept(st, par, act, tab, meta, cnt, rec, first, end, more, tmp):
-    """Insert what another shard has sent."""
+def receive_records(keys, parents, actions, table, meta, counts, records, first, end, extra, tmp):
+    """Insert the records that another shard has sent, and return a status."""
     size = ld(meta, SIZE)
     status = IS_EDGE
     while first < end and status == IS_EDGE:
-        records = min(ACCEPTED, end - first)
+        total = min(RECEIVE_BATCH, end - first)
         x = first
-        while x < first + records:
-            prefetch(tab, 8 * place(ld(rec, x * R + HASH), size))
-            prefetch(rec, (x + 32) * R)
-            send(rec, x * R, tmp, TAKEN + (x - first) * R)
+        while x < first + total:
+            prefetch(table, 8 * home_bucket(ld(records, x * R + HASH), size))
+            prefetch(records, (x + 32) * R)
+            copy_record(records, x * R, tmp, RECEIVED + (x - first) * R)
             x = x + 1
-        left = doubtful(st, par, act, tab, meta, tmp, TAKEN, records, more, tmp)
+        listed = filter_duplicates(
+            keys, parents, actions, table, meta, tmp, RECEIVED, total, extra, tmp
+        )
         x = 0
-        while x < left:
-            sto(tmp, TURNS + x, ld(tmp, DOUBTFUL + x))
+        while x < listed:
+            sto(tmp, QUEUE + x, ld(tmp, MAYBE_NEW + x))
             x = x + 1
-        status = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
-        first = first + records
+        status = insert_records(
+            keys, parents, actions, table, meta, counts, tmp, listed, extra, tmp
+        )
+        first = first + total
     return status
 
-def collect(st, par, act, tab, meta, cnt, box, sent, more, tmp):
-    """Insert what all others have left for this shard in the boxes that they share."""
+def drain_inboxes(keys, parents, actions, table, meta, counts, boxes, sent, extra, tmp):
+    """Insert the records that all other shards have left for this one in the shared boxes."""
     shards = ld(meta, SHARDS)
     status = IS_EDGE
     other = 0
     while other < shards and status == IS_EDGE:
         first = (other * shards + ld(meta, SHARD)) * ld(meta, BOX)
         end = first + ld(sent, other * (shards + APART) + ld(meta, SHARD))
-        status = accept(st, par, act, tab, meta, cnt, box, first, end, more, tmp)
+        status = receive_records(
+            keys, parents, actions, table, meta, counts, boxes, first, end, extra, tmp
+        )
         other = other + 1
     return status
 
-def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts, last, meta, tmp):
-    """Give a shard those of another's states, from first to end, that belong to it under another
-    division. start is the first number of their level; was and now say for each place in the
-    level before and in this one which place it has after that. Actions are known of the last."""
-    of = ld(meta, SHARDS)
-    me = ld(meta, SHARD)
+def repartition(keys, parents, actions, first, end, start, peer, peers, old_places, new_places, to_keys, to_parents, to_actions, is_last, meta, tmp):
+    """Copy to this shard the states it owns among those of shard ``peer`` of another partition.
+
+    The states from ``first`` to ``end`` belong to one level, which begins at ``start``.
+    ``old_places`` and ``new_places`` map each place in the previous level and in this one to its
+    place in the new partition. Credited actions are known only for the last level.
+    """
+    shards = ld(meta, SHARDS)
+    shard = ld(meta, SHARD)
     count = ld(meta, COUNT)
     inside = ld(meta, INSIDE)
     while first < end:
-        if owner_of(tmp, KEY, hash_stored(st, first, tmp), of, meta, tmp) == me:
-            carry(st, first, to, count, tmp)
+        if owner_shard(tmp, KEY, hash_stored(keys, first, tmp), shards, meta, tmp) == shard:
+            copy_stored_key(keys, first, to_keys, count, tmp)
             position = count - ld(meta, FROM)
-            if last:
-                st8(acts, position, ld8(act, first - start))
-            w = ld32(par, first)
-            if peers * of > 1:
-                w = ld32(was, w & 2147483647) | w & -2147483648
-                sto32(now, (first - start) * peers + peer, position * of + me)
-            sto32(pars, count, w)
+            if is_last:
+                st8(to_actions, position, ld8(actions, first - start))
+            w = ld32(parents, first)
+            if peers * shards > 1:
+                w = ld32(old_places, w & 2147483647) | w & -2147483648
+                sto32(new_places, (first - start) * peers + peer, position * shards + shard)
+            sto32(to_parents, count, w)
             inside = inside + (w >= 0)
             count = count + 1
         first = first + 1
@@ -981,227 +876,233 @@ def deal(st, par, act, first, end, start, peer, peers, was, now, to, pars, acts,
     sto(meta, INSIDE, inside)
     return 0
 
-def group_end(src_par, start, i, end, group):
-    """The position after so many more states that lie within the constraint."""
+def group_end(frontier_parents, start, i, end, group):
+    """Return the position after the next ``group`` states that are within the constraint."""
     while CONSTRAINED and group and i < end:
-        group = group - (ld32(src_par, start + i) >= 0)
+        group = group - (ld32(frontier_parents, start + i) >= 0)
         i = i + 1
     return min(i + group, end)
 
-def grouped(src, src_par, meta, i, stop, tmp):
-    """Unpack the states at these positions that lie within the constraint; how many."""
+def unpack_group(frontier, frontier_parents, meta, i, stop, tmp):
+    """Unpack the states from position ``i`` to ``stop`` that are within the constraint, and return
+    their number."""
     start = ld(meta, FROM)
     n = 0
     while i < stop:
-        prefetch(src, (start + i + 2 * GROUP) * WIDTH >> 3)
+        prefetch(frontier, (start + i + 2 * GROUP) * WIDTH >> 3)
         if CONSTRAINED:
-            prefetch(src_par, start + i + 4 * GROUP >> 1)
-        fetch(src, (start + i) * WIDTH, tmp, KEY)
-        unpack(tmp, KEY, tmp, OLDS + n * W)
-        if ABREAST:
-            in_columns(tmp, OLDS + n * W, OLD_COLUMNS + n)
-        sto(tmp, PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
-        if STILL:
-            sto(tmp, THOROUGH + n, still(tmp, OLDS + n * W, tmp) != 1)
-        n = n + (ld32(src_par, start + i) >= 0 if CONSTRAINED else 1)
+            prefetch(frontier_parents, start + i + 4 * GROUP >> 1)
+        fetch_key(frontier, (start + i) * WIDTH, tmp, KEY)
+        unpack(tmp, KEY, tmp, GROUP_STATES + n * W)
+        sto(tmp, GROUP_PLACES + n, i * ld(meta, SHARDS) + ld(meta, SHARD))
+        if CHECKS_STUTTERING:
+            sto(tmp, CHECK_FULLY + n, check_stuttering_step(tmp, GROUP_STATES + n * W, tmp) != 1)
+        n = n + (ld32(frontier_parents, start + i) >= 0 if CONSTRAINED else 1)
         i = i + 1
     return n
 
-def taken(a, n, cnt, tmp):
-    """Take an action in all n states; how many steps there are, more than CROWD if too many, or
-    why it could not go on. BEGINS names each state at its first step, and is 0 at the others."""
+def apply_to_group(a, n, counts, tmp):
+    """Apply action ``a`` to all ``n`` states of the group.
+
+    Return the number of steps, more than GROUP_STEPS if there are too many, or a negative error
+    code. STEP_SOURCES holds the index of each state at its first step, and 0 at the other steps.
+    """
     o = OUT
     x = 0
     enabled = 0
     j = 0
     while j < n:
-        sto(tmp, BEGINS + x, j)
-        e = perform(a, tmp, OLDS + j * W, tmp, o, tmp)
-        if e < 0 or e > OUT + CROWD * W:
+        sto(tmp, STEP_SOURCES + x, j)
+        e = apply_action(a, tmp, GROUP_STATES + j * W, tmp, o, tmp)
+        if e < 0 or e > OUT + GROUP_STEPS * W:
             while x >= 0:
-                sto(tmp, BEGINS + x, 0)
+                sto(tmp, STEP_SOURCES + x, 0)
                 x = x - 1
-            return min(e, CROWD + 1)
+            return min(e, GROUP_STEPS + 1)
         enabled = enabled | (e > o) << j
         o = e
-        x = (o - OUT) * ONE_OF_W >> 32
+        x = (o - OUT) * INVERSE_W >> 32
         j = j + 1
-    sto(tmp, BEGINS + x, 0)
-    count_steps(a, x, wmul(enabled, 1), cnt, tmp)
+    sto(tmp, STEP_SOURCES + x, 0)
+    count_steps(a, x, wmul(enabled, 1), counts, tmp)
     return x
 
-def count_steps(a, x, enabled, cnt, tmp):
-    sto(cnt, a, ld(cnt, a) + x)
-    sto(cnt, NA + a, ld(cnt, NA + a) + popcount(enabled))
+def count_steps(a, x, enabled, counts, tmp):
+    """Add ``x`` steps to the statistics of action ``a``, and the states in which it is enabled."""
+    sto(counts, a, ld(counts, a) + x)
+    sto(counts, NA + a, ld(counts, NA + a) + popcount(enabled))
     return sto(tmp, ENABLED, ld(tmp, ENABLED) | enabled)
 
-def listed(a, n, cnt, tmp):
-    """The same, but the answer is how many of the steps are listed in MOVES."""
-    e = taken(a, n, cnt, tmp)
-    return e if e < 0 or e > CROWD else moving(e, tmp)
+def list_action_steps(a, n, counts, tmp):
+    """Apply action ``a`` to the group, like ``apply_to_group``, but return only the number of steps
+    that are listed in MOVES."""
+    e = apply_to_group(a, n, counts, tmp)
+    return e if e < 0 or e > GROUP_STEPS else list_changing_steps(e, tmp)
 
-def moving(end, tmp):
-    """List those of so many steps that change their state, each with that state; how many."""
+def list_changing_steps(end, tmp):
+    """List in MOVES the steps that change their state, each with its source, and return their
+    number. All steps of a state marked in CHECK_FULLY are listed."""
     moves = 0
     j = 0
     x = 0
     while x < end:
-        j = max(j, ld(tmp, BEGINS + x))
-        sto(tmp, BEGINS + x, 0)
+        j = max(j, ld(tmp, STEP_SOURCES + x))
+        sto(tmp, STEP_SOURCES + x, 0)
         sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
         sto32(tmp, 2 * (MOVES + moves) + 1, j)
-        differs = 1 - equal(tmp, OUT + x * W, tmp, OLDS + j * W, W)
-        moves = moves + (differs | ld(tmp, THOROUGH + j) if STILL else differs)
+        differs = 1 - equal(tmp, OUT + x * W, tmp, GROUP_STATES + j * W, W)
+        moves = moves + (differs | ld(tmp, CHECK_FULLY + j) if CHECKS_STUTTERING else differs)
         x = x + 1
     return moves
 
-def stopped(meta, status, code, target):
+def record_stop(meta, status, code, target):
+    """Record why the group stopped: the status, or FAILED if ``code`` is negative."""
     sto(meta, CODE, code)
     sto(meta, TARGET, target)
     sto(meta, COMING, IS_FAILED if code < 0 else status)
     return 0
 
-def presort(moves, tmp):
-    """Where there are vectors, they find most representatives here."""
-    return 0
-
-def represented(t, y, tmp):
-    return canonical(tmp, t, tmp)
-
-def forgotten(t, a, meta, tmp):
-    """Whether a successor lies beyond the constraint, and nothing is to be said of it."""
-    if within(tmp, t, tmp) != 0 or kept(tmp, t) != 0 or check(tmp, t, a, tmp) != 1:
+def can_forget(t, a, meta, tmp):
+    """Test whether a successor is outside the constraint and has no error, violation or witness."""
+    if (
+        within_constraint(tmp, t, tmp) != 0
+        or check_dropped_bits(tmp, t) != 0
+        or check_invariants(tmp, t, a, tmp) != 1
+    ):
         return 0
     left = ld(meta, PENDING)
-    return left <= 0 or reached(tmp, t, left, tmp) == left
+    return left <= 0 or update_pending(tmp, t, left, tmp) == left
 
-def recorded(a, moves, m, tab, meta, tmp):
-    """Judge the steps that are listed, and make records of them from number m on; their end.
-    Those of other shards go to AWAY, and never touch the table of this one."""
+def make_records(a, moves, m, table, meta, tmp):
+    """Check the steps in MOVES, turn them into records from number ``m`` on, and return the end.
+    Records that other shards own go to OUTGOING and never touch this shard's table."""
     size = ld(meta, SIZE)
     wanted = ld(meta, RANK)
     shards = ld(meta, SHARDS)
-    if SYMMETRIC:
-        presort(moves, tmp)
     y = 0
     while y < moves:
         t = ld32(tmp, 2 * (MOVES + y))
         j = ld32(tmp, 2 * (MOVES + y) + 1)
-        if STEPPING:
-            if STILL and ld(tmp, THOROUGH + j):
-                r = all_steps(tmp, OLDS + j * W, tmp, t, tmp)
+        if CHECKS_STEPS:
+            if CHECKS_STUTTERING and ld(tmp, CHECK_FULLY + j):
+                r = check_step_fully(tmp, GROUP_STATES + j * W, tmp, t, tmp)
             else:
-                r = steps(tmp, OLDS + j * W, tmp, t, a, tmp)
+                r = check_step(tmp, GROUP_STATES + j * W, tmp, t, a, tmp)
             if r != 1:
-                copy(tmp, t, tmp, SAVED)
-                stopped(meta, IS_BROKEN_STEP, r, 1)
+                copy_state(tmp, t, tmp, SAVED)
+                record_stop(meta, IS_BROKEN_STEP, r, 1)
                 break
-        if CONSTRAINED and ld(meta, FORGETS) and forgotten(t, a, meta, tmp):
+        if CONSTRAINED and ld(meta, FORGETS) and can_forget(t, a, meta, tmp):
             y = y + 1
             continue
         if SYMMETRIC:
-            represented(t, y, tmp)
-        if NARROWED:
-            r = kept(tmp, t)
+            canonical(tmp, t, tmp)
+        if DROPS_BITS:
+            r = check_dropped_bits(tmp, t)
             if r != 0:
-                stopped(meta, IS_FAILED, r, 0)
+                record_stop(meta, IS_FAILED, r, 0)
                 break
         if RANKED and wanted and rank(tmp, t) != wanted:
             sto(meta, RANK, -1)
-        k = MADE + m * R
+        k = RECORDS + m * R
         pack(tmp, t, tmp, k)
         h = hash_record(tmp, k, tmp)
         sto(tmp, k + HASH, h)
-        sto(tmp, k + HASH + 1, ld(tmp, PLACES + j) | a << 32)
+        sto(tmp, k + HASH + 1, ld(tmp, GROUP_PLACES + j) | a << 32)
         y = y + 1
         if shards > 1:
-            owner = owner_of(tmp, k, h, shards, meta, tmp)
+            owner = owner_shard(tmp, k, h, shards, meta, tmp)
             if owner != ld(meta, SHARD):
-                x = ld(tmp, LEAVING)
-                send(tmp, k, tmp, AWAY + x * R)
+                x = ld(tmp, OUTGOING_COUNT)
+                copy_record(tmp, k, tmp, OUTGOING + x * R)
                 sto(tmp, OWNERS + x, owner)
-                sto(tmp, LEAVING, x + 1)
+                sto(tmp, OUTGOING_COUNT, x + 1)
                 continue
-        prefetch(tab, 8 * place(h, size))
-        sto(tmp, ORDER + m, j)
+        prefetch(table, 8 * home_bucket(h, size))
+        sto(tmp, RECORD_SOURCES + m, j)
         m = m + 1
     return m
 
-def expanded(n, tab, meta, cnt, tmp):
-    """Make the records of a group; how many. COMING says what has stopped it."""
+def expand_group(n, table, meta, counts, tmp):
+    """Make the records of a group, and return their number. COMING says what stopped it."""
     sto(meta, COMING, IS_EDGE)
     sto(tmp, ENABLED, 0)
-    sto(tmp, LEAVING, 0)
+    sto(tmp, OUTGOING_COUNT, 0)
     m = 0
     a = 0
     while a < NA:
-        moves = listed(a, n, cnt, tmp)
-        if moves < 0 or m + ld(tmp, LEAVING) + moves > CROWD:
-            return stopped(meta, IS_GROW, moves, 0)
+        moves = list_action_steps(a, n, counts, tmp)
+        if moves < 0 or m + ld(tmp, OUTGOING_COUNT) + moves > GROUP_STEPS:
+            return record_stop(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
-            m = recorded(a, moves, m, tab, meta, tmp)
+            m = make_records(a, moves, m, table, meta, tmp)
         a = a + 1
     j = 0
     while ld(meta, DEADLOCK) and j < n and popcount(ld(tmp, ENABLED)) < n:
         if ld(tmp, ENABLED) >> j & 1 == 0:
-            r = terminal(tmp, OLDS + j * W, tmp)
+            r = is_terminal(tmp, GROUP_STATES + j * W, tmp)
             if r != 1:
-                return stopped(meta, IS_STUCK, r, 0)
+                return record_stop(meta, IS_STUCK, r, 0)
         j = j + 1
     return m
 
-def ordered(n, left, tmp):
-    """List in TURNS the doubtful records of n states, in the order of these."""
+def order_by_source(n, listed, tmp):
+    """List in QUEUE the records of MAYBE_NEW, ordered by their ``n`` source states (a counting
+    sort)."""
     j = 0
     while j < n:
-        sto(tmp, STEPS + j, 0)
+        sto(tmp, RECORD_COUNTS + j, 0)
         j = j + 1
     x = 0
-    while x < left:
-        j = STEPS + ld(tmp, ORDER + ((ld(tmp, DOUBTFUL + x) - MADE) * ONE_OF_R >> 32))
-        sto(tmp, AGAIN + x, j | ld(tmp, j) << 32)
+    while x < listed:
+        j = RECORD_COUNTS + ld(
+            tmp, RECORD_SOURCES + ((ld(tmp, MAYBE_NEW + x) - RECORDS) * INVERSE_R >> 32)
+        )
+        sto(tmp, REDISCOVERED + x, j | ld(tmp, j) << 32)
         sto(tmp, j, ld(tmp, j) + 1)
         x = x + 1
-    at = TURNS
+    at = QUEUE
     j = 0
     while j < n:
-        records = ld(tmp, STEPS + j)
-        sto(tmp, STEPS + j, at)
-        at = at + records
+        total = ld(tmp, RECORD_COUNTS + j)
+        sto(tmp, RECORD_COUNTS + j, at)
+        at = at + total
         j = j + 1
     x = 0
-    while x < left:
-        j = ld(tmp, AGAIN + x)
-        sto(tmp, ld(tmp, j & NUMBER) + (j >> 32), ld(tmp, DOUBTFUL + x))
+    while x < listed:
+        j = ld(tmp, REDISCOVERED + x)
+        sto(tmp, ld(tmp, j & LOW_HALF) + (j >> 32), ld(tmp, MAYBE_NEW + x))
         x = x + 1
     return 0
 
-def routed(box, sent, meta, tmp):
-    """Move the records that belong to other shards into their boxes."""
+def route_to_outboxes(boxes, sent, meta, tmp):
+    """Move the records that other shards own into the boxes for those shards."""
     shards = ld(meta, SHARDS)
     row = ld(meta, ROW)
     fullest = ld(meta, FULLEST)
     x = 0
-    while x < ld(tmp, LEAVING):
+    while x < ld(tmp, OUTGOING_COUNT):
         owner = ld(tmp, OWNERS + x)
         n = ld(sent, row * (shards + APART) + owner)
         k = ((row * shards + owner) * ld(meta, BOX) + n) * R
-        prefetch(box, k + 128)
-        send(tmp, AWAY + x * R, box, k)
+        prefetch(boxes, k + 128)
+        copy_record(tmp, OUTGOING + x * R, boxes, k)
         sto(sent, row * (shards + APART) + owner, n + 1)
         fullest = max(fullest, n + 1)
         x = x + 1
     return sto(meta, FULLEST, fullest)
 
-def copy_counts(cnt, first, to):
+def copy_counts(counts, first, to):
+    """Save or restore the step statistics, so that a group can be retried."""
     a = 0
     while a < 2 * NA:
-        sto(cnt, to + a, ld(cnt, first + a))
+        sto(counts, to + a, ld(counts, first + a))
         a = a + 1
     return 0
 
-def onward(meta):
-    """Begin the next level, if that is allowed and it is thin; whether that was so."""
+def start_thin_level(meta):
+    """Start the next level without returning to Python, if that is allowed and the level is thin.
+    Return whether it was started."""
     begun = ld(meta, BEGUN)
     at = TRAIL + 2 * begun
     size = ld(meta, COUNT) - ld(meta, FRESH)
@@ -1216,70 +1117,243 @@ def onward(meta):
     sto(meta, NEXT, 0)
     return 1
 
-def run(src, src_par, st, par, act, tab, meta, cnt, box, sent, more, tmp):
-    """Expand states of src until something is to be done in Python; a number of Status. What is
-    new goes to st, which may be the same."""
+def run(frontier, frontier_parents, keys, parents, actions, table, meta, counts, boxes, sent, extra, tmp):
+    """Expand frontier states until Python has something to do, and return a ``Status``. New states
+    go to ``keys``, which may be the same memory as ``frontier``."""
     sto(meta, FULLEST, 0)
     i = ld(meta, NEXT)
     end = min(ld(meta, END), i + ld(meta, BUDGET))
     group = GROUP
     status = IS_EDGE
     while i < end and status == IS_EDGE:
-        if ld(meta, COUNT) + CROWD > ld(meta, ROOM) or ld(meta, FULLEST) + CROWD > ld(meta, BOX):
+        if ld(meta, COUNT) + GROUP_STEPS > ld(meta, ROOM) or ld(meta, FULLEST) + GROUP_STEPS > ld(
+            meta, BOX
+        ):
             return IS_GROW
-        copy_counts(cnt, 0, 3 * NA)
-        stop = group_end(src_par, ld(meta, FROM), i, end, group)
-        n = grouped(src, src_par, meta, i, stop, tmp)
-        m = expanded(n, tab, meta, cnt, tmp)
+        copy_counts(counts, 0, 3 * NA)
+        stop = group_end(frontier_parents, ld(meta, FROM), i, end, group)
+        n = unpack_group(frontier, frontier_parents, meta, i, stop, tmp)
+        m = expand_group(n, table, meta, counts, tmp)
         if ld(meta, RANK) < 0:
-            copy_counts(cnt, 3 * NA, 0)
+            copy_counts(counts, 3 * NA, 0)
             return IS_GROW
         status = ld(meta, COMING)
         if status != IS_EDGE and n > 1:
-            copy_counts(cnt, 3 * NA, 0)
+            copy_counts(counts, 3 * NA, 0)
             group = n >> 1
             status = IS_EDGE
             continue
-        sto(meta, SOURCE, ld(tmp, PLACES))
+        sto(meta, SOURCE, ld(tmp, GROUP_PLACES))
         if status == IS_EDGE:
-            routed(box, sent, meta, tmp)
-        left = doubtful(st, par, act, tab, meta, tmp, MADE, m, more, tmp)
-        ordered(n, left, tmp)
-        r = insert(st, par, act, tab, meta, cnt, tmp, left, more, tmp)
+            route_to_outboxes(boxes, sent, meta, tmp)
+        listed = filter_duplicates(keys, parents, actions, table, meta, tmp, RECORDS, m, extra, tmp)
+        order_by_source(n, listed, tmp)
+        r = insert_records(keys, parents, actions, table, meta, counts, tmp, listed, extra, tmp)
         if r != IS_EDGE:
             return r
         i = stop
         sto(meta, NEXT, i)
-        if i == ld(meta, END) and status == IS_EDGE and onward(meta):
+        if i == ld(meta, END) and status == IS_EDGE and start_thin_level(meta):
             i = 0
             end = ld(meta, END)
     return status
 
-def recount(st, par, meta, cnt, tmp, end):
-    """Count the steps from NEXT up to this position again."""
+def recount_steps(keys, parents, meta, counts, tmp, end):
+    """Count the steps of the states from position NEXT to ``end`` again."""
     i = ld(meta, NEXT)
     while i < end:
-        n = grouped(st, par, meta, i, i + 1, tmp)
+        n = unpack_group(keys, parents, meta, i, i + 1, tmp)
         a = 0
-        while a < NA and listed(a, n, cnt, tmp) >= 0:
+        while a < NA and list_action_steps(a, n, counts, tmp) >= 0:
             a = a + 1
         i = i + 1
     return 0
 
-def mark(st, bits, of, meta, tmp):
-    """Set, among so many bits, one for each candidate."""
+def hash_record(q, j, tmp):
+    """Return the hash of the record at ``q[j:]``."""
+    return hash_key(q, j)
+
+def hash_stored(keys, n, tmp):
+    """Return the hash of stored state ``n``."""
+    fetch_key(keys, n * STRIDE, tmp, KEY)
+    return hash_key(tmp, KEY)
+
+def compressed_count(extra):
+    """Return how many of the first states are compressed."""
+    return ld(extra, 0)
+
+def stored_key_equals(keys, n, records, k):
+    """Test whether the uncompressed state ``n`` has the key of a record."""
+    return key_equals(keys, n * STRIDE, records, k)
+
+def store_key(records, k, keys, n, extra, fresh):
+    """Store the key of a record as state ``n``."""
+    return put_key(records, k, keys, n * STRIDE)
+
+def store_states(p, states, keys, tmp):
+    """Store unpacked states as keys. Return 0, or the error code of a state that does not fit."""
+    n = 0
+    while n < states:
+        canonical(p, n * W, tmp)
+        r = check_dropped_bits(p, n * W)
+        if r != 0:
+            return r
+        pack(p, n * W, tmp, KEY)
+        put_key(tmp, KEY, keys, n * STRIDE)
+        n = n + 1
+    return 0
+
+def copy_stored_key(keys, n, target_keys, m, tmp):
+    """Copy state ``n`` to another store, as its state ``m``."""
+    fetch_key(keys, n * STRIDE, tmp, KEY)
+    return put_key(tmp, KEY, target_keys, m * STRIDE)
+
+def column_value(keys, parents, n, c):
+    """Return a word whose low bits are column ``c`` of the uncompressed state ``n``."""
+    if c == COLUMNS:
+        return ld32(parents, n)
+    return ldu(keys, n * STRIDE + 7 * c)
+
+def column_mask(c):
+    """Return the bits of a word that belong to column ``c``."""
+    if c == COLUMNS:
+        return LOW_HALF
+    return LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
+
+def write_block_header(keys, parents, extra, n, at):
+    """Write at word ``at`` the varying and the common bits of the 64 states from ``n`` on."""
+    c = 0
+    while c <= COLUMNS:
+        first = column_value(keys, parents, n, c)
+        varying = 0
+        i = n
+        while i < n + 64:
+            varying = varying | column_value(keys, parents, i, c) ^ first
+            i = i + 1
+        sto(extra, at + 2 * c, varying & column_mask(c))
+        sto(extra, at + 2 * c + 1, first & column_mask(c) & ~varying)
+        c = c + 1
+    return 0
+
+def write_block_rows(keys, parents, extra, n, at):
+    """Write the rows behind the header at word ``at``, and return the end of the block."""
+    byte = 8 * (at + HEAD)
+    pending = 0
+    pending_bits = 0
+    i = n
+    while i < n + 64:
+        c = 0
+        while c <= COLUMNS:
+            varying = ld(extra, at + 2 * c)
+            pending = pending | gather(column_value(keys, parents, i, c), varying) << pending_bits
+            stu(extra, byte, pending)
+            pending_bits = pending_bits + popcount(varying)
+            byte = byte + (pending_bits >> 3)
+            pending = pending >> (pending_bits & 56)
+            pending_bits = pending_bits & 7
+            c = c + 1
+        i = i + 1
+    return byte >> 3
+
+def compress_blocks(keys, parents, extra, end):
+    """Compress the blocks before state ``end``."""
+    n = ld(extra, 0)
+    at = ld(extra, 1)
+    while n < end:
+        write_block_header(keys, parents, extra, n, at)
+        block_end = write_block_rows(keys, parents, extra, n, at)
+        stu(parents, n >> 3, at)
+        at = block_end
+        n = n + 64
+        stu(parents, n >> 3, at)
+    sto(extra, 0, n)
+    sto(extra, 1, at)
+    return 0
+
+def block_start(parents, n):
+    """Return the word at which the block of state ``n`` begins."""
+    return ldu(parents, n >> 6 << 3)
+
+def row_start(parents, n):
+    """Return the bit at which the row of state ``n`` begins."""
+    rows = block_start(parents, n) + HEAD
+    return 64 * rows + (n & 63) * (block_start(parents, n + 64) - rows)
+
+def read_cell(extra, at, bit):
+    """Read one column of a row, starting at ``bit``. The column's two header words are at
+    ``at``."""
+    return scatter(ldu(extra, bit >> 3) >> (bit & 7), ld(extra, at)) | ld(extra, at + 1)
+
+def decompress_states(parents, extra, first, end, to_keys, to_parents):
+    """Restore the keys and parents of the compressed states from ``first`` to ``end``."""
+    n = first
+    while n < end:
+        at = block_start(parents, n)
+        bit = row_start(parents, n)
+        c = 0
+        while c < COLUMNS:
+            stu(to_keys, (n - first) * STRIDE + 7 * c, read_cell(extra, at + 2 * c, bit))
+            bit = bit + popcount(ld(extra, at + 2 * c))
+            c = c + 1
+        parent = read_cell(extra, at + 2 * COLUMNS, bit)
+        sto32(to_parents, n - first, (parent ^ 2147483648) - 2147483648)
+        n = n + 1
+    return 0
+
+def compressed_key_equals(parents, extra, n, records, k):
+    """Test whether the compressed state ``n`` has the key of a record."""
+    at = block_start(parents, n)
+    bit = row_start(parents, n)
+    differs = 0
+    c = 0
+    while c < COLUMNS:
+        bits = LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
+        differs = differs | read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c) & bits
+        bit = bit + popcount(ld(extra, at + 2 * c))
+        c = c + 1
+    return differs == 0
+
+def state_has_key(keys, parents, extra, n, records, k):
+    """Test whether state ``n``, compressed or not, has the key of a record."""
+    if n >= ld(extra, 0):
+        return key_equals(keys, n * STRIDE, records, k)
+    return compressed_key_equals(parents, extra, n, records, k)
+
+def match_compressed(parents, extra, queued, records, first, tmp):
+    """Compare the records in QUEUE with the compressed states that MAYBE_NEW names for them. Each
+    such entry of MAYBE_NEW becomes -2 if they are equal, else -1."""
+    y = 0
+    while y < queued:
+        n = ld(tmp, MAYBE_NEW + ld(tmp, QUEUE + y))
+        prefetch(extra, block_start(parents, n))
+        prefetch(extra, block_start(parents, n) + HEAD - 3)
+        prefetch(extra, row_start(parents, n) >> 6)
+        prefetch(extra, (row_start(parents, n) >> 6) + 2)
+        y = y + 1
+    y = 0
+    while y < queued:
+        x = ld(tmp, QUEUE + y)
+        same = compressed_key_equals(parents, extra, ld(tmp, MAYBE_NEW + x), records, first + x * R)
+        sto(tmp, MAYBE_NEW + x, -1 - same)
+        y = y + 1
+    return 0
+
+def mark_candidates(keys, bits, bit_count, meta, tmp):
+    """Set one bit for each candidate in a Bloom filter of ``bit_count`` bits."""
     n = ld(meta, SETTLED)
     while n < ld(meta, COUNT):
-        fetch(st, n * STRIDE, tmp, KEY)
-        b = place(hashed(tmp, KEY), of)
+        fetch_key(keys, n * STRIDE, tmp, KEY)
+        b = home_bucket(hash_key(tmp, KEY), bit_count)
         st8(bits, b >> 3, ld8(bits, b >> 3) | 1 << (b & 7))
         n = n + 1
     return 0
 
-def sift(src, src_par, place_of, end, st, par, act, tab, bits, of, meta, cnt, more, tmp):
-    """Strike out the candidates that are among so many states. place_of the first one is its place
-    among the states of the level being reached, or negative for those of others. A state whose bit
-    is not set is no candidate. The sum of what was read, to compare with that of what was written.
+def strike_duplicates(disk_keys, disk_parents, first_place, end, keys, parents, actions, table, bits, bit_count, meta, counts, extra, tmp):
+    """Strike out the candidates that are among the ``end`` states read from disk.
+
+    ``first_place`` is the place of the first of these states in the level being built, or negative
+    if they belong to earlier levels. A state whose filter bit is not set is no candidate. Return
+    the checksum of the keys read, to be compared with that of the keys written.
     """
     size = ld(meta, SIZE)
     settled = ld(meta, SETTLED)
@@ -1287,42 +1361,42 @@ def sift(src, src_par, place_of, end, st, par, act, tab, bits, of, meta, cnt, mo
     total = 0
     i = 0
     while i < end:
-        stop = min(i + AHEAD, end)
+        stop = min(i + LOOKAHEAD, end)
         m = 0
         while i < stop:
-            fetch(src, i * STRIDE, tmp, KEY)
-            h = hashed(tmp, KEY)
+            fetch_key(disk_keys, i * STRIDE, tmp, KEY)
+            h = hash_key(tmp, KEY)
             total = total ^ h
-            b = place(h, of)
+            b = home_bucket(h, bit_count)
             if ld8(bits, b >> 3) >> (b & 7) & 1:
                 sto(tmp, HASHES + m, h)
                 sto(tmp, NUMBERS + m, i)
-                prefetch(tab, 8 * place(h, size))
+                prefetch(table, 8 * home_bucket(h, size))
                 m = m + 1
             i = i + 1
         x = 0
         while x < m:
             h = ld(tmp, HASHES + x)
             j = ld(tmp, NUMBERS + x)
-            fetch(src, j * STRIDE, tmp, KEY)
-            n = find(st, par, more, tab, size, tmp, KEY, h)
+            fetch_key(disk_keys, j * STRIDE, tmp, KEY)
+            n = find_state(keys, parents, extra, table, size, tmp, KEY, h)
             if n >= settled:
-                if place_of >= 0:
-                    a = ld8(act, n + shift)
-                    o = ld8(act, place_of + j)
+                if first_place >= 0:
+                    a = ld8(actions, n + shift)
+                    o = ld8(actions, first_place + j)
                     if a < o:
-                        st8(act, place_of + j, a)
-                        if ld32(src_par, j) >= 0:
-                            sto(cnt, 2 * NA + o, ld(cnt, 2 * NA + o) - 1)
-                            sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
-                sto32(par, n, STRUCK)
+                        st8(actions, first_place + j, a)
+                        if ld32(disk_parents, j) >= 0:
+                            sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
+                            sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
+                sto32(parents, n, DUPLICATE)
                 sto(meta, STRUCKS, ld(meta, STRUCKS) + 1)
             x = x + 1
     return total
 
-def settle(st, par, act, meta, cnt, tmp):
-    """Judge the candidates that are left; a status. Those that come after one at which it stopped
-    are forgotten."""
+def admit_candidates(keys, parents, actions, meta, counts, tmp):
+    """Check and count the remaining candidates, and return a status. The candidates after one that
+    stops the search are discarded."""
     shift = ld(meta, BEFORE) - ld(meta, FRESH)
     inside = ld(meta, INSIDE)
     end = ld(meta, COUNT)
@@ -1330,39 +1404,39 @@ def settle(st, par, act, meta, cnt, tmp):
     n = x
     status = IS_EDGE
     while x < end and status == IS_EDGE:
-        w = ld32(par, x)
-        if w != STRUCK:
-            fetch(st, x * STRIDE, tmp, KEY)
+        w = ld32(parents, x)
+        if w != DUPLICATE:
+            fetch_key(keys, x * STRIDE, tmp, KEY)
             unpack(tmp, KEY, tmp, NEW)
-            a = ld8(act, x + shift)
-            counted = admitted(meta, inside, tmp)
+            a = ld8(actions, x + shift)
+            counted = admit_state(meta, inside, tmp)
             if counted > 1:
                 status = counted - 2
             else:
                 if n < x:
-                    move(tmp, KEY, st, n * STRIDE)
-                    st8(act, n + shift, a)
-                sto32(par, n, w if counted else w - 2147483648)
+                    overwrite_key(tmp, KEY, keys, n * STRIDE)
+                    st8(actions, n + shift, a)
+                sto32(parents, n, w if counted else w - 2147483648)
                 if counted:
                     inside = inside + 1
-                    sto(cnt, 2 * NA + a, ld(cnt, 2 * NA + a) + 1)
+                    sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
                 n = n + 1
-                status = judged(meta, n - 1, a, tmp)
+                status = check_new_state(meta, n - 1, a, tmp)
             if status != IS_EDGE:
                 sto(meta, TARGET, 1)
                 sto(meta, SOURCE, w)
-                copy(tmp, NEW, tmp, SAVED)
+                copy_state(tmp, NEW, tmp, SAVED)
         x = x + 1
     sto(meta, COUNT, n)
     sto(meta, SETTLED, n)
     sto(meta, INSIDE, inside)
     return status
 
-def summed(st, first, end, tmp):
-    """The sum of the keys of some states."""
+def checksum_keys(keys, first, end, tmp):
+    """Return the exclusive or of the hashes of the states from ``first`` to ``end``."""
     total = 0
     while first < end:
-        fetch(st, first * STRIDE, tmp, KEY)
-        total = total ^ hashed(tmp, KEY)
+        fetch_key(keys, first * STRIDE, tmp, KEY)
+        total = total ^ hash_key(tmp, KEY)
         first = first + 1
     return total

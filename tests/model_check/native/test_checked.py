@@ -35,7 +35,7 @@ def run(m, i):
     a = T[i]
     return a
 
-def accept(m, i):
+def receive_records(m, i):
     x = 1 << i
     sto(m, 0, x)
     return x
@@ -44,14 +44,14 @@ def rehash(m, i):
     fit(i, 6)
     return i
 
-def recount(m, i):
+def recount_steps(m, i):
     x = 0
     while x != i:
         x = x + 1
         stu(m, 8 * x, 1)
     return x
 
-def deal(m, i):
+def repartition(m, i):
     return ld8(m, i) + ld32(m, i) + ldu(m, i)
 """
 
@@ -61,12 +61,12 @@ def deal(m, i):
     [
         ("run", 2, 3, Breach.INDEX, 5, 3),
         ("run", 0, -1, Breach.INDEX, 5, 3),
-        ("accept", 62, 64, Breach.SHIFT, 9, 63),
-        ("accept", 0, -1, Breach.SHIFT, 9, 63),
+        ("receive_records", 62, 64, Breach.SHIFT, 9, 63),
+        ("receive_records", 0, -1, Breach.SHIFT, 9, 63),
         ("rehash", 6, 7, Breach.VALUE, 14, 6),
         ("rehash", 0, -1, Breach.VALUE, 14, 6),
-        ("recount", 3, -1, Breach.INDEX, 21, 25),  # it would go on for ever
-        ("deal", 7, 8, Breach.INDEX, 25, 8),
+        ("recount_steps", 3, -1, Breach.INDEX, 21, 25),  # it would go on for ever
+        ("repartition", 7, 8, Breach.INDEX, 25, 8),
     ],
 )
 def test_a_bound_is_tested(
@@ -84,7 +84,7 @@ def test_a_bound_is_tested(
     run(memory, good)  # it does not stay broken
 
 
-@pytest.mark.parametrize("function", ["accept", "rehash", "deal"])
+@pytest.mark.parametrize("function", ["receive_records", "rehash", "repartition"])
 def test_cpython_tests_them_as_well(function: str) -> None:
     code = Interpreted(CODE)
     with pytest.raises((IndexError, OverflowError, ValueError)):

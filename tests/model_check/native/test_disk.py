@@ -254,15 +254,15 @@ def run(*arguments: str, file_bytes: int | None = None) -> tuple[int, str, int]:
 
 @pytest.mark.skipif(sys.platform != "linux", reason="memory is measured as Linux counts it")
 def test_the_limit_of_memory_is_kept(tmp_path: Path) -> None:
-    """Within ten percent, as the system sees it; a little less than is needed without the disk."""
-    run(*EIGHT, "--memory", "4GiB", "--depth", "2")  # the compiler needs memory too: not measured
-    _, _, needed = run(*EIGHT, "--threads", "1")
-    limit = needed - (14 << 20)
-    code, output, most = run(
-        *EIGHT, "--threads", "1", "--memory", f"{limit >> 20}MiB", "--disk", str(tmp_path)
-    )
+    """Within ten percent, as the system sees it. The limit is a little more than loading LLVM
+    takes, and less than the search needs without the disk."""
+    nine = *EIGHT, "--size", "ResourceManager=9", "--no-symmetry", "--threads", "1"
+    run(*nine, "--memory", "4GiB", "--depth", "2")  # the compiler needs memory too: not measured
+    _, _, at_start = run(*nine, "--memory", "4GiB", "--depth", "2")
+    limit = at_start + (40 << 20)
+    code, output, most = run(*nine, "--memory", f"{limit >> 20}MiB", "--disk", str(tmp_path))
     assert code == 0, output
-    assert counts(output) == (1_745_408, 26, 18_507_777)
+    assert counts(output) == (10_340_352, 29, 123_558_401)
     assert "MiB on disk" in output
     assert most < 1.1 * limit
     assert list(tmp_path.iterdir()) == []

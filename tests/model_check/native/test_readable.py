@@ -56,7 +56,7 @@ def test_it_reads_beside_the_specification(tmp_path: Path) -> None:
 
 def test_it_says_how_a_claim_is_broken(tmp_path: Path) -> None:
     said = ran(shown("broken.paxos_own_value"), tmp_path)
-    assert "breaks an invariant, at or after 11 steps: prepare, " in said
+    assert "violates an invariant, at or after 11 steps: prepare, " in said
     assert "and one step more" in said
 
 

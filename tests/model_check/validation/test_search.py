@@ -15,7 +15,8 @@ from ballotproof.model_check.check import Order, Walks, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.native.program import kernel, long_run
+from ballotproof.model_check.native.kernels import kernel_functions
+from ballotproof.model_check.native.program import builder, liveness
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.model_check.validation.interpreter import InterpreterValidator
 from ballotproof.spec.commit.transaction_commit import MODELS as COMMIT
@@ -167,7 +168,9 @@ def natively(model):
 
 def test_native_code_that_loses_an_action():
     def lost():
-        return rewritten(kernel._Builder, "perform", "a == {i}", "a == {i} and a != 1")
+        return rewritten(
+            builder._ProgramBuilder, "add_action_dispatch", "a == {i}", "a == {i} and a != 1"
+        )
 
     with lost(), pytest.raises(Disagreement, match="up has 1 steps in plain Python, but 0"):
         natively(grid(9))
@@ -176,7 +179,9 @@ def test_native_code_that_loses_an_action():
 
 
 def test_native_code_that_drops_successors():
-    dropping = rewritten(kernel, "EXPANSION", "if STILL else differs)", "if STILL else 0)")
+    kernel = kernel_functions("expansion")
+    faulty = kernel["list_changing_steps"].replace("else differs)", "else 0)")
+    dropping = patch.dict(kernel, list_changing_steps=faulty)
     with dropping, pytest.raises(Disagreement, match="right leads to is missing"):
         natively(grid(9))
 
@@ -184,14 +189,16 @@ def test_native_code_that_drops_successors():
 def test_native_code_that_ignores_invariants():
     model = replace(grid(60), protocol=Overflowing)
     assert not natively(model)
-    blind = rewritten(kernel._Builder, "asking", "if c.written.constant == 1:", "if True:")
+    blind = rewritten(
+        builder._ProgramBuilder, "check_lines", "if c.written.constant == 1:", "if True:"
+    )
     with blind, pytest.raises(Disagreement, match="inside is False in plain Python"):
         natively(model)
 
 
 def test_native_symmetry_that_merges_different_states():
     merging = "def canonical(p, i, tmp):\n    return sto(p, i, 0)"
-    with patch.object(kernel, "canonical", return_value=merging), pytest.raises(Disagreement):
+    with patch.object(builder, "canonical", return_value=merging), pytest.raises(Disagreement):
         natively(replace(COMMIT[0], symmetry=True, expect=None, properties=["agreement"]))
 
 
@@ -205,7 +212,9 @@ def test_native_liveness_with_wrong_truth_values():
     model = replace(grid(9, fairness=[weakly_fair("right")]), protocol=Stalling)
     with patch.object(checking, "WORTH_SIFTING", 0):
         assert not natively(model)
-        always = rewritten(long_run, "_truth", "either(p.value, 3, 1)", "either(p.value, 3, 3)")
+        always = rewritten(
+            liveness, "_truth_value_expression", "(p.value, 3, 1)", "(p.value, 3, 3)"
+        )
         with always, pytest.raises(Disagreement, match="beyond has another value"):
             natively(model)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ctypes import CFUNCTYPE, c_int32, c_int64, c_uint8, memmove
 
-from ....native.machine.intrinsics import ctz, div, gather, lshr, mod, popcount, scatter, wmul
+from ....native.kernels.intrinsics import ctz, div, gather, lshr, mod, popcount, scatter, wmul
 
 __all__ = [
     "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",

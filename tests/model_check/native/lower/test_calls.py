@@ -13,7 +13,7 @@ from ballotproof.model_check.passes import inline
 from ....agree.random_specs import from_seed
 from ....agree.test_native import CHECKED, agree
 from ....agree.two_engines import loaded
-from ..program.test_kernel import TWO_PHASE
+from ..program.test_builder import TWO_PHASE
 
 DOUBLING = """
 from ballotproof.spec.lang import Model, Protocol, action, invariant, recursive, require

@@ -51,8 +51,8 @@ SEED = 0x5EED
 def always(monkeypatch: pytest.MonkeyPatch) -> None:
     """Marks of states that are shorter too."""
     monkeypatch.setattr(marks, "LEAST", 0)
-    own = programs.own_text()  # under other names, or other tests would get these programs
-    monkeypatch.setattr(programs, "own_text", lambda: f"{own} always {marks.BITS}")
+    own = programs.source_digest()  # under other names, or other tests would get these programs
+    monkeypatch.setattr(programs, "source_digest", lambda: f"{own} always {marks.BITS}")
 
 
 @pytest.fixture
@@ -99,10 +99,8 @@ def test_the_program_and_python_make_the_same_marks(
         size = packing.words
         text = (
             f"FACTORS = 0\nHASH = {size}\nWIDTH = {packing.size}\nKEY = 0\nSHARDS = 0\nSHARD = 1\n"
-            "def mixed(h):\n    h = wmul(h, -6962139563870052059)\n    return h ^ lshr(h, 35)\n\n"
-            + packing.text()
-            + "\n\n"
-            + marking(packing)
+            "def mix_bits(h):\n    h = wmul(h, -6962139563870052059)\n"
+            "    return h ^ lshr(h, 35)\n\n" + packing.text() + "\n\n" + marking(packing)
         )
         made = (
             Compiled(text, cache=False, exported=("hash_record", "hash_stored"))

@@ -40,17 +40,17 @@ def program(packing: Packing) -> str:
 
 def run(m, q, st, b):
     pack(m, 0, q, 0)
-    return put(q, 0, st, b)
+    return put_key(q, 0, st, b)
 
-def accept(q, st, b, m):
-    fetch(st, b, q, 0)
+def receive_records(q, st, b, m):
+    fetch_key(st, b, q, 0)
     unpack(q, 0, m, 0)
-    return agree(st, b, q, 0)
+    return key_equals(st, b, q, 0)
 
-def recount(q, st, b, k):
-    fetch(st, b, q, 0)
+def recount_steps(q, st, b, k):
+    fetch_key(st, b, q, 0)
     sto(q, k, ld(q, k) ^ 1)
-    return agree(st, b, q, 0)
+    return key_equals(st, b, q, 0)
 """
 
 
@@ -58,9 +58,11 @@ def test_a_bit_that_is_not_kept_is_noticed() -> None:
     packing = Packing((0b1101, 0b11), ((3, (0b10, 0)), (5, (0, 0b100))))
     for code in (
         Interpreted(packing.text()),
-        Compiled(packing.text().replace("def kept(", "def run("), checked=True, cache=False),
+        Compiled(
+            packing.text().replace("def check_dropped_bits(", "def run("), checked=True, cache=False
+        ),
     ):
-        ask = code.function("kept" if isinstance(code, Interpreted) else "run")
+        ask = code.function("check_dropped_bits" if isinstance(code, Interpreted) else "run")
         given_words = code.memory(2)
         for words, number in (([0b1101, 3], None), ([0b10, 0], 3), ([0, 0b100], 5), ([2, 4], 3)):
             given_words[0], given_words[1] = words
@@ -93,7 +95,7 @@ def test_machine_code_packs_as_python_does() -> None:
                 start = at * packing.size
                 with code.view(stored, start, packing.size) as view:
                     assert bytes(view) == packing.pack(words)
-                assert code.function("accept")(key, stored, start, back) == 1
+                assert code.function("receive_records")(key, stored, start, back) == 1
                 assert [back[i] for i in range(len(widths))] == words
                 for k in range(packing.words):
-                    assert code.function("recount")(key, stored, start, k) == 0
+                    assert code.function("recount_steps")(key, stored, start, k) == 0

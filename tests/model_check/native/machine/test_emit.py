@@ -48,7 +48,7 @@ def rehash(m, i, x):
     sto(m, i, x)
     return ld(m, i)
 
-def accept(x):
+def receive_records(x):
     return unset if x else 1
     unset = 3
 '''
@@ -70,7 +70,7 @@ def test_the_same_result_as_cpython(checked: bool) -> None:
 
 def test_a_local_is_zero_until_it_is_assigned() -> None:
     for code in (Compiled(SOURCE, cache=False), Interpreted(SOURCE)):
-        assert code.function("accept")(1) == 0
+        assert code.function("receive_records")(1) == 0
 
 
 def test_a_checked_program_says_that_it_left_its_memory() -> None:
@@ -183,7 +183,6 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
 def test_a_translation_is_used_again_only_where_it_means_the_same() -> None:
     run = "def run(x):\n    return T[x] + N + other(x)\n"
     other = "def other(x):\n    return {}\n".format
-    emit.foresee(run + other(0))
     for entry, constant, result in ((1, 10, 0), (2, 10, 0), (2, 20, 0), (2, 20, 300)):
         text = f"T = ({entry},)\nN = {constant}\n{run}{other(result)}"
         assert Compiled(text, cache=False).function("run")(0) == entry + constant + result
@@ -268,7 +267,9 @@ def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
 
 
 def test_the_compiler_works_after_it_has_given_back_its_pages() -> None:
-    code = Compiled("def run(x):\n    return x\ndef deal(x):\n    return x + 1\n", cache=False)
+    code = Compiled(
+        "def run(x):\n    return x\ndef repartition(x):\n    return x + 1\n", cache=False
+    )
     assert (code.shed(), code.shed()) == (True, False)
-    assert code.function("deal")(1) == 2
+    assert code.function("repartition")(1) == 2
     assert code.shed()

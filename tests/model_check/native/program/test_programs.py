@@ -22,7 +22,7 @@ from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.cache import PROGRAM, Cache
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.model_check.native.program import programs
-from ballotproof.model_check.native.program.programs import Programs
+from ballotproof.model_check.native.program.programs import ProgramCache
 from ballotproof.model_check.native.search import search
 from ballotproof.model_check.native.search.room import sample
 from ballotproof.model_check.native.search.search import native
@@ -96,7 +96,7 @@ class Count:
 @pytest.fixture
 def count(monkeypatch: pytest.MonkeyPatch) -> Count:
     found = Count()
-    make = programs.made_program
+    make = programs.build_program
 
     def made(*given: Any, **options: Any) -> Any:
         found.made += 1
@@ -106,7 +106,7 @@ def count(monkeypatch: pytest.MonkeyPatch) -> Count:
         found.sampled += 1
         sample(system, bounds)
 
-    monkeypatch.setattr(programs, "made_program", made)
+    monkeypatch.setattr(programs, "build_program", made)
     monkeypatch.setattr(search, "sample", sampled)
     return found
 
@@ -146,15 +146,15 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
     for model in (PAXOS, RAFT):
         for symmetric in (False, True):
             system = system_of(model)
-            kept = Programs(system, Cache(tmp_path, kind=PROGRAM))
+            kept = ProgramCache(system, Cache(tmp_path, kind=PROGRAM))
             symmetry = system.symmetry() if symmetric else None
             sources = []
             for _ in range(2):
                 bounds = Bounds()
-                if not kept.observed(bounds):
+                if not kept.load_sampled_bounds(bounds):
                     sample(system, bounds)
                     bounds.level()
-                    kept.keep_observed(bounds)
+                    kept.save_sampled_bounds(bounds)
                 sources.append(kept.program(Claims(system), bounds, symmetry))
             made, found = sources
             for name in ("text", "packing", "words", "actions", "batch", "successors", "record",
@@ -202,7 +202,8 @@ def test_another_model_is_another_name(tmp_path: Path) -> None:
         replace(RAFT, restarts=1),
     ]
     names = {
-        Programs(system_of(model), Cache(tmp_path, kind=PROGRAM))._name("room") for model in models
+        ProgramCache(system_of(model), Cache(tmp_path, kind=PROGRAM))._cache_key("room")
+        for model in models
     }
     assert len(names) == len(models)
 
@@ -218,19 +219,19 @@ def test_an_edit_of_our_own_is_another_name(
         text = read_text(self, **options)
         return text + "# edited\n" if self == lower else text
 
-    before = programs.own_text()
-    programs.own_text.cache_clear()
-    assert programs.own_text() == before
-    programs.own_text.cache_clear()
+    before = programs.source_digest()
+    programs.source_digest.cache_clear()
+    assert programs.source_digest() == before
+    programs.source_digest.cache_clear()
     monkeypatch.setattr(Path, "read_text", edited)
-    assert programs.own_text() != before
-    programs.own_text.cache_clear()
+    assert programs.source_digest() != before
+    programs.source_digest.cache_clear()
 
 
 def test_without_a_text_of_our_own_nothing_is_kept(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, count: Count
 ) -> None:
-    monkeypatch.setattr(programs, "own_text", lambda: "")
+    monkeypatch.setattr(programs, "source_digest", lambda: "")
     searched(TINY, tmp_path)
     searched(TINY, tmp_path)
     assert count.made == 2

@@ -8,11 +8,11 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.program import expansion
-from ballotproof.model_check.native.program.sorting import sorting
-from ballotproof.model_check.native.program.table import TABLE
+from ballotproof.model_check.native.program import scratch_layout
+from ballotproof.model_check.native.program.sorting import sorting_text
 from ballotproof.model_check.native.search import ahead, freezer, levels, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model, Protocol, Set, action, invariant, require
@@ -91,19 +91,19 @@ def test_levels_are_sorted_while_they_are_in_the_table(threads, swept):
 
 
 CROWDED = """
-AHEAD = 4
+LOOKAHEAD = 4
 HASHES = 4
 BUCKET = 12
 
 def hash_stored(st, n, tmp):
     return wmul(ld8(st, n * STRIDE) & 3, 1 << 61)
 
-def known(st, par, more, n, rec, k):
-    return agree(st, n * STRIDE, rec, k)
+def state_has_key(st, par, more, n, rec, k):
+    return key_equals(st, n * STRIDE, rec, k)
 
 def found(st, tab, n, tmp):
-    fetch(st, n * STRIDE, tmp, KEY)
-    return find(st, 0, 0, tab, 9, tmp, KEY, hash_stored(st, n, tmp))
+    fetch_key(st, n * STRIDE, tmp, KEY)
+    return find_state(st, 0, 0, tab, 9, tmp, KEY, hash_stored(st, n, tmp))
 """
 """Four hashes with the same eight bits, whose buckets overflow into each other."""
 
@@ -112,15 +112,21 @@ def found(st, tab, n, tmp):
 def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size):
     chance = random.Random(size)
     bits = sum(1 << i for i in chance.sample(range(8 * size), 5))
-    text = f"STRIDE = {size}\nKEY = 0\n{Packing.dense((8,) * size).text()}\n{sorting(bits)}"
-    code = Compiled(text + TABLE + CROWDED, checked=True, exported=("sort", "rehash", "found"))
+    text = f"STRIDE = {size}\nKEY = 0\n{Packing.dense((8,) * size).text()}\n{sorting_text(bits)}"
+    code = Compiled(
+        text + kernel_text("hash_table") + CROWDED,
+        checked=True,
+        exported=("sort_level", "rehash", "found"),
+    )
     states = [bytes([x]) + chance.randbytes(size - 1) for x in chance.sample(range(256), 100)]
     keys, parents = code.memory(25 * size), code.memory(200, half=True)
     code.view(keys, 0, 100 * size)[:] = b"".join(states)
     code.view(parents, 0, 400)[:] = array("i", range(100)).tobytes()
     table, scratch = code.memory(8 * 9), code.memory(8)
     code.function("rehash")(keys, table, 0, 100, 0, 9, scratch)
-    code.function("sort")(keys, parents, 9, 100, code.memory(32, half=True), table, 9, scratch)
+    code.function("sort_level")(
+        keys, parents, 9, 100, code.memory(32, half=True), table, 9, scratch
+    )
     assert [code.function("found")(keys, table, i, scratch) for i in range(100)] == [*range(100)]
     level = sorted(range(9, 100), key=lambda i: int.from_bytes(states[i], "little") & bits)
     assert [parents[i] for i in range(100)] == [*range(9), *level]
@@ -131,8 +137,8 @@ def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size)
 def test_groups_find_what_single_states_do(claims, monkeypatch):
     system, found = interpreter(counting(2, protocol=Broken)), []
     for group, crowd in ((1, 1), (64, 1), (64, 1_000)):
-        monkeypatch.setattr(expansion, "GROUP", group)
-        monkeypatch.setattr(expansion, "CROWD", crowd)
+        monkeypatch.setattr(scratch_layout, "GROUP", group)
+        monkeypatch.setattr(scratch_layout, "GROUP_STEPS", crowd)
         result = native(system, Claims(system, claims), code=Interpreted)
         found.append((figures(result), result.findings))
     assert found[0] == found[1] == found[2]

@@ -10,10 +10,11 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine import emit
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.program import frozen
+from ballotproof.model_check.native.program.compression import block_constants
 from ballotproof.model_check.native.search import freezer, levels, store
 from ballotproof.model_check.native.search.freezer import Freezer
 
@@ -36,10 +37,10 @@ def at_once(monkeypatch):
 
 
 def filled(size, keys, parents, *, compiled=True):
-    figures = {**frozen.constants(size), "STRIDE": size, "NUMBER": (1 << 32) - 1}
+    figures = {**block_constants(size), "STRIDE": size, "LOW_HALF": (1 << 32) - 1}
     text = "".join(f"{name} = {x}\n" for name, x in figures.items())
-    text += f"{Packing.dense((8,) * size).text()}\n{frozen.text(size)}"
-    names = ("freeze", "thaw", "known")
+    text += f"{Packing.dense((8,) * size).text()}\n{kernel_text('compression')}"
+    names = ("compress_blocks", "decompress_states", "state_has_key")
     code = (
         Compiled(text, checked=True, cache=False, exported=names) if compiled else Interpreted(text)
     )
@@ -75,7 +76,7 @@ def test_any_keys_come_back_and_no_others_are_known(size, compiled, monkeypatch)
         other = (int.from_bytes(key) ^ 1 << number % (8 * size)).to_bytes(size)
         for asked in (key, other):
             code.view(record, 0, size)[:] = asked
-            assert code.function("known")(*memories, made.memory, number, record, 0) == (
+            assert code.function("state_has_key")(*memories, made.memory, number, record, 0) == (
                 asked == key
             )
 

@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.search import Limits, MistakeFound
 from ballotproof.model_check.frontend.discover import shipped
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.machine import Interpreted
-from ballotproof.model_check.native.program import long_run
+from ballotproof.model_check.native.program import liveness
 from ballotproof.model_check.native.search.long_run import Sifter
 from ballotproof.model_check.native.search.room import sample
 from ballotproof.spec.lang import (
@@ -125,7 +125,7 @@ class Drawn(Protocol):
 @pytest.mark.parametrize("seeds", [8, pytest.param(500, marks=pytest.mark.slow)])
 def test_random_graphs(seeds, monkeypatch):
     """Every 50th has more concerns than a word has bits, and too little room for labels."""
-    monkeypatch.setattr(long_run, "LABELS", 8)
+    monkeypatch.setattr(liveness, "LABELS", 8)
     fairness = [weakly_fair("weak", each="c"), strongly_fair("strong", each=("twin", "c"))]
     seen = set()
     for seed in range(seeds):

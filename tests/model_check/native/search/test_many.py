@@ -13,8 +13,9 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
 from ballotproof.model_check.native.lower import canonical, marks
+from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.program import source, sowing
+from ballotproof.model_check.native.program import source
 from ballotproof.model_check.native.search import judge, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import (
@@ -100,7 +101,7 @@ def test_a_leader_is_no_reason_to_try_all_permutations(monkeypatch):
 
 
 def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
-    monkeypatch.setattr(sowing, "MANY", 0)
+    monkeypatch.setattr(interface, "MANY_INITIAL_STATES", 0)
     monkeypatch.setattr(judge, "SOWN", 4)
     agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
     monkeypatch.setattr(source.Source, "MOST_PENDING", 1)

@@ -168,14 +168,14 @@ def commented(text: str) -> str:
 def in_another_order(text: str) -> str:
     """The last function first."""
     head, *functions = text.split("\ndef ")
-    first = next(i for i, f in enumerate(functions) if f.startswith("summed("))
+    first = next(i for i, f in enumerate(functions) if f.startswith("checksum_keys("))
     functions.insert(0, functions.pop(first))
     return "\ndef ".join([head, *functions])
 
 
 def changed(patch: pytest.MonkeyPatch, change: Callable[[str], str]) -> None:
     """Let programs be generated otherwise from now on."""
-    make = programs.made_program
+    make = programs.build_program
 
     def otherwise(*arguments: Any, **options: Any) -> Source:
         made = make(*arguments, **options)
@@ -183,7 +183,7 @@ def changed(patch: pytest.MonkeyPatch, change: Callable[[str], str]) -> None:
         assert text != made.text
         return replace(made, text=text)
 
-    patch.setattr(programs, "made_program", otherwise)
+    patch.setattr(programs, "build_program", otherwise)
 
 
 @pytest.mark.parametrize(

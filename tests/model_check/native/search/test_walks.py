@@ -37,7 +37,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.flow import kinds_of
 from ballotproof.model_check.native.machine.machine import Interpreted
-from ballotproof.model_check.native.program.programs import made_program
+from ballotproof.model_check.native.program.programs import build_program
 from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.room import cells_of, sample
 from ballotproof.model_check.native.search.walks import Plan, compiled, native_walks
@@ -84,7 +84,7 @@ class Order:
         self.bounds = Bounds(kinds_of(inline(system.spec)))
         sample(system, self.bounds)
         self.bounds.level()
-        self.source = made_program(system, Claims(system), self.bounds, None, walks=True)
+        self.source = build_program(system, Claims(system), self.bounds, None, walks=True)
         self.code = Interpreted(self.source.text)
 
     def steps(self, state: State) -> list[Transition]:

@@ -5,9 +5,9 @@ import random
 import pytest
 
 from ballotproof.model_check.native.machine.machine import Compiled
-from ballotproof.model_check.native.program import memo
+from ballotproof.model_check.native.program import property_memo
 
-from .test_kernel import PAXOS, TWO_PHASE, generated
+from .test_builder import PAXOS, TWO_PHASE, generated
 
 
 @pytest.mark.parametrize(
@@ -15,32 +15,32 @@ from .test_kernel import PAXOS, TWO_PHASE, generated
     [
         ("w0 & 0x60 == 32", 0x60),
         ("((w0 >> 2) & 1) + (w0 & 1)", 5),
-        ("(w0 >> x) & 1", memo.ALL),
-        ("popcount(w0 >> 2) & 1", memo.ALL),
-        ("1 + w0 & 4", memo.ALL),
-        ("(w0 & 1 << x)", memo.ALL),
-        ("(w0 & 12 + x)", memo.ALL),
+        ("(w0 >> x) & 1", property_memo.ALL),
+        ("popcount(w0 >> 2) & 1", property_memo.ALL),
+        ("1 + w0 & 4", property_memo.ALL),
+        ("(w0 & 1 << x)", property_memo.ALL),
+        ("(w0 & 12 + x)", property_memo.ALL),
         ("g(st, s)", None),
         ("ld(out, t + x)", None),
     ],
 )
 def test_bits_count_as_read_unless_a_mask_plainly_hides_them(use, bits):
-    read = memo.bits_read(f"def f(st, s, tmp):\n    w0 = ld(st, s)\n    return {use}")
+    read = property_memo.bits_read(f"def f(st, s, tmp):\n    w0 = ld(st, s)\n    return {use}")
     assert read == (bits and {"ld(st, s)": bits})
 
 
 @pytest.mark.parametrize("model", [PAXOS, TWO_PHASE], ids=["paxos", "two-phase"])
 def test_of_any_states_and_steps(model, monkeypatch):
     """Each differs in one bit from one of which all held, as a key without that bit would not."""
-    monkeypatch.setattr(memo, "PLACES_BITS", 3)
-    monkeypatch.setattr(memo, "LEAST_TEXT", 0)
+    monkeypatch.setattr(property_memo, "PLACES_BITS", 3)
+    monkeypatch.setattr(property_memo, "LEAST_TEXT", 0)
     answers = []
     for share in (0, 0.6, 2):
-        monkeypatch.setattr(memo, "MOST_SHARE", share)
+        monkeypatch.setattr(property_memo, "MOST_SHARE", share)
         source = generated(model)
         assert ("k0 = ~" in source.text) == bool(share)
-        code = Compiled(source.text, exported=("check", "steps"))
-        check, steps = code.function("check"), code.function("steps")
+        code = Compiled(source.text, exported=("check_invariants", "check_step"))
+        check, steps = code.function("check_invariants"), code.function("check_step")
         words, scratch = code.memory(2), code.memory(source.scratch)
         chance, found = random.Random(0), []
         for _ in range(4_000):

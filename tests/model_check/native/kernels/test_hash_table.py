@@ -4,23 +4,23 @@ import random
 
 import pytest
 
+from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
-from ballotproof.model_check.native.program.table import TABLE
 
 SOURCE = f"""BUCKET = 12
-AHEAD = 4
+LOOKAHEAD = 4
 HASHES = 0
-def known(st, par, more, n, rec, k):
+def state_has_key(st, par, more, n, rec, k):
     return ld(st, n) == k
 def hash_stored(st, n, tmp):
     return ld(st, n)
-{TABLE}"""
+{kernel_text("hash_table")}"""
 
 
 @pytest.mark.parametrize("compiled", [False, True])
 @pytest.mark.parametrize("mask", [-1, -256, 0xFF00, 0xFFFF], ids=hex)
 def test_with_buckets_that_overflow_past_the_end_and_tags_that_agree(mask, compiled):
-    names = ("find", "enter", "rehash")
+    names = ("find_state", "insert_number", "rehash")
     code = Compiled(SOURCE, checked=True, exported=names) if compiled else Interpreted(SOURCE)
     find, enter, rehash = map(code.function, names)
     chance, numbers = random.Random(mask), {}

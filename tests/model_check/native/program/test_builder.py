@@ -5,7 +5,7 @@ from __future__ import annotations
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
-from ballotproof.model_check.native.program.kernel import program
+from ballotproof.model_check.native.program.builder import generate_program
 from ballotproof.model_check.native.program.programs import abstract_codecs
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.passes.inline import inline
@@ -24,7 +24,7 @@ PAXOS = Model(name="3 acceptors", protocol=SingleDecree, sizes={Acceptor: 3, Bal
 
 def generated(model: Model, *selected: str) -> Source:
     system = Interpreter(read(model.protocol, model), model)
-    return program(
+    return generate_program(
         inline(system.spec),
         system.codec,
         Bounds(),
@@ -47,7 +47,7 @@ def test_a_quorum_is_a_mask() -> None:
     some two of three bits are set."""
     source = generated(PAXOS, "agreement", "validity", "promises_truthful")
     assert source.words == 1
-    parts = [function(source, name) for name in ("act_2", "inv_agreement_0", "check")]
+    parts = [function(source, name) for name in ("act_2", "inv_agreement_0", "check_invariants")]
     parts.append(function(source, "inv_promises_truthful_0"))
     check("\n\n".join(parts) + "\n", "native/single_decree_parts.py")
 
@@ -60,7 +60,9 @@ def test_a_guard_stands_before_the_parameters_that_it_does_not_need() -> None:
 
 def test_only_claims_about_what_was_written_are_asked() -> None:
     """A proposal can break no claim about promises, and a promise none about votes."""
-    asked = function(generated(PAXOS, "validity", "promises_truthful"), "check").split("if a == ")
+    asked = function(generated(PAXOS, "validity", "promises_truthful"), "check_invariants").split(
+        "if a == "
+    )
     claims = {part[0]: {x for x in ("validity", "truthful") if x in part} for part in asked[1:]}
     assert claims == {"1": {"truthful"}, "2": {"validity"}, "3": {"validity", "truthful"}}
 
@@ -68,7 +70,7 @@ def test_only_claims_about_what_was_written_are_asked() -> None:
 def test_claims_that_no_idle_step_can_break_are_not_asked_of_one() -> None:
     """What is chosen stays chosen where nothing changes, and no vote is then a new one."""
     source = generated(PAXOS, "stability", "vote_after_promise")
-    assert function(source, "still").splitlines()[1] == "    return 1"
+    assert function(source, "check_stuttering_step").splitlines()[1] == "    return 1"
     # Only votes that were not there before are looked at.
     before, after = "((w0 >> 51) & 0xfff)", "((v0 >> 51) & 0xfff)"
     asked = function(source, "step_vote_after_promise_0")

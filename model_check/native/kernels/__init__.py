@@ -1,0 +1,50 @@
+"""The hand-written parts of generated programs: the search, the state store, walks and cycles.
+
+Apart from :mod:`.intrinsics`, these modules are never called directly. :func:`kernel_text` reads
+their functions as text, which is appended to the functions generated for a model and compiled with
+them. All functions of a program share one namespace, so the imports serve only the linters and type
+checkers. ``generated.pyi`` declares what the rest of the program must define.
+
+The functions are written in the subset of Python that :mod:`..machine.emit` compiles. They access
+memory through the intrinsics, and use these names for memories:
+
+* ``keys``, ``parents``: the packed states in the order of their discovery, and the parent of each.
+* ``actions``: the action that discovered each state of the level being built.
+* ``table``: the hash table. ``extra``: compressed states, or the keys beside fingerprints.
+* ``meta``: the words of :class:`..machine.interface.Meta`. ``counts``: statistics of each action.
+* ``records``: successors with their hashes. ``boxes``, ``sent``: those for other shards.
+* ``tmp``: the scratch memory of one thread.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from pathlib import Path
+
+__all__ = ["kernel_functions", "kernel_text"]
+
+SIGNATURE = re.compile(r"(\w+)\(([^)]*)\) -> int:\n")
+PARAMETER = re.compile(r"(\w+):")
+
+
+@cache
+def kernel_functions(module: str) -> dict[str, str]:
+    """Return the text of each function of a kernel module by name, without type annotations."""
+    source = Path(__file__).with_name(f"{module}.py").read_text(encoding="utf-8")
+    functions = {}
+    for text in source.split("\ndef ")[1:]:
+        signature = SIGNATURE.match(text)
+        assert signature, text
+        name, parameters = signature[1], ", ".join(PARAMETER.findall(signature[2]))
+        functions[name] = f"def {name}({parameters}):\n{text[signature.end() :].rstrip()}"
+    return functions
+
+
+def kernel_text(*modules: str) -> str:
+    r"""Return the functions of these kernel modules as a piece of a program.
+
+    >>> kernel_text("copying").split("\n")[1]
+    'def copy_state(p, i, q, j):'
+    """
+    return "".join(f"\n{text}\n" for name in modules for text in kernel_functions(name).values())

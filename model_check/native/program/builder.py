@@ -1,0 +1,418 @@
+"""Generate the program for one model: its actions and properties, followed by the search kernels.
+
+States are stored consecutively in the order of their discovery, so a state's number determines its
+level and the frontier is a range. ``run`` (:mod:`..kernels.expansion`) expands states in batches.
+It returns to Python between two batches: to report progress, to get more memory, because it has
+found something, or because the frontier is empty.
+
+The states may be partitioned by their hash into *shards*, each with its own store and hash table,
+which are searched in parallel. A successor that another shard owns is left in a *box* for it. A
+state is identified by its *place in its level*: ``position * shards + shard``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Unsupported
+from ...backends.codec import Codec
+from ...backends.symmetry import Symmetry
+from ...ir import nodes as n
+from ...passes.premise import premise
+from ..kernels import kernel_text
+from ..lower import marks
+from ..lower.bounds import ELSEWHERE, Bounds
+from ..lower.canonical import canonical
+from ..lower.components import Component, components_read, components_written, is_plain
+from ..lower.layout import Layout
+from ..lower.lower import Lowering
+from ..lower.packing import Packing
+from ..lower.write import Program, Written
+from ..machine.interface import APART, BUCKET, NEVER, Meta, Status, Walk
+from . import property_memo
+from .compression import block_constants
+from .hashing import hashing_text
+from .rank import rank_bits, rank_text
+from .scratch_layout import expansion_constants
+from .sorting import SHORT_KEY, most_tested_bits, sorting_text
+from .source import Source
+
+__all__ = ["generate_program"]
+
+MOST_BATCHED = 32
+MOST_SUCCESSORS = 1 << 14
+MOST_ACTIONS = 255
+LOOKAHEAD = 32
+"""How many hash table buckets are prefetched before the first one is read."""
+
+
+@dataclass(frozen=True, eq=False)
+class _PropertyPart:
+    """The generated function for one conjunct of a property, and the state that it reads."""
+
+    written: Written
+    reads: frozenset[Component]
+    kept_by: frozenset[int] = frozenset()  # the numbers of actions that cannot break it
+
+
+def generate_program(
+    spec: n.Spec,
+    codec: Codec,
+    bounds: Bounds,
+    selected: Collection[str] | None = None,
+    abstract: Mapping[str, Codec] | None = None,
+    symmetry: Symmetry | None = None,
+    *,
+    checked: bool = False,
+    walks: bool = False,
+    mark: int = 0,
+    bulk_initial: bool = False,
+) -> Source:
+    """Generate the program that searches a model within these bounds for violations of the selected
+    properties, or that takes random ``walks``.
+
+    **In** a specification after ``close``; ``abstract`` has the codec of each refinement. With
+    ``symmetry``, states are replaced by the representatives of their orbits. A ``checked`` program
+    tests that every value fits where it is packed. With ``mark``, keys that are longer than this
+    many bytes are replaced by fingerprints. With ``bulk_initial``, the program also checks initial
+    states.
+
+    **Errors** Unsupported, with the place and the reason.
+    """
+    try:
+        builder = _ProgramBuilder(
+            spec, codec, bounds, selected, abstract or {}, symmetry, checked, walks, mark
+        )
+        builder.bulk_initial = bulk_initial
+        return builder.build()
+    except RecursionError:
+        raise Unsupported(
+            f"{spec.span}: an action or property nests too deeply for native code; {ELSEWHERE}"
+        ) from None
+
+
+class _ProgramBuilder:
+    """Collects the functions and constants of one program."""
+
+    bulk_initial = False
+
+    def __init__(
+        self,
+        spec: n.Spec,
+        codec: Codec,
+        bounds: Bounds,
+        selected: Collection[str] | None,
+        abstract: Mapping[str, Codec],
+        symmetry: Symmetry | None,
+        checked: bool,
+        walks: bool,
+        mark: int,
+    ) -> None:
+        self.walks = walks
+        self.mark = mark
+        self.spec = spec
+        self.codec = codec
+        self.bounds = bounds
+        self.selected = selected
+        self.abstract = abstract
+        self.symmetry = symmetry
+        self.layout = Layout(self.spec, codec, bounds)
+        self.out = Program(bounds, checked)
+        self.lowering = Lowering(self.spec, self.layout, self.out)
+        self.writes = [frozenset(components_written(a.body)) for a in self.spec.actions]
+        self.memoised: property_memo.BitsRead = {}
+        self.function_texts: list[str] = []
+
+    def selected_properties(self, kind: n.PropertyKind) -> list[n.Property]:
+        found = self.spec.of_kind(kind)
+        return [p for p in found if self.selected is None or p.name in self.selected]
+
+    def build(self) -> Source:
+        acts = [self.lowering.action(i) for i in range(len(self.spec.actions))]
+        successors = max(1, sum(a.successors for a in acts))
+        if len(acts) > MOST_ACTIONS:
+            raise Unsupported(
+                f"{self.spec.span}: more than {MOST_ACTIONS} actions; "
+                "the interpreter can run it (--engine interpret)"
+            )
+        self.add_action_dispatch(acts)
+        self.add_invariant_check()
+        self.add_constraint_check()
+        self.add_terminal_check()
+        pending = self.add_reachability_check()
+        stepping, still = self.add_step_checks()
+        self.function_texts.append(canonical(self.layout, self.out, self.symmetry))
+        batch = max(1, min(MOST_BATCHED, MOST_SUCCESSORS // successors))
+        words = self.layout.words
+        packing = Packing.of(self.layout)
+        saved = self.out.scratch(words)
+        record = packing.words + 2
+        factors = None
+        if self.mark and packing.size > min(self.mark, marks.LEAST):
+            factors = self.out.scratch(marks.factors_of(packing))
+            record += 2
+        sizes = words, record, successors, batch * successors
+        counted = rank_bits(self.spec, self.layout)
+        if (counted or packing.size <= SHORT_KEY) and factors is None and not self.walks:
+            tested = most_tested_bits((g for a in acts for g in a.guards), self.memoised, packing)
+            self.function_texts.append(sorting_text(tested))
+        constants = {
+            "W": words,
+            "NA": len(acts),
+            "BATCH_STEPS": batch * successors,
+            "LOOKAHEAD": LOOKAHEAD,
+            "STRIDE": packing.size if factors is None else self.mark,
+            "WIDTH": packing.size,
+            **(block_constants(packing.size) if factors is None else {"FACTORS": factors}),
+            "R": record,
+            "HASH": packing.words,
+            "LOW_HALF": (1 << 32) - 1,
+            "BUCKET": BUCKET,
+            "APART": APART,
+            "NEVER": NEVER,
+            "DUPLICATE": -1,
+            "SAVED": saved,
+            "OLD": self.out.scratch(words),
+            "NEW": self.out.scratch(words),
+            "KEY": self.out.scratch(packing.words),
+            "HOME": self.out.scratch(2 * packing.words),
+            "HASHES": self.out.scratch(LOOKAHEAD),
+            "NUMBERS": self.out.scratch(LOOKAHEAD),
+            **({} if self.walks else expansion_constants(self.out.scratch, *sizes)),
+            **{m.name: m.value for m in Meta},
+            **({m.name: m.value for m in Walk} if self.walks else {}),
+            **{f"IS_{s.name}": s.value for s in Status if self.walks or s is not Status.ENTER},
+            "TUNED": 1,
+            "CHECKS_STEPS": int(stepping),
+            "CHECKS_STUTTERING": int(stepping and still),
+            "CONSTRAINED": int(self.constrained),
+            "SYMMETRIC": int(self.symmetry is not None),
+        }
+        head = [f"{name} = {value}" for name, value in constants.items()]
+        text = "\n".join(
+            [
+                "\n".join(head),
+                self.out.text(),
+                *self.function_texts,
+                packing.text(),
+                rank_text(counted),
+                self.search_kernels(packing, fingerprints=factors is not None),
+            ]
+        )
+        return Source(
+            text,
+            self.layout,
+            packing,
+            self.bounds,
+            words,
+            len(acts),
+            batch,
+            successors,
+            record,
+            self.out.scratch_words,
+            saved,
+            pending,
+            {f.name: f.spans for f in (*self.out.helpers.values(), *self.out.functions)},
+            factors,
+            self.mark,
+            counted,
+            property_memo.as_key_bits(self.memoised, packing),
+        )
+
+    # -------------------------------------------------------------------------- the model
+    def add_action_dispatch(self, acts: list[Written]) -> None:
+        """Add ``apply_action(a, st, s, out, o, tmp)``, which calls action number ``a``."""
+        lines = ["def apply_action(a, st, s, out, o, tmp):"]
+        for i, a in enumerate(acts):
+            lines += [f"    if a == {i}:", f"        return {a.name}(st, s, out, o, tmp)"]
+        self.function_texts.append("\n".join([*lines, "    return o"]))
+
+    def conjuncts(self, p: n.Property) -> list[n.Expr]:
+        """Return the parts of a property that can be checked separately."""
+        (body,) = p.body
+        assert isinstance(body, n.Return)
+        assert body.value is not None
+        return list(body.value.parts) if isinstance(body.value, n.And) else [body.value]
+
+    def add_invariant_check(self) -> None:
+        """Add ``check_invariants(st, s, a, tmp)`` for the invariants that action ``a`` can
+        break."""
+        parts = []
+        for p in self.selected_properties(n.PropertyKind.INVARIANT):
+            for i, e in enumerate(self.conjuncts(p)):
+                written = self.lowering.property(f"inv_{p.name}_{i}", e)
+                parts.append(_PropertyPart(written, frozenset(components_read(e))))
+        self.add_property_dispatch("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
+        if self.bulk_initial:
+            asks = self.check_lines(parts, "st, s, tmp")
+            lines = ["def check_all_invariants(st, s, tmp):", *asks, "    return 1"]
+            self.function_texts.append("\n".join([*lines, kernel_text("initial_states")]))
+
+    def add_property_dispatch(
+        self, name: str, parameters: str, arguments: str, parts: list[_PropertyPart]
+    ) -> None:
+        """Add a function that checks, for each action, the parts that read what it writes."""
+        lines = [f"def {name}({parameters}):"]
+        read = {
+            c: property_memo.bits_read(c.written.text) for c in parts if c.written.constant is None
+        }
+        bits = sum(p.lane.width for places in self.layout.places.values() for p in places)
+        after: dict[tuple[_PropertyPart, ...], list[str]] = {}
+        for i, writes in enumerate(self.writes):
+            mine = [c for c in parts if c.reads & writes or c.written.constant == 0]
+            after.setdefault(tuple(c for c in mine if i not in c.kept_by), []).append(f"a == {i}")
+        for group, actions in after.items():
+            few, key = property_memo.choose_memoised(
+                [(c.written, r) for c in group if (r := read.get(c))], bits
+            )
+            asks = self.check_lines([c for c in group if c.written not in few], arguments)
+            if few:
+                self.memoised |= {x: m | self.memoised.get(x, 0) for x, m in key.items()}
+                first = self.check_lines([c for c in group if c.written in few], arguments)
+                asks = property_memo.memo_lookup_lines(self.out, key, first) + asks
+            if asks:
+                lines.append(f"    if {' or '.join(actions)}:")
+                lines += ["    " + x for x in [*asks, "    return 1"]]
+        self.function_texts.append("\n".join([*lines, "    return 1"]))
+
+    def check_lines(self, parts: list[_PropertyPart], arguments: str) -> list[str]:
+        """Return lines that call each part and return its result unless it holds."""
+        lines = []
+        for c in parts:
+            if c.written.constant == 1:
+                continue
+            if c.written.constant is not None:
+                return ["    return 0"]
+            lines += [
+                f"    r = {c.written.name}({arguments})",
+                "    if r != 1:",
+                "        return r",
+            ]
+        return lines
+
+    def add_constraint_check(self) -> None:
+        parts = []
+        for p in self.spec.of_kind(n.PropertyKind.CONSTRAINT):
+            for i, e in enumerate(self.conjuncts(p)):
+                parts.append(
+                    _PropertyPart(self.lowering.property(f"con_{p.name}_{i}", e), frozenset())
+                )
+        self.constrained = bool(parts)
+        lines = [
+            "def within_constraint(st, s, tmp):",
+            *self.check_lines(parts, "st, s, tmp"),
+            "    return 1",
+        ]
+        self.function_texts.append("\n".join(lines))
+
+    def add_terminal_check(self) -> None:
+        lines = ["def is_terminal(st, s, tmp):"]
+        for p in self.spec.of_kind(n.PropertyKind.TERMINAL):
+            (body,) = p.body
+            assert isinstance(body, n.Return)
+            assert body.value is not None
+            written = self.lowering.property(f"end_{p.name}", body.value)
+            if written.constant is None:
+                lines += [
+                    f"    r = {written.name}(st, s, tmp)", "    if r != 0:", "        return r"
+                ]  # fmt: skip
+            elif written.constant:
+                lines.append("    return 1")
+        self.function_texts.append("\n".join([*lines, "    return 0"]))
+
+    def add_reachability_check(self) -> tuple[str, ...]:
+        """Add ``update_pending(st, s, left, tmp)``, which clears the bit of each reachability
+        property and invariant premise that holds in a state. Return the names of the bits."""
+        asked: list[tuple[str, n.Expr]] = []
+        for p in self.selected_properties(n.PropertyKind.REACHABLE):
+            (body,) = p.body
+            assert isinstance(body, n.Return)
+            assert body.value is not None
+            asked.append((p.name, body.value))
+        reachables = len(asked)
+        for p in self.selected_properties(n.PropertyKind.INVARIANT):
+            (body,) = p.body
+            assert isinstance(body, n.Return)
+            assert body.value is not None
+            condition = premise(body.value)
+            if condition is not None:
+                asked.append((p.name, condition))
+        del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one
+        lines = ["def update_pending(st, s, left, tmp):"]
+        for i, (name, e) in enumerate(asked):
+            written = self.lowering.property(f"see_{i}_{name}", e)
+            if written.constant is not None:
+                if written.constant:
+                    lines.append(f"    left = left & {~(1 << i)}")
+                continue
+            lines += [
+                f"    if left & {1 << i}:",
+                f"        r = {written.name}(st, s, tmp)",
+                # An error in a premise is reported when the invariant itself is checked.
+                f"        if r < {0 if i < reachables else -1}:",
+                "            return r",
+                "        if r == 1:",
+                f"            left = left - {1 << i}",
+            ]
+        self.function_texts.append("\n".join([*lines, "    return left"]))
+        return tuple(name for name, _ in asked)
+
+    def add_step_checks(self) -> tuple[bool, bool]:
+        """Add the functions that check step invariants and refinements.
+
+        ``check_step(st, s, out, t, a, tmp)`` checks the parts that read what action ``a`` writes.
+        ``check_stuttering_step(st, s, tmp)`` checks all parts on a step that changes nothing, which
+        also decides the parts that ``check_step`` skips. ``check_step_fully`` checks all parts on
+        any step. Return whether steps need checking at all, and whether stuttering steps do.
+        """
+        parts: list[_PropertyPart] = []
+        still: list[_PropertyPart] = []
+        for p in self.selected_properties(n.PropertyKind.STEP_INVARIANT):
+            for i, e in enumerate(self.conjuncts(p)):
+                name = f"step_{p.name}_{i}"
+                reads = frozenset(components_read(e, after=True))
+                parts.append(_PropertyPart(self.lowering.step_property(name, e), reads))
+                same = self.lowering.step_property(f"still_{p.name}_{i}", e, still=True)
+                still.append(_PropertyPart(same, frozenset()))
+        for r in self.spec.refinements:
+            if self.selected is not None and r.name not in self.selected:
+                continue
+            # Fields that are mapped unchanged share their bounds with the concrete fields, and an
+            # action that both specifications define identically cannot break the refinement.
+            plain = is_plain(r)
+            prefix = "" if plain else f"{r.name}:"
+            layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
+            lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
+            written = self.lowering.refinement(f"refine_{r.name}", r, lowering)
+            values = [b.value for b in r.bindings] + [e for _, e in r.mapping]
+            reads = frozenset().union(*(components_read(e) for e in values))
+            others = {f.name: f for f in r.abstract.functions}
+            alike = plain and all(others.get(f.name, f) == f for f in self.spec.functions)
+            both = (i for i, a in enumerate(self.spec.actions) if alike and a in r.abstract.actions)
+            parts.append(_PropertyPart(written, reads, kept_by=frozenset(both)))
+        self.add_property_dispatch(
+            "check_step", "st, s, out, t, a, tmp", "st, s, out, t, tmp", parts
+        )
+        lines = [
+            "def check_stuttering_step(st, s, tmp):",
+            *self.check_lines(still, "st, s, tmp"),
+            "    return 1",
+        ]
+        self.function_texts.append("\n".join(lines))
+        everything = self.check_lines(parts, "st, s, out, t, tmp")
+        self.function_texts.append(
+            "\n".join(["def check_step_fully(st, s, out, t, tmp):", *everything, "    return 1"])
+        )
+        return bool(everything), any(c.written.constant != 1 for c in still)
+
+    # --------------------------------------------------------------------------- the search
+    def search_kernels(self, packing: Packing, *, fingerprints: bool) -> str:
+        """Return the hand-written functions that this kind of program needs."""
+        text = hashing_text(packing.words) + kernel_text("copying", "hash_table", "admission")
+        if self.walks:
+            return text + kernel_text("full_keys", "walks")
+        text += kernel_text("insertion", "expansion")
+        if fingerprints:  # without the disk kernel, which needs whole keys
+            return f"{text}\n{marks.marking(packing, self.mark)}"
+        return text + kernel_text("full_keys", "compression", "disk")
