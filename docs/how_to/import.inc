@@ -6,11 +6,11 @@
 
 | left out, with a warning | models |
 | --- | --- |
-| fairness as a claim | 8 |
-| a VIEW: states that it takes for one count apart | 3 |
-| a claim that steps are taken in the long run | 2 |
+| fairness as a property | 8 |
+| a VIEW: the states that it merges stay distinct | 3 |
+| a liveness property about steps | 2 |
 | a temporal formula of another form | 2 |
-| an assumption on behaviours that is no fairness | 2 |
+| an assumption on behaviours other than fairness | 2 |
 | an ACTION_CONSTRAINT, which becomes a guard | 1 |
 | fairness of steps that Next does not have | 1 |
 | fairness under an ACTION_CONSTRAINT | 1 |

@@ -1,1 +1,1 @@
-"""TLA+ modules, read as they are: checked, and written out in the language of this project."""
+"""TLA+ as an input language: parsing, semantic analysis and evaluation of modules."""

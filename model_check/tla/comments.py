@@ -1,4 +1,4 @@
-"""The words of comments: what a module, a definition or a variable is for."""
+"""Extract the prose of TLA+ comments, which documents a module, a definition or a variable."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ __all__ = ["above", "comment_text"]
 
 
 def above(rows: Sequence[str], row: int) -> str:
-    """The comment that stands directly above a row of a text."""
+    """Return the text of the comments directly above line ``row``."""
     found: list[str] = []
     while row > 0:
         first = end = row - 1
@@ -24,7 +24,7 @@ def above(rows: Sequence[str], row: int) -> str:
 
 
 def comment_text(text: str) -> str:
-    """The words of a comment, without its frame; nothing of PlusCal or of ruled lines."""
+    """Strip a comment's delimiters and ruled lines. A PlusCal algorithm gives an empty string."""
     if "--algorithm" in text or "--fair" in text:
         return ""
     lines = []

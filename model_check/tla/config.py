@@ -1,7 +1,8 @@
-"""The configuration of a model: the .cfg file that TLC reads, and what the command line adds.
+"""Parse a TLC model configuration (a .cfg file), which the command line can extend.
 
-A value may be any expression here, such as ``N = 2 * 3`` or ``Nat <- 0..4``: TLC takes literals
-only. **Source** "Specifying Systems", section 14.7.1, and the options of TLC's current releases.
+A value may be any expression here, such as ``N = 2 * 3`` or ``Nat <- 0..4``, whereas TLC accepts
+only literals. **Source** "Specifying Systems", section 14.7.1, and the options of TLC's current
+releases.
 """
 
 from __future__ import annotations
@@ -42,7 +43,8 @@ COMMENT_MARK = re.compile(r"\(\*|\*\)")
 
 @dataclass(frozen=True, slots=True)
 class Given:
-    """``name = text``, or with ``replaces`` ``name <- text``, perhaps in one ``module`` only."""
+    """One entry of a CONSTANTS section: ``name = text``, or ``name <- text`` if ``replaces``. A
+    replacement may be restricted to one ``module``."""
 
     name: str
     text: str
@@ -53,7 +55,8 @@ class Given:
 
 @dataclass(slots=True)
 class Configuration:
-    """What a model consists of, by the names of definitions. ``places`` has where each stands."""
+    """The sections of a .cfg file, which refer to definitions by name. ``places`` maps each name to
+    its source location."""
 
     constants: list[Given] = field(default_factory=list)
     specification: str | None = None
@@ -80,13 +83,14 @@ class _Token:
 
 
 def read_configuration(text: str, file: str) -> Configuration:
-    """The text of a .cfg file. **Errors** TlaError with its line."""
+    """Parse the text of a .cfg file. **Errors** TlaError, with the line."""
     text = text.removeprefix("\ufeff").replace("\r\n", "\n")
     return _Reader(text, file).read()
 
 
 def without_escapes(text: str) -> str:
-    """A value as TLA+ text, if backslashes in its strings are ordinary characters, as for TLC."""
+    """Convert a .cfg value to TLA+ text. As in TLC, a backslash in a .cfg string is an ordinary
+    character."""
 
     def quoted(token: re.Match[str]) -> str:
         if token.lastgroup != "string":
@@ -112,7 +116,7 @@ class _Reader:
                 yield token
 
     def end_of_comment(self, opening: _Token) -> int:
-        """Comments nest, as in a module."""
+        """Return the offset just after a comment. Comments nest, as they do in a module."""
         depth = 0
         for mark in COMMENT_MARK.finditer(self.text, opening.start):
             depth += 1 if mark.group() == "(*" else -1
@@ -164,11 +168,11 @@ class _Reader:
         return self.found
 
     def sections(self) -> Iterator[tuple[_Token, list[_Token]]]:
-        """Each keyword with what follows it."""
+        """Yield each keyword with the tokens up to the next keyword."""
         starts = [i for i, t in enumerate(self.tokens) if t.text in KEYWORDS]
         if self.tokens and (not starts or starts[0] > 0):
             raise TlaError(
-                f"`{self.tokens[0].text}` stands before any keyword",
+                f"`{self.tokens[0].text}` comes before the first keyword",
                 "begin with SPECIFICATION, INIT, CONSTANT, INVARIANT or the like",
                 self.at(self.tokens[0]),
                 "TLA110",
@@ -182,7 +186,7 @@ class _Reader:
                 continue
             if token.kind != "name":
                 raise TlaError(
-                    f"`{token.text}` is no name",
+                    f"`{token.text}` is not a name",
                     "name a definition of the module here; give an expression a definition first",
                     self.at(token),
                     "TLA110",
@@ -191,7 +195,8 @@ class _Reader:
         return [t.text for t in tokens if t.text != ","]
 
     def constants(self, tokens: list[_Token]) -> None:
-        """``N = 3  Nat <- 0..2  Op <- [Module] Other``: each goes on up to the next."""
+        """Parse entries such as ``N = 3  Nat <- 0..2  Op <- [Module] Other``. Each value extends to
+        the start of the next entry."""
         starts = []
         depth = 0
         for i, token in enumerate(tokens):

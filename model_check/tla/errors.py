@@ -1,4 +1,4 @@
-"""What can be wrong with a TLA+ module or its configuration, each with its place and a way out."""
+"""Errors in a TLA+ module or its configuration, each with a source location and advice."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ __all__ = ["EvaluationError", "TlaError", "out_of_reach"]
 
 
 class TlaError(SpecError):
-    """A module or configuration that cannot be checked as it stands."""
+    """A module or configuration that cannot be checked until it is corrected."""
 
     def __init__(
         self, message: str, advice: str, at: Span | None = None, code: str = "TLA100"
@@ -17,12 +17,12 @@ class TlaError(SpecError):
 
 
 class EvaluationError(TlaError):
-    """An expression without a value, met while states were computed."""
+    """An expression could not be evaluated while states were being computed."""
 
     def __init__(self, message: str, advice: str, at: Span | None = None) -> None:
         super().__init__(message, advice, at, "TLA300")
 
 
 def out_of_reach(what: str, advice: str, at: Span | None = None) -> TlaError:
-    """A construct that the import does not know."""
-    return TlaError(f"{what} is out of reach", advice, at, "TLA200")
+    """Build the error for a TLA+ construct that is not supported."""
+    return TlaError(f"{what} is not supported", advice, at, "TLA200")

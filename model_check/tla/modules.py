@@ -1,7 +1,7 @@
-"""Modules and what they are made of: those EXTENDed, those of which there is an INSTANCE.
+"""Load TLA+ modules and elaborate EXTENDS and INSTANCE into scopes.
 
-A module is sought inside the modules around it, then beside the file, then among ours: the standard
-modules, and ``standard/`` with those that are written in TLA+.
+A module is looked up first in the enclosing modules, then in the folder of the root file, then
+among the modules that we ship: the built-in ones, and those written in TLA+ in ``standard/``.
 """
 
 from __future__ import annotations
@@ -30,16 +30,17 @@ __all__ = ["Library", "Root", "read_file"]
 
 STANDARD = Path(__file__).parent / "standard"
 OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")
-"""These are built in whatever stands beside the file, as they are for TLC."""
+"""As in TLC, these modules are always the built-in ones, even if a file has the same name."""
 
 
 def read_file(path: Path) -> str:
-    """**Errors** UsageError, also for what is no text."""
+    """Read a text file and normalise its line ends. **Errors** UsageError, also for a binary
+    file."""
     return text_of(path).replace("\r\n", "\n").replace("\r", "\n")
 
 
 def natives(name: str) -> dict[str, Native]:
-    """The operators of a built-in module, the same objects each time."""
+    """Return the operators of a built-in module. Every call returns the same objects."""
     if name not in _NATIVES:
         found: dict[str, Native] = {}
         for other in EXTENDS.get(name, ()):
@@ -58,8 +59,10 @@ _NATIVES: dict[str, dict[str, Native]] = {}
 
 
 def arity_of(function: Any) -> int:
-    """Without asking for the signature where that is slow."""
-    if inspect.isfunction(function) and not vars(function):  # which may give it another
+    """Count a function's required parameters, avoiding the slow ``inspect.signature`` if
+    possible."""
+    # An attribute may override the signature.
+    if inspect.isfunction(function) and not vars(function):
         return function.__code__.co_argcount - len(function.__defaults__ or ())
     if inspect.isclass(function) and not inspect.isfunction(function.__init__):
         return 0
@@ -67,7 +70,7 @@ def arity_of(function: Any) -> int:
         return 1
     try:
         parameters = inspect.signature(function).parameters.values()
-    except ValueError:  # of C, such as sum
+    except ValueError:  # a function written in C has no signature
         return 1
     return sum(p.default is p.empty and p.kind is not p.VAR_POSITIONAL for p in parameters)
 
@@ -78,7 +81,7 @@ EVERYWHERE: dict[str, Meaning] = {
 
 
 class Library:
-    """Finds and reads modules, each once."""
+    """Finds and parses modules, and caches them by name."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -87,7 +90,8 @@ class Library:
         self.misnamed: list[str] = []  # a warning for each file with another name than its module
 
     def load(self, path: Path) -> s.Module:
-        """The first module of a file; others in it are known from then on."""
+        """Parse a file and return its first module. Later modules in the file are registered
+        too."""
         module, *others = parse(read_file(path), str(path))
         self.files.append(str(path))
         if module.name != path.stem:
@@ -100,7 +104,7 @@ class Library:
         return module
 
     def module(self, name: str, at: Span | None) -> s.Module | None:
-        """The module of this name; None if it is built in."""
+        """Find and parse the module with this name. Return None if it is built in."""
         if name in OURS_FIRST:
             return None
         if name not in self.read:
@@ -122,10 +126,11 @@ class Library:
 
 
 class Root:
-    """A module with all that it extends and instantiates, ready to be given constants.
-    ``configured`` are the names that the configuration gives a value or replaces.
+    """The root module with everything it extends and instantiates, before constants get values.
+    ``configured`` lists the names that the configuration assigns or replaces.
 
-    **Errors** TlaError for a module that semantic analysis rejects."""
+    **Errors** TlaError for a module that semantic analysis rejects.
+    """
 
     def __init__(self, path: Path, configured: Collection[str] = ()) -> None:
         if not path.is_file():
@@ -138,7 +143,7 @@ class Root:
         self.constants: dict[str, Constant] = {}
         self.declarations: dict[str, s.Parameter] = {}
         self.replacements = Replacements(configured)
-        self.replaced: dict[int, Meaning] = {}  # by the identity of what is replaced
+        self.replaced: dict[int, Meaning] = {}  # keyed by the id of the replaced meaning
         self.unclear: dict[str, Constant] = {}
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
@@ -154,9 +159,12 @@ class Root:
         inner: Mapping[str, s.Module],
         context: dict[int, Meaning],
     ) -> Scope:
-        """The scope of a module. ``given`` has what an INSTANCE puts for its constants and
-        variables, and is added to the ``context``; ``together`` are the modules that share them,
-        since one extends the other."""
+        """Build the scope of a module.
+
+        ``given`` holds what an INSTANCE substitutes for the module's constants and variables, and
+        is added to ``context``. ``together`` holds the scopes of the modules that share these
+        substitutions because one extends the other.
+        """
         if module.name in together:
             return together[module.name]
         scope = together[module.name] = Scope(dict(EVERYWHERE), None, module, context=context)
@@ -204,7 +212,7 @@ class Root:
         return scope
 
     def declare(self, declared: s.Parameter, variable: bool) -> Meaning:
-        """A constant or variable of the root module. A repeated declaration is the same one."""
+        """Declare a constant or variable of the root module. A repeated name is declared once."""
         name = declared.name
         if name not in self.declarations:
             self.declarations[name] = declared
@@ -223,8 +231,9 @@ class Root:
         *,
         exported: bool = False,
     ) -> dict[str, Meaning]:
-        """What a module defines, with expressions of ``scope`` for its constants and variables.
-        An INSTANCE without a name and without LOCAL is ``exported``."""
+        """Return the definitions of an instantiated module, with expressions from ``scope``
+        substituted for its constants and variables. An INSTANCE without a name and without LOCAL is
+        ``exported``."""
         inner = self.around(scope) if inner is None else inner
         module = inner.get(instance.module) or self.library.module(instance.module, instance.at)
         found: dict[str, Meaning]
@@ -249,7 +258,7 @@ class Root:
 
     # ---------------------------------------------------------------------- replacements
     def names_of(self, name: str) -> Mapping[str, Meaning] | None:
-        """What the module of this name sees; None if it is no part of the specification."""
+        """Return the names visible in a module, or None if it is not part of the specification."""
         modules = {m.name: m for read in self.library.read.values() for m in read.modules}
         module = self.library.read.get(name) or modules.get(name)
         if module is None or name in OURS_FIRST:
@@ -257,7 +266,10 @@ class Root:
         return self.elaborate(module, _Given(self.scope, {}), {}, modules, {}).names
 
     def resolve(self, meaning: Meaning) -> Meaning:
-        """What the configuration has put in its place. **Errors** TlaError if that is unclear."""
+        """Return the configuration's replacement for a meaning, or the meaning itself.
+
+        **Errors** TlaError if TLC's choice of value would be ambiguous.
+        """
         if isinstance(meaning, Constant) and self.unclear.get(meaning.name) is meaning:
             raise TlaError(
                 f"a replacement in the configuration uses {meaning.name}, and is itself used in an "
@@ -275,8 +287,10 @@ class Root:
         return self.replaced[id(meaning)]
 
     def in_context(self, meaning: Meaning, context: Context) -> Meaning:
-        """A definition of the root module, as TLC evaluates it inside an instance: with the
-        substitutions of that instance, where both modules extend the same declarations."""
+        """Return a definition of the root module as TLC evaluates it inside an instance.
+
+        Where both modules extend the same declarations, the instance's substitutions apply to it.
+        """
         given = {name: self.scope.names[name] for name in self.declarations}
         own = tuple(map(id, given.values()))
         for name, declared in self.declarations.items():
@@ -298,7 +312,7 @@ class Root:
 
 
 def bring(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
-    """Add what EXTENDS or INSTANCE gives. Of two definitions of a name the first one counts."""
+    """Add the names from an EXTENDS or INSTANCE. The first definition of a name wins."""
     for name, new in names.items():
         old = to.get(name)
         if old is None or (is_tentative(old) and not is_tentative(new)):
@@ -310,7 +324,7 @@ def is_tentative(meaning: Meaning) -> bool:
 
 
 def unaliased(meaning: Meaning) -> Meaning:
-    """The constant or variable for which a substitution is only another name, or else itself."""
+    """Return the constant or variable that a substitution merely renames, or else the meaning."""
     at: Meaning | None = meaning
     while isinstance(at, Substituted):
         e = at.expression
@@ -320,7 +334,7 @@ def unaliased(meaning: Meaning) -> Meaning:
 
 
 class _Given(dict[str, Meaning]):
-    """The substitutions of an instance; what they leave out is the name itself, seen outside."""
+    """The substitutions of an INSTANCE. A missing name stands for itself in the outer scope."""
 
     def __init__(self, scope: Scope, substitutions: Mapping[str, Meaning]) -> None:
         super().__init__(substitutions)

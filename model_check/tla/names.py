@@ -1,4 +1,4 @@
-"""What a name stands for, and where: the scopes of a module, of its operators and quantifiers."""
+"""Scopes and bindings: what each name denotes in a module, an operator or a quantifier."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ __all__ = [
 
 @dataclass(eq=False, slots=True)
 class Variable:
-    """A state variable; ``index`` is its place in a state."""
+    """A state variable; ``index`` is its position in a state."""
 
     name: str
     index: int
@@ -35,8 +35,8 @@ class Variable:
 
 @dataclass(eq=False, slots=True)
 class Constant:
-    """A declared constant. ``value`` is what the configuration gives it: a value, or, if it takes
-    arguments, a Python function."""
+    """A declared constant. ``value`` comes from the configuration; for a constant that takes
+    arguments it is a Python function."""
 
     name: str
     arity: int
@@ -47,7 +47,7 @@ class Constant:
 
 @dataclass(eq=False, slots=True)
 class Defined:
-    """A definition, read in the scope where it stands."""
+    """A definition together with the scope in which it was written."""
 
     definition: s.Definition
     scope: Scope
@@ -55,8 +55,11 @@ class Defined:
 
 @dataclass(eq=False, slots=True)
 class Native:
-    """An operator of a standard module. One with ``arity`` 0 is a value. Not every release of the
-    module exports a ``tentative`` one, so it gives way to another definition of the name."""
+    """An operator of a built-in module, implemented in Python. With ``arity`` 0 it is a value.
+
+    Only some releases of the module export a ``tentative`` operator, so any other definition of the
+    name takes precedence.
+    """
 
     name: str
     function: Callable[..., Any]
@@ -66,7 +69,7 @@ class Native:
 
 @dataclass(eq=False, slots=True)
 class Substituted:
-    """A name that stands for an expression of another scope, as after INSTANCE ... WITH."""
+    """A name that stands for an expression in another scope, as after INSTANCE ... WITH."""
 
     expression: s.Expr
     scope: Scope
@@ -74,14 +77,14 @@ class Substituted:
 
 @dataclass(eq=False, slots=True)
 class Parameterised:
-    """A parameter of an operator while a level is determined: it may be anything."""
+    """An operator's parameter during level analysis, when its argument is not known."""
 
     arity: int
 
 
 @dataclass(eq=False, slots=True)
 class Local:
-    """A name bound in the Python code around it. ``takes`` says that it is an operator."""
+    """A name bound in the enclosing generated Python code. ``takes`` is true for an operator."""
 
     code: str
     takes: bool = False
@@ -89,8 +92,11 @@ class Local:
 
 @dataclass(eq=False, slots=True)
 class Computed:
-    """A definition or argument whose value in ``frame`` the Python name ``code`` holds; elsewhere
-    it has to be computed anew. ``later`` says that the name must be called for it."""
+    """A definition or argument whose value in ``frame`` is held by the Python name ``code``.
+
+    In any other frame it must be evaluated again. If ``later`` is true, ``code`` names a thunk that
+    must be called to get the value.
+    """
 
     code: str
     expression: s.Expr
@@ -104,10 +110,12 @@ Meaning = Variable | Constant | Defined | Native | Substituted | Parameterised |
 
 @dataclass(eq=False, slots=True)
 class Scope:
-    """Names with their meanings, and the scope around them. ``module`` is set for that of one;
-    then ``exported`` is what others see of it, ``declared`` its constants and variables,
-    ``variables`` the latter alone, and ``context`` what the instances around it substitute, by the
-    identity of each declaration."""
+    """A mapping from names to meanings, linked to the enclosing scope.
+
+    Only a module's scope has ``module`` set. In that case ``exported`` is what other modules see,
+    ``declared`` holds its constants and variables, ``variables`` only the variables, and
+    ``context`` the substitutions of the enclosing instances, keyed by the id of each declaration.
+    """
 
     names: dict[str, Meaning] = field(default_factory=dict)
     outer: Scope | None = None
@@ -131,13 +139,13 @@ class Scope:
 
     @property
     def home(self) -> Scope:
-        """The scope of the module that this one is in."""
+        """The scope of the enclosing module."""
         return self if self.module is not None or self.outer is None else self.outer.home
 
     @property
     def local(self) -> bool:
-        """Whether some name here is bound in the Python code around, so that no definition made
-        here can stand by itself."""
+        """Whether a visible name is bound in the enclosing generated code. If so, a definition in
+        this scope cannot be compiled as a top-level function."""
         scope: Scope | None = self
         while scope is not None:
             if scope.module is None and any(
@@ -148,7 +156,7 @@ class Scope:
         return False
 
     def known(self) -> list[str]:
-        """All names, for suggestions."""
+        """List all visible names, for "did you mean" suggestions."""
         found: list[str] = []
         scope: Scope | None = self
         while scope is not None:

@@ -1,4 +1,4 @@
-"""The text of a TLA+ module to its syntax tree.
+"""Parse the text of a TLA+ module into a syntax tree.
 
 The grammar is that of tree-sitter-tlaplus (https://github.com/tlaplus-community/tree-sitter-tlaplus,
 ``grammar.js``), whose node types are the strings matched here.
@@ -42,7 +42,7 @@ NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line
 
 @cache
 def parser() -> Parser:
-    """**Errors** UsageError when the packages of the extra are not there."""
+    """Create the tree-sitter parser. **Errors** UsageError if the ``tla`` extra is missing."""
     try:
         import tree_sitter as t  # noqa: PLC0415  # an extra
         import tree_sitter_tlaplus as grammar  # noqa: PLC0415  # likewise
@@ -51,18 +51,19 @@ def parser() -> Parser:
             "reading TLA+ needs two more packages: pip install 'ballotproof[tla]'"
         ) from error
     with warnings.catch_warnings():
-        # The grammar hands its table over as a number, which tree-sitter would rather not take.
+        # The grammar passes its language pointer as an integer, which tree-sitter deprecates.
         warnings.simplefilter("ignore", DeprecationWarning)
         return t.Parser(t.Language(grammar.language()))
 
 
 def parse(text: str, file: str) -> list[s.Module]:
-    """The modules of a text, mostly one. **Errors** TlaError where it is no TLA+."""
+    """Parse the modules in a text, usually one. **Errors** TlaError for a syntax error."""
     source = plain(text).encode()
-    # SANY gives such a character two columns. Two of two bytes each keep all offsets as they are.
+    # SANY counts a supplementary character as two columns. Replacing it with two characters of two
+    # bytes each does the same and preserves all byte offsets.
     aligned = SUPPLEMENTARY.sub("\xe9\xe9", source.decode()).encode()
     tree = parser().parse(aligned)
-    if tree.root_node.has_error:  # the grammar reserves these names, which fields may have
+    if tree.root_node.has_error:  # the grammar reserves these names, but fields may use them
         tree = parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
     reader = _Reader(source, file)
     modules = [n for n in tree.root_node.children if n.type == "module"]
@@ -78,20 +79,20 @@ def parse(text: str, file: str) -> list[s.Module]:
 
 
 def parse_expression(text: str, file: str = "<expression>") -> s.Expr:
-    """One expression, as in a configuration or on the command line."""
+    """Parse one expression from a configuration or the command line."""
     return parse_definitions(f"It == {text}", file)[0].body  # type: ignore[return-value]  # no INSTANCE follows `==` here
 
 
 def parse_definitions(text: str, file: str) -> tuple[s.Definition, ...]:
-    """Definitions without a module around them."""
+    """Parse definitions that have no enclosing module."""
     return parse(f"---- MODULE It ----\n{text}\n====", file)[0].definitions
 
 
 def plain(text: str) -> str:
-    """The text without what editors add: a byte-order mark, carriage returns, tabs.
+    """Remove a byte-order mark and carriage returns, and expand tabs.
 
-    A tab stands for the blanks up to the next multiple of eight, as SANY has it: junction lists are
-    read by their columns. In a string it stays a tab.
+    As in SANY, a tab advances to the next multiple of eight columns. This matters because junction
+    lists are parsed by column. A tab inside a string stays a tab.
     """
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
     if "\t" not in text:
@@ -112,15 +113,18 @@ UNIT = re.compile(
     r"ASSUMPTION|AXIOM|THEOREM|LEMMA|RECURSIVE|INSTANCE)\b)",
     re.MULTILINE,
 )
-"""How a declaration or definition begins, as it mostly stands: at the start of a line."""
+"""Matches the usual start of a declaration or definition, at the beginning of a line."""
 
 MISSING = {"identifier_ref": "an expression", "identifier": "a name"}
-"""What people call the nodes of the grammar that are more than a sign."""
+"""Readable names for grammar nodes that are not a single symbol."""
 
 
 def mistake(text: str, file: str) -> TlaError:
-    """What is wrong with a text that the parser refuses, which may then see no structure at all:
-    the first definition that cannot be read by itself."""
+    """Build the error for a text that does not parse.
+
+    After an error tree-sitter may find no structure at all, so each definition is parsed separately
+    and the first one that fails is reported.
+    """
     starts = [m.start() for m in UNIT.finditer(text)]
     for start, end in itertools.pairwise([*starts, len(text)]):
         unit = re.split(r"^(?:----|====)", text[start:end], maxsplit=1, flags=re.MULTILINE)[0]
@@ -130,7 +134,7 @@ def mistake(text: str, file: str) -> TlaError:
             continue
         first = text.count("\n", 0, start) + 1
         found = next((n for n in errors_in(root) if n.start_point[0] > 0), None)
-        if found is None:  # nothing in it makes sense to the parser: it ends too early
+        if found is None:  # the parser found no error node: the definition ends too early
             lines = unit.rstrip().split("\n")
             at = Span(file, first + len(lines) - 1, 0, first + len(lines) - 1, len(lines[-1]))
             what = "this definition is not complete"
@@ -139,11 +143,11 @@ def mistake(text: str, file: str) -> TlaError:
             line = unit.split("\n")[row - 1]
             at = Span(file, first + row - 1, column, first + row - 1, max(len(line), column + 1))
             missing = f"{MISSING.get(found.type, found.type)} is missing here"
-            what = missing if found.is_missing else "this is no TLA+"
+            what = missing if found.is_missing else "this is not valid TLA+"
         return TlaError(
             what,
-            "look for a missing bracket, operand, `==` or `IN`, and for `/\\` and `\\/` that do "
-            "not stand in one column",
+            "look for a missing bracket, operand, `==` or `IN`, and for `/\\` and `\\/` that are "
+            "not aligned in one column",
             at,
             "TLA101",
         )
@@ -157,7 +161,7 @@ def mistake(text: str, file: str) -> TlaError:
         advice = "name all modules in one EXTENDS, right after the line with MODULE"
         return TlaError("EXTENDS comes too late", advice, Span(file, row, 0, row, 7), "TLA101")
     return TlaError(
-        f"{Path(file).name} is no module of TLA+",
+        f"{Path(file).name} is not a TLA+ module",
         "begin it with `---- MODULE Name ----` and end it with `====`",
         Span(file, 1, 0, 1, 1),
         "TLA101",
@@ -165,7 +169,7 @@ def mistake(text: str, file: str) -> TlaError:
 
 
 def errors_in(node: Node) -> Iterator[Node]:
-    """Where the parser gave up, the innermost places first."""
+    """Yield the error and missing nodes of a tree, innermost first."""
     for child in node.children:
         if child.has_error or child.is_missing:
             yield from errors_in(child)
@@ -174,7 +178,7 @@ def errors_in(node: Node) -> Iterator[Node]:
 
 
 class _Reader:
-    """Reads nodes of one file."""
+    """Converts the tree-sitter nodes of one file into the nodes of :mod:`.syntax`."""
 
     def __init__(self, source: bytes, file: str) -> None:
         self.source = source
@@ -198,7 +202,7 @@ class _Reader:
 
     # --------------------------------------------------------------------------- modules
     def module(self, node: Node) -> s.Module:
-        """A module with everything in it that has a meaning."""
+        """Convert a module with its declarations, definitions and comments."""
         parts: dict[str, list[Any]] = {
             k: []
             for k in (
@@ -240,7 +244,7 @@ class _Reader:
         )
 
     def unit(self, node: Node, parts: dict[str, list[Any]], comment: str) -> list[str]:
-        """One unit of a module, and the names that it declares."""
+        """Add one top-level unit of a module to ``parts`` and return the names that it declares."""
         local = node.type == "local_definition"
         if local:
             node = self.named(node)[0]
@@ -296,7 +300,7 @@ class _Reader:
         parts["statements"].append(s.Statement(label, body, constant, at=self.at(name or node)))
 
     def declared(self, node: Node) -> s.Parameter:
-        """``x`` or ``Op(_, _)`` or ``_ (+) _``."""
+        """Convert a declared name: ``x``, ``Op(_, _)`` or ``_ (+) _``."""
         if node.type != "operator_declaration":
             return s.Parameter(self.text(node), at=self.at(node))
         name = node.child_by_field_name("name")
@@ -305,7 +309,7 @@ class _Reader:
         return s.Parameter(self.operator(name), arity, at=self.at(node))
 
     def operator(self, node: Node) -> str:
-        """The name of an operator, from a symbol or an identifier."""
+        """Return the canonical name of an operator symbol or identifier."""
         if node.type in SYMBOLS:
             return OPERATORS[self.named(node)[0].type]
         return SETS.get(node.type) or self.text(node)
@@ -348,7 +352,7 @@ class _Reader:
         return self.expression(child)
 
     def argument(self, node: Node) -> s.Expr:
-        """An argument, which may be an operator without its own."""
+        """Convert an argument, which may be an operator symbol without operands."""
         if node.type in SYMBOLS:
             return s.Apply(self.operator(node), at=self.at(node))
         return self.expression(node)
@@ -410,7 +414,7 @@ class _Reader:
         return s.Apply(self.text(name), found, at=self.at(node))
 
     def symbol_op(self, node: Node) -> s.Expr:
-        """``-(x)``, ``+(x, y)``"""
+        """Convert a symbol applied like a named operator: ``-(x)``, ``+(x, y)``."""
         symbol, *args = self.named(node)
         return s.Apply(self.operator(symbol), tuple(map(self.expression, args)), at=self.at(node))
 
@@ -426,7 +430,7 @@ class _Reader:
         return replace(made, path=tuple(path), at=self.at(node))
 
     def path(self, prefix: Node) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
-        """What stands before the last ``!``: instances or a definition, then steps into it."""
+        """Split what precedes the last ``!`` into instance names and subexpression selectors."""
         path, steps = [], []
         for part in self.named(prefix):
             inside = self.named(part)
@@ -441,7 +445,7 @@ class _Reader:
         return path, steps
 
     def subexpression(self, node: Node) -> s.Expr:
-        """``Inv!2``, ``Init!:``"""
+        """Convert a subexpression reference, such as ``Inv!2`` or ``Init!:``."""
         prefix, last = self.named(node)
         path, steps = self.path(prefix)
         steps.append(self.text(last))
@@ -454,13 +458,14 @@ class _Reader:
 
     def refuse_part(self, node: Node) -> s.Expr:
         raise out_of_reach(
-            f"the name of a part of a definition, {self.text(node)}",
+            f"the subexpression reference {self.text(node)}",
             "give that part a definition of its own, and use its name",
             self.at(node),
         )
 
     def operation(self, node: Node) -> s.Expr:
-        """A prefix, infix or postfix operator. Chains of conjunctions are one node."""
+        """Convert a prefix, infix or postfix operation. A chain of conjunctions becomes one
+        node."""
         symbol = node.child_by_field_name("symbol")
         assert symbol is not None
         name = OPERATORS[symbol.type]
@@ -478,7 +483,7 @@ class _Reader:
         return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.at(node))
 
     def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
-        """The grammar groups any two operators; TLA+ demands parentheses around some."""
+        """Reject operators that need parentheses in TLA+, which the grammar groups anyway."""
         for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
             if side is None or side.type not in OPERATIONS or side.type == closed:
                 continue
@@ -680,4 +685,4 @@ READERS: dict[str, Callable[[_Reader, Any], s.Expr]] = {
     "disj_list": _Reader.junction,
     "lambda": _Reader.lambda_,
 }
-"""How each type of node is read."""
+"""The method that converts each type of tree-sitter node."""

@@ -27,6 +27,10 @@ Context = Mapping[int, Meaning]
 
 @dataclass(frozen=True, slots=True)
 class Origin:
+    """The definition ``node`` that a name denotes in one module.¶``bodies`` are the definition
+    bodies that the node wraps, outermost first. The node is ``closed`` if its module declares no
+    constants or variables. ``context`` belongs to the module that uses the name."""
+
     """Which ``node`` a name denotes in one module, and the ``bodies`` that the node wraps, the
     outermost first. It is ``closed`` if its module declares no constants or variables. ``context``
     is that of the module which uses the name."""
@@ -38,18 +42,21 @@ class Origin:
 
 
 class Replacements:
-    """Follows the definitions with one of the ``names`` through EXTENDS and INSTANCE. Each module
-    gets its own object for such a definition, so that the object tells where it is used."""
+    """Tracks the definitions called ``names`` through EXTENDS and INSTANCE.
+
+    Each module gets its own copy of such a definition, so the object's identity tells where it is
+    used.
+    """
 
     def __init__(self, names: Collection[str]) -> None:
         self.names = names
         self.origins: dict[int, Origin] = {}
-        self.kept: list[Meaning] = []  # so that no id is given twice
+        self.kept: list[Meaning] = []  # keeps the copies alive, so that no id is reused
         self.nodes: dict[Hashable, Meaning] = {}
         self.bodies: dict[Hashable, Meaning] = {}
 
     def origin(self, meaning: Meaning) -> Origin | None:
-        """None for anything but a definition."""
+        """Return where a definition comes from, or None for any other kind of meaning."""
         if id(meaning) in self.origins:
             return self.origins[id(meaning)]
         if isinstance(meaning, Native):
@@ -67,7 +74,7 @@ class Replacements:
         return made
 
     def localise(self, names: dict[str, Meaning], context: Context) -> None:
-        """Note in which context these names are used."""
+        """Record the context in which these names are used."""
         for name in self.names:
             if name in names and (old := self.origin(names[name])):
                 origin = Origin(old.node, old.bodies, old.closed, context)
@@ -76,8 +83,8 @@ class Replacements:
     def instantiate(
         self, names: dict[str, Meaning], instance: s.Instance, scope: Scope, *, exported: bool
     ) -> None:
-        """Make these definitions the copies that an INSTANCE in ``scope`` gives. Only one without
-        a name and without LOCAL is ``exported``."""
+        """Replace these definitions with the copies made by an INSTANCE in ``scope``. An INSTANCE
+        is ``exported`` only if it has no name and is not LOCAL."""
         for name in self.names:
             if name in names and (old := self.origin(names[name])):
                 if old.closed and exported:
@@ -88,7 +95,7 @@ class Replacements:
                 names[name] = self.marked(names[name], origin)
 
     def replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:
-        """What replaces a definition, and the context in which that is evaluated."""
+        """Return a definition's replacement and the context in which to evaluate it."""
         origin = self.origins.get(id(meaning))
         if origin is None:
             return None

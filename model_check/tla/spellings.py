@@ -1,4 +1,4 @@
-"""How each TLA+ operator is spelled, by the name that tree-sitter-tlaplus gives its node."""
+"""The canonical spelling of each TLA+ operator, keyed by its tree-sitter-tlaplus node type."""
 
 __all__ = ["OPERATORS"]
 

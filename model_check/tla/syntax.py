@@ -1,4 +1,4 @@
-"""The syntax tree of a TLA+ module, as far as it has a meaning: proofs and layout are left out.
+"""The abstract syntax tree of a TLA+ module. Proofs and layout are omitted.
 
 Every operator, built in or defined, prefix, infix or named, is one kind of node: :class:`Apply`.
 Operators have one spelling here, the ASCII one: ``∪`` and ``\\union`` are ``\\cup``.
@@ -41,8 +41,8 @@ class String(Node):
 
 @dataclass(frozen=True, slots=True)
 class Apply(Node):
-    """An operator with its arguments, or a name. ``path`` are the instances before it, as in
-    ``Abstract(x)!Next``. A chain of conjunctions or disjunctions is ``infix``, unlike a list."""
+    r"""An operator application, or a plain name. ``path`` lists the instances before it, as in
+    ``Abstract(x)!Next``. ``infix`` distinguishes ``a /\ b`` from a bulleted junction list."""
 
     name: str
     args: tuple[Expr, ...] = ()
@@ -52,7 +52,7 @@ class Apply(Node):
 
 @dataclass(frozen=True, slots=True)
 class Part(Node):
-    """``Inv!2``: a part of a definition by its place; ``steps`` are numbers, and ``:`` for all."""
+    """A subexpression reference such as ``Inv!2``. Each step is a number, or ``:`` for all."""
 
     whole: Apply
     steps: tuple[str, ...]
@@ -165,7 +165,7 @@ class Except(Node):
 
 
 AT = "@"
-"""The name by which the value of an Except refers to what was there before."""
+"""The name by which the new value in an EXCEPT refers to the old value."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,7 +190,7 @@ class Let(Node):
 
 @dataclass(frozen=True, slots=True)
 class Box(Node):
-    """``[action]_subscript``, or ``<<action>>_subscript`` if steps must change something."""
+    """``[action]_subscript``, or ``<<action>>_subscript`` if ``angle`` is true."""
 
     action: Expr
     subscript: Expr
@@ -228,8 +228,8 @@ class Parameter(Node):
 
 @dataclass(frozen=True, slots=True)
 class Definition(Node):
-    """``name(parameters) == body``. With ``function``, ``name[x \\in S] == e``, which may speak of
-    itself. ``comment`` is what stands directly above."""
+    r"""``name(parameters) == body``, or ``name[x \in S] == e`` if ``function`` is true. A function
+    definition may be recursive. ``comment`` is the comment directly above."""
 
     name: str
     parameters: tuple[Parameter, ...]

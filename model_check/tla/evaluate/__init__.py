@@ -1,1 +1,1 @@
-"""TLA+ run as it stands: values, operators, and the steps of a module, compiled to Python."""
+"""The TLA+ evaluator: values, operators, and a compiler from expressions and actions to Python."""

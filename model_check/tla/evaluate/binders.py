@@ -1,4 +1,4 @@
-"""Expressions that bind names or have parts of their own: quantifiers, sets, functions, records."""
+"""Compile TLA+ binders and constructors to Python: quantifiers, sets, functions and records."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ __all__ = ["BINDERS", "bind", "rule_of"]
 def bind(
     x: Reader, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[tuple[ast.expr, ast.expr]], Scope]:
-    """For each bound name or pattern, what is assigned to and the set it runs over; and the scope
-    in which the names are known."""
+    """Compile quantifier bounds. Return the loop target and the set for each name or pattern, and
+    the scope in which the names are bound."""
     found, names = [], {}
     for bound in bounds:
         if bound.domain is None:
@@ -47,8 +47,8 @@ def store_all(x: Reader, codes: Sequence[str]) -> ast.expr:
 
 
 def elements(x: Reader, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-    """A set to go through: a small constant one in order, so that each run takes the same way; a
-    range of numbers need not become one."""
+    """Compile a set for iteration. A small constant set is sorted, so that every run iterates in
+    the same order. An integer range is not built as a set."""
     known = x.known(e, scope)
     if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
         return x.code.call("listing", x.code.name(x.ordered(known[0])))
@@ -75,7 +75,7 @@ def quantified(x: Reader, e: s.Quantified, scope: Scope, frame: Frame) -> ast.ex
 
 
 def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
-    """Of what is chosen, only the ``field`` is used, if there is one."""
+    """Compile a CHOOSE. If ``field`` is given, only that field of the result is used."""
     if e.bound.domain is None:
         where = x.code.constant(f"{e.at.line}:{e.at.column + 1}")
         name = x.code.fresh("other")
@@ -92,7 +92,7 @@ def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") 
 
 
 def predicate(x: Reader, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-    """``lambda x: body``, also for a pattern."""
+    """Compile to ``lambda x: body``, where ``x`` may be a tuple pattern."""
     codes = {name: x.code.fresh(name) for name in bound.names}
     inside = scope.inside({name: Local(code) for name, code in codes.items()})
     test = x.code.function(list(codes.values()), x.expression(body, inside, frame))
@@ -117,7 +117,8 @@ def image(x: Reader, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
 
 
 def function_literal(x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame) -> ast.expr:
-    """``[x \\in S |-> e]``: a tuple if S is 1..n, which is mostly known beforehand."""
+    r"""Compile ``[x \in S |-> e]``. It is a tuple if S is 1..n, which is usually known
+    statically."""
     code = x.code
     known = domain_known(x, e, scope)
     domains = [found[0] for b in e.bounds if b.domain and (found := x.known(b.domain, scope))]
@@ -137,7 +138,7 @@ def function_literal(x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
 
 
 def domain_known(x: Reader, e: s.FunctionLiteral, scope: Scope) -> Any:
-    """The domain, if it is one constant set."""
+    """Return a function's domain if it is a single constant set, else None."""
     if len(e.bounds) != 1 or len(e.bounds[0].names) != 1 or e.bounds[0].domain is None:
         return None
     known = x.known(e.bounds[0].domain, scope)
@@ -153,7 +154,7 @@ def load(x: Reader, target: Any) -> ast.expr:
 def rule_of(
     x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
 ) -> tuple[ast.expr, ast.expr]:
-    """The domain of a function, and what it does with an argument."""
+    """Compile a function's domain, and the Python function that computes one entry."""
     code = x.code
     if len(e.bounds) == 1 and len(e.bounds[0].names) == 1:
         domain = e.bounds[0].domain
@@ -213,7 +214,7 @@ def dot(x: Reader, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
 
 
 def excepted(x: Reader, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
-    """``[f EXCEPT ![a].b = e]``: one update after the other."""
+    """Compile ``[f EXCEPT ![a].b = e]``, applying the updates in order."""
     found = x.expression(e.function, scope, frame)
     for update in e.updates:
         path = [x.expression(p, scope, frame) for p in update.path]
@@ -263,4 +264,4 @@ BINDERS: dict[type[Any], Callable[[Reader, Any, Scope, Frame], ast.expr]] = {
     s.Case: case,
     s.Lambda: operator,
 }
-"""How each kind of expression with parts of its own is read."""
+"""The function that compiles each kind of node."""

@@ -1,4 +1,4 @@
-"""Where the order of model values has mattered: only there can an operator tell them apart."""
+"""Detect where a result depends on the order of model values, which can break SYMMETRY."""
 
 from __future__ import annotations
 
@@ -16,24 +16,26 @@ IN_ORDER = {
     "SetToSeq": 0, "SetToSortSeq": 0, "ReduceSet": 1, "FoldSet": 2, "FoldFunction": 2, "FoldSeq": 2,
     "FoldFunctionOnSet": 3, "FoldBag": 2,
 }  # fmt: skip
-"""Operators that go through a set, or a function's domain, in order; and which argument it is."""
+"""Operators that traverse a set or a domain in order, with the position of that argument."""
 
 
 class Choices:
-    """``among`` has, by line, the model values in the elements among which the order decided."""
+    """Records order-dependent choices. ``among`` maps each source line to the model values in the
+    elements between which the order decided."""
 
     def __init__(self) -> None:
         self.among: dict[int, set[ModelValue]] = {}
 
     def watched(self, line: int, s: Value) -> Value:
-        """A set or a function that is gone through in order."""
+        """Record that a set or a function is traversed in order, and return it."""
         elements = s.domain if isinstance(s, LazyFunction) else s
         if isinstance(elements, frozenset | LazySet | Function) and len(elements) > 1:
             self.among.setdefault(line, set()).update(*map(model_values, elements))
         return s
 
     def chosen(self, line: int, s: Value, test: Callable[[Value], bool], field: str) -> Value:
-        """CHOOSE. If only a ``field`` of it is used, elements that agree in that are one."""
+        """Evaluate CHOOSE, and record it if several elements fit. If only a ``field`` of the result
+        is used, elements that agree in that field count as one."""
         found = choose(s, test)
         fitting = attempt(lambda: set_of([apply(x, field) if field else x for x in s if test(x)]))
         if isinstance(fitting, Missing):

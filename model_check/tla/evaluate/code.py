@@ -1,6 +1,6 @@
-"""Python code, made piece by piece, each piece at the place of the TLA+ text that it stands for.
+"""Build Python syntax trees whose nodes carry the locations of the TLA+ source.
 
-So Python itself tells, when an expression fails, which one it was.
+When an evaluation fails, the Python traceback therefore identifies the TLA+ expression.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ __all__ = ["FILENAME", "Code", "place_of"]
 
 FILENAME = "<tla>"
 FILE = 1_000_000
-"""The number of a file times this, plus the line, is the line in Python."""
+"""A Python line number is the file's index times this, plus the TLA+ line."""
 
 
 class Where(TypedDict):
-    """The place of a node, as Python's own have it."""
+    """A source location, in the attributes that Python's ``ast`` nodes use."""
 
     lineno: int
     col_offset: int
@@ -29,7 +29,7 @@ class Where(TypedDict):
 
 
 class Code:
-    """Makes nodes of Python at ``at``, the place of what is being read."""
+    """Creates Python ``ast`` nodes at ``where``, the location of the text being compiled."""
 
     def __init__(self) -> None:
         self.files: list[str] = []
@@ -38,12 +38,12 @@ class Code:
         self.states: set[str] = set()
 
     def span(self, line: int) -> Span:
-        """The line of the TLA+ text that a line of the code was made from."""
+        """Return the TLA+ line from which a line of generated code was compiled."""
         file, row = divmod(line, FILE)
         return Span(self.files[file], row, 0, row, 0)
 
     def stand(self, at: Span) -> Where:
-        """Go to a place; returns the last one, to go back."""
+        """Set the current location, and return the previous one so that it can be restored."""
         before = self.where
         if at.file.startswith("<"):
             return before
@@ -59,13 +59,13 @@ class Code:
         return before
 
     def fresh(self, name: str) -> str:
-        """A name that no other piece of code uses."""
+        """Return a name that no other generated code uses."""
         self.made += 1
         plain = "".join(c if c.isalnum() else "_" for c in name)
         return f"{plain}_{self.made}"
 
     def state(self, name: str) -> str:
-        """A fresh name that will hold a whole state."""
+        """Return a fresh name for a variable that holds a whole state."""
         made = self.fresh(name)
         self.states.add(made)
         return made
@@ -85,7 +85,7 @@ class Code:
         return ast.Call(called, list(args), [], **self.where)
 
     def function(self, names: Sequence[str], body: ast.expr) -> ast.expr:
-        """``lambda names: body``"""
+        """Build ``lambda names: body``."""
         return ast.Lambda(self.arguments(names), body, **self.where)
 
     def arguments(self, names: Sequence[str]) -> ast.arguments:
@@ -148,12 +148,12 @@ class Code:
 
     def define(self, name: str, names: Sequence[str], body: list[ast.stmt]) -> ast.stmt:
         made = ast.FunctionDef(name, self.arguments(names), body, [], **self.where)
-        setattr(made, "type_params", [])  # noqa: B010  # asked for from Python 3.12 on
+        setattr(made, "type_params", [])  # noqa: B010  # required since Python 3.12
         return made
 
 
 def place_of(trace: TracebackType | None, files: Sequence[str]) -> Span | None:
-    """Where in the TLA+ text an error arose: the innermost expression of it."""
+    """Return the location of the innermost TLA+ expression in a traceback."""
     found = None
     while trace is not None:
         code = trace.tb_frame.f_code

@@ -1,8 +1,8 @@
-"""Expressions of TLA+ to expressions of Python.
+"""Compile TLA+ expressions to Python expressions.
 
-Constant expressions are evaluated at once, and their values put into the code. Definitions become
-functions of the state, of the next one if they speak of it, and of their parameters. Where a
-parameter has a prime, and for LET, a definition is read anew where it is used.
+Constant expressions are evaluated at compile time (constant folding). A definition becomes a
+function of the state, of the next state if it uses that, and of its parameters. A definition that
+primes a parameter is inlined at each use, and so are LET definitions.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ from .values import Missing, Value, in_order
 __all__ = ["Expressions"]
 
 Given = tuple[s.Expr, Scope]
-"""An argument with the scope where it stands."""
+"""An argument together with the scope in which it was written."""
 
 PLAIN = (int, str, bool)
 TESTS = frozenset(
@@ -65,8 +65,8 @@ COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
 
 class Expressions:
-    """Reads expressions of one module and all that it is made of. ``choices`` is told
-    wherever the order of values decides."""
+    """Compiles the expressions of a root module and the modules it uses. If ``choices`` is given,
+    the code reports to it wherever the order of values decides a result."""
 
     def __init__(
         self, root: Root, choices: Choices | None = None, levels: Levels | None = None
@@ -88,14 +88,14 @@ class Expressions:
         self.sorted: dict[str, frozenset[Value]] = {}
         self.kept: list[object] = []
         self.sources: dict[str, ast.FunctionDef] = {}
-        self.recursive: set[str] = set()  # each circle of calls goes through one of these
+        self.recursive: set[str] = set()  # every cycle of calls goes through one of these
         self.asks_level = False
         self.impure = ""  # an operator in use whose value its arguments do not determine
         self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
 
     # ------------------------------------------------------------------------ expressions
     def expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        """The expression in Python."""
+        """Compile an expression to a Python syntax tree."""
         before = self.code.stand(e.at)
         try:
             return self.folded(e, scope) or self.plain(e, scope, frame)
@@ -103,7 +103,7 @@ class Expressions:
             self.code.where = before
 
     def truth(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        """The same, where anything but TRUE or FALSE is a mistake."""
+        """Compile an expression, and check at run time that it is TRUE or FALSE."""
         match code := self.expression(e, scope, frame):
             case ast.Call(ast.Name(name)) if name in TESTS:
                 return code
@@ -142,13 +142,13 @@ class Expressions:
 
     def temporal(self, e: s.Expr) -> TlaError:
         return out_of_reach(
-            "a claim about behaviours inside an expression about states",
+            "a temporal formula inside a state expression",
             "name it as a PROPERTY of its own",
             e.at,
         )
 
     def folded(self, e: s.Expr, scope: Scope) -> ast.expr | None:
-        """The value of a constant expression as code; None if it is none, or has no value."""
+        """Return code for an expression's value; None if it is not constant or is undefined."""
         if isinstance(e, s.Number | s.String | s.Lambda) or self.levels.of(e, scope):
             return None
         key = (id(e), id(scope))
@@ -167,7 +167,8 @@ class Expressions:
         return None if found is None else self.held(found)
 
     def computed(self, code: ast.expr, name: str) -> str:
-        """The name of a constant; if that takes long, of a function that computes it once."""
+        """Evaluate a constant and return its global name. If that takes long, return the name of a
+        function that evaluates it on first use."""
         if isinstance(code, ast.Name) and code.id in self.globals and code.id not in self.sources:
             return code.id
         try:
@@ -186,7 +187,7 @@ class Expressions:
         return self.code.constant(value) if type(value) in PLAIN else self.code.name(name)
 
     def known(self, e: s.Expr, scope: Scope) -> tuple[Value] | None:
-        """The value of a constant expression, if it is one."""
+        """Return a constant expression's value in a one-element tuple, or None."""
         if isinstance(e, s.Number | s.String):
             return (e.value,)
         if self.folded(e, scope) is None:
@@ -195,7 +196,7 @@ class Expressions:
         return None if name is None or name in self.sources else (self.globals[name],)
 
     def value(self, e: s.Expr, scope: Scope) -> Value:
-        """The value of a constant expression. **Errors** EvaluationError and Python's own."""
+        """Evaluate a constant expression. **Errors** EvaluationError and Python's own errors."""
         known = self.known(e, scope)
         return known[0] if known is not None else self.run(self.plain(e, scope, CLOSED))
 
@@ -205,8 +206,8 @@ class Expressions:
         return code
 
     def ordered(self, values: frozenset[Value]) -> str:
-        """The name of the elements of a constant set, in order."""
-        # By identity: to Python, {0, 1} is BOOLEAN.
+        """Return the name of a global that holds the elements of a constant set in order."""
+        # Keyed by identity, because Python considers {0, 1} equal to BOOLEAN.
         name = f"each_of_{id(values)}"
         if name not in self.sorted:
             self.sorted[name], self.globals[name] = values, tuple(in_order(values))
@@ -220,7 +221,7 @@ class Expressions:
         return eval(compiled(ast.Expression(code), "eval"), self.globals)
 
     def define(self, function: ast.stmt) -> None:
-        """Make a function part of the program."""
+        """Add a function to the generated program."""
         assert isinstance(function, ast.FunctionDef)
         self.sources[function.name] = function
         exec(compiled(ast.Module([function], []), "exec"), self.globals)
@@ -273,7 +274,7 @@ class Expressions:
         return TlaError(f"{e.name} is not defined here", advice, e.at, "TLA105")
 
     def meant(self, meaning: Meaning, args: Sequence[Given], e: s.Expr, frame: Frame) -> ast.expr:
-        """What a name stands for, applied to arguments."""
+        """Compile what a name denotes, applied to arguments."""
         code = self.code
         match meaning:
             case Local(name):
@@ -286,7 +287,7 @@ class Expressions:
             case Variable():
                 if frame.now is None:
                     raise TlaError(
-                        f"{meaning.name} is a variable, and a constant is asked for",
+                        f"{meaning.name} is a variable, but a constant is needed",
                         "use constants alone here",
                         e.at,
                         "TLA201",
@@ -327,7 +328,7 @@ class Expressions:
                 raise AssertionError(meaning)
 
     def level(self, e: s.Expr, frame: Frame) -> ast.expr:
-        """``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
+        """Compile ``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
         code, state = self.code, frame.now
         if state is None or (isinstance(state, Parts) and not state.prime):
             return code.constant(0)
@@ -339,7 +340,7 @@ class Expressions:
         return code.binary(now, ast.Add(), code.constant(state.ahead)) if state.ahead else now
 
     def commutes(self, e: s.Expr, scope: Scope) -> bool:
-        """Whether it is an operator with which the order of a fold does not matter."""
+        """Whether an expression is an operator for which the order of a fold does not matter."""
         if not isinstance(e, s.Apply) or e.args or e.name not in COMMUTING:
             return False
         return self.levels.find(e, scope)[0] is None
@@ -369,7 +370,7 @@ class Expressions:
         return self.code.name(name)
 
     def operate(self, e: s.Expr, scope: Scope, args: Sequence[Given], frame: Frame) -> ast.expr:
-        """An expression that stands for an operator, applied; without arguments, its value."""
+        """Apply an expression that denotes an operator; without arguments, compile its value."""
         if not args:
             return self.expression(e, scope, frame)
         if isinstance(e, s.Lambda):
@@ -384,13 +385,13 @@ class Expressions:
         return self.expression(applied, scope.inside(names), frame)
 
     def argument(self, given: Given, frame: Frame) -> ast.expr:
-        """A value, or a function if the argument is an operator."""
+        """Compile an argument to a value, or to a function if it is an operator."""
         e, scope = given
         arity = self.operator_arity(e, scope)
         return self.function(e, scope, arity, frame) if arity else self.expression(e, scope, frame)
 
     def operator_arity(self, e: s.Expr, scope: Scope) -> int:
-        """How many arguments it still takes; 0 for a value."""
+        """Return the number of arguments that an expression still takes; 0 for a value."""
         if isinstance(e, s.Lambda):
             return len(e.names)
         if not isinstance(e, s.Apply) or e.args:
@@ -413,8 +414,8 @@ class Expressions:
         return 0
 
     def function(self, e: s.Expr, scope: Scope, arity: int, frame: Frame) -> ast.expr:
-        """An operator as a function of Python."""
-        if arity < 0:  # it is one already
+        """Compile an operator to a Python function."""
+        if arity < 0:  # it is already a Python function
             return self.apply(s.Apply(e.name, at=e.at), scope, frame)  # type: ignore[union-attr]  # a Local has a name
         names = [self.code.fresh(n) for n in (e.names if isinstance(e, s.Lambda) else "abcdefgh")]
         inside = scope.inside({n: Local(n) for n in names[:arity]})
@@ -427,7 +428,7 @@ class Expressions:
         body = definition.body
         if isinstance(body, s.Instance):
             raise TlaError(
-                f"{definition.name} is an instance of a module, and no value",
+                f"{definition.name} is an instance of a module, not a value",
                 f"write `{definition.name}!Name` for what it defines",
                 e.at,
                 "TLA104",
@@ -441,7 +442,7 @@ class Expressions:
             self.impure = self.impure or "random values"
         if not level and not args:
             return self.once(defined)
-        # ENABLED may prime an argument, or take it for an action.
+        # ENABLED may prime an argument, or use it as an action.
         by_name = level & ENABLES and any(self.levels.of(*arg) & (NOW | NEXT) for arg in args)
         by_name = by_name and not mentions(body, definition.name)
         by_name = by_name or any(
@@ -455,7 +456,7 @@ class Expressions:
         return self.called(defined, level, args, frame)
 
     def once(self, defined: Defined) -> ast.expr:
-        """A constant definition: a value that is computed when it is first asked for."""
+        """Compile a constant definition, whose value is computed once, on first use."""
         if id(defined) not in self.values:
             self.kept.append(defined)
             impure, body = self.impure, defined.definition.body
@@ -468,7 +469,7 @@ class Expressions:
         return self.held(self.values[id(defined)])
 
     def body(self, defined: Defined, frame: Frame) -> ast.expr:
-        """What a definition without parameters is, which may speak of itself if a function."""
+        """Compile the body of a definition without parameters, possibly a recursive function."""
         definition = defined.definition
         assert not isinstance(definition.body, s.Instance)
         if not definition.function or not mentions(definition.body, definition.name):
@@ -481,7 +482,7 @@ class Expressions:
         return code.call("recursive", domain, code.function([itself], rule))
 
     def called(self, defined: Defined, level: int, args: Sequence[Given], frame: Frame) -> ast.expr:
-        """A call of the function that the definition has become."""
+        """Compile a call of a definition's function, and generate that function if necessary."""
         here = level & LOCAL
         key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined),)
         made = self.functions.get(key)
@@ -515,7 +516,7 @@ class Expressions:
     def passed(
         self, definition: s.Definition, parameter: s.Parameter, arg: Given, frame: Frame
     ) -> ast.expr:
-        """An argument; one that may not be needed, and may have no value, is tried."""
+        """Compile an argument. If it may be undefined and unused, its error is deferred."""
         if parameter.arity:
             return self.function(*arg, parameter.arity, frame)
         value = self.argument(arg, frame)
@@ -525,8 +526,8 @@ class Expressions:
         return self.code.call("attempt", self.code.function([], value))
 
     def make(self, defined: Defined, level: int, made: _Made, here: Frame | None) -> None:
-        """Make the function of a definition. One that uses names of the code around it is given
-        these too, at the end."""
+        """Generate a definition's function. Names captured from the enclosing code become
+        additional parameters (lambda lifting)."""
         definition, code = defined.definition, self.code
         before = code.stand(definition.at)
         names, frame = [], here
@@ -556,7 +557,7 @@ class Expressions:
         code.where = before
 
     def free(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
-        """The names of the code around that a piece of code uses."""
+        """List the names that a piece of code captures from the enclosing code."""
         own = set(bound)
         used: dict[str, None] = {}
         functions = {made.name for made in self.functions.values()}
@@ -583,7 +584,7 @@ class Expressions:
     def bindings(
         self, e: s.Let, scope: Scope, frame: Frame
     ) -> tuple[Scope, list[tuple[str, ast.expr]]]:
-        """The scope of a LET, and what has to be computed for it: names with their values."""
+        """Return the scope of a LET, and the names and values that must be computed for it."""
         values = []
         for i, definition in enumerate(e.definitions):
             body = definition.body
@@ -613,15 +614,16 @@ class Expressions:
 
 
 def compiled(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
-    """Code that can be run. What Python would warn of, it says when that is evaluated."""
+    """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
+    errors on evaluation."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", SyntaxWarning)
         return compile(tree, FILENAME, mode)
 
 
 class _Made:
-    """A function that has been made, or is being made: then ``captured`` is not known yet, and is
-    added to the ``calls`` when it is."""
+    """A generated function. While it is being generated ``captured`` is None, and the recursive
+    ``calls`` are collected so that those arguments can be added later."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -630,7 +632,7 @@ class _Made:
 
 
 def simple(code: ast.expr) -> bool:
-    """Whether code surely has a value, which costs nothing to compute."""
+    """Whether code always has a value and costs nothing to evaluate."""
     match code:
         case ast.Constant() | ast.Name() | ast.Lambda():
             return True

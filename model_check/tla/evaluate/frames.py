@@ -1,4 +1,4 @@
-"""Where the code being made finds the values of the state variables, in a state and in the next."""
+"""Where generated code finds the values of the variables, in the current and the next state."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ __all__ = ["CLOSED", "Frame", "Parts", "Whole", "early"]
 
 
 def early(name: str) -> tuple[str, str]:
-    """What is wrong, and what to write."""
+    """Return the message and the advice for a variable that is read before it is assigned."""
     advice = f"write `{name} = ...` in a conjunct before this one"
     return f"{name} is used before it has a value", advice
 
 
 @dataclass(eq=False, slots=True)
 class Whole:
-    """A state that is known as a whole: the Python name ``code`` holds the tuple. It is ``ahead``
-    of the state that the search is at by that many steps; None if TLC gives it no level."""
+    """A complete state, held as a tuple in the Python variable ``code``. It is ``ahead`` steps
+    after the state being expanded; None if TLC gives it no level."""
 
     code: str
     ahead: int | None = 0
@@ -37,8 +37,11 @@ class Whole:
 
 @dataclass(eq=False, slots=True)
 class Parts:
-    """A state being made: the names that hold the values found so far, by variable. It is
-    ``branched`` where other ways through the action have found others: this may be no way."""
+    """A state under construction: the Python name of each variable assigned so far.
+
+    It is ``branched`` if other paths through the action assign other variables. This path may then
+    be infeasible, so an unassigned read is an error only at run time.
+    """
 
     size: int
     prime: str = "'"
@@ -55,7 +58,8 @@ class Parts:
         return code.name(self.codes[variable.index])
 
     def all(self, code: Code, *, open_ended: bool = False) -> ast.expr:
-        """What has no value yet is a mistake to read, or, if ``open_ended``, None."""
+        """Build the state tuple. An unassigned variable is an error to read, or None if
+        ``open_ended``."""
         unset = code.constant(None) if open_ended else code.name("unset")
         return code.tuple(
             [code.name(self.codes[i]) if i in self.codes else unset for i in range(self.size)]
@@ -67,7 +71,7 @@ class Parts:
 
 @dataclass(eq=False, slots=True)
 class Frame:
-    """The state that an expression speaks of, and the next one for what has a prime."""
+    """The state in which an expression is evaluated, and the next state for primed variables."""
 
     now: Whole | Parts | None
     then: Whole | Parts | None = None
@@ -77,4 +81,4 @@ class Frame:
 
 
 CLOSED = Frame(None)
-"""For constant expressions."""
+"""The frame for constant expressions."""

@@ -1,5 +1,8 @@
-"""The evaluator says how much work it does, so that it can be stopped: when the time is over, and
-when what it only tries turns out long, and machine code may do it instead."""
+"""Work accounting, which lets the evaluator be interrupted.
+
+It is interrupted when the time limit is reached, and when a speculative evaluation turns out to be
+expensive, so that native code can do it instead.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,8 @@ from contextvars import ContextVar
 __all__ = ["Outgrown", "Overdue", "hastily", "long_work", "on_time", "rationed", "within", "work"]
 
 BRIEF = 10_000
-"""So many elements are gone through in haste, or between two looks at the clock."""
+"""The number of elements that a speculative evaluation may visit; also the number between two
+checks of the clock."""
 
 HASTE = ContextVar("haste", default=False)
 LEFT = ContextVar("left", default=BRIEF)
@@ -21,15 +25,17 @@ DEADLINE = ContextVar("deadline", default=math.inf)
 
 
 class Outgrown(BaseException):
-    """What was to be brief is not. It is no error, and no handler of errors sees it."""
+    """An evaluation exceeded its work budget. This is not an error, so it bypasses handlers of
+    ``Exception``."""
 
 
 class Overdue(BaseException):
-    """The time is over. Likewise."""
+    """The time limit was reached. This also bypasses handlers of ``Exception``."""
 
 
 @contextmanager
 def hastily(on: bool = True) -> Iterator[None]:
+    """Evaluate speculatively: give up as soon as the work becomes expensive."""
     before, left = HASTE.set(on), LEFT.set(BRIEF)
     try:
         yield
@@ -40,8 +46,8 @@ def hastily(on: bool = True) -> Iterator[None]:
 
 @contextmanager
 def rationed(units: int) -> Iterator[Callable[[], float]]:
-    """Raise Outgrown after about ``units`` times BRIEF elements: a limit that needs no clock.
-    Gives a function that says how many units have been used."""
+    """Limit the work to about ``units`` times BRIEF elements, a limit that needs no clock. Yields a
+    function that returns the number of units used."""
     before = RATION.set(units)
     try:
         with hastily(False):
@@ -60,13 +66,14 @@ def within(seconds: float | None) -> Iterator[None]:
 
 
 def on_time() -> None:
-    """**Errors** Overdue."""
+    """Check the clock. **Errors** Overdue."""
     if time.monotonic() >= DEADLINE.get():
         raise Overdue
 
 
 def long_work() -> None:
-    """Said before such work is begun. **Errors** Outgrown if there is haste; Overdue."""
+    """Call this before starting expensive work. **Errors** Outgrown if the evaluation is
+    speculative or out of budget; Overdue."""
     RATION.set(RATION.get() - 1)
     if HASTE.get() or RATION.get() < 0:
         raise Outgrown
@@ -74,7 +81,8 @@ def long_work() -> None:
 
 
 def work(elements: int) -> None:
-    """Said before so many are gone through. **Errors** as for long work, when it adds up."""
+    """Call this before visiting ``elements`` elements. **Errors** as for expensive work, once the
+    counts add up to it."""
     left = LEFT.get() - elements
     LEFT.set(BRIEF if left < 0 else left)
     if left < 0:

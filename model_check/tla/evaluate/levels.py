@@ -1,4 +1,4 @@
-"""What an expression depends on: nothing, a state, the step to the next one, or a behaviour.
+"""Level analysis: whether an expression depends on nothing, a state, a step or a behaviour.
 
 **Source** "Specifying Systems", section 17.2, which calls these levels constant, state, action and
 temporal.
@@ -31,27 +31,27 @@ __all__ = [
 ]  # fmt: skip
 
 NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
-"""Reads a state; reads the next one; speaks of behaviours; depends on a parameter, on a primed one;
-or on a name of the Python code around; has ENABLED in it; is random. They are added up."""
+"""Bit flags for what an expression depends on: the current state, the next state, a behaviour, a
+parameter, a primed parameter, a name of the enclosing Python code, ENABLED, and randomness."""
 
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
 
 def primed(level: int) -> int:
-    """The level of an expression with a prime."""
+    """Return the level that an expression has when it is primed."""
     moved = (NEXT if level & NOW else 0) | (PRIMED if level & PARAMETER else 0)
     return level & ~(NOW | PARAMETER) | moved
 
 
 class Levels:
-    """Levels of expressions in their scopes, each found once."""
+    """Computes and memoises the levels of expressions in their scopes."""
 
     def __init__(self, root: Root) -> None:
         self.root = root
         self.known: dict[tuple[int, int], int] = {}
-        self.kept: list[object] = []  # so that no id is given twice
+        self.kept: list[object] = []  # keeps objects alive, so that no id is reused
         self.defined: dict[int, int] = {}
-        self.open: dict[int, Defined] = {}  # the definitions being looked at, and all inside
+        self.open: dict[int, Defined] = {}  # the definitions being analysed, and those inside them
         self.circular = False
         self.instances: dict[tuple[int, int, int], Scope] = {}
         self.parameters: dict[tuple[int, ...], Scope] = {}
@@ -94,7 +94,7 @@ class Levels:
         return level
 
     def bound(self, e: s.Expr, scope: Scope) -> Scope:
-        """The scope inside a binder, the same one each time."""
+        """Return the scope inside a binder. Every call returns the same object."""
         names = bound_names(e)
         if not names:
             return scope
@@ -133,7 +133,7 @@ class Levels:
                     pass
             return level | TEMPORAL if e.name in TEMPORAL_OPERATORS else level
         own = self.of_meaning(meaning)
-        if not e.args:  # then these are the parameters of the definition around
+        if not e.args:  # then any parameters are those of the enclosing definition
             return own
         if isinstance(meaning, Defined) and own & ENABLES and not own & (NEXT | PRIMED | TEMPORAL):
             # An action that is only given to ENABLED does not make the result an action.
@@ -143,7 +143,8 @@ class Levels:
                 level &= ~NEXT
         if own & PRIMED or (isinstance(meaning, Defined) and self.primes(meaning, e.args, scope)):
             level |= primed(level)
-        # Unless the operator uses a parameter of a definition around it, PRIMED was about its own.
+        # Unless the operator uses a parameter of an enclosing definition, PRIMED refers to its own
+        # parameters.
         return (own if own & PARAMETER else own & ~PRIMED) | level
 
     def primes(self, defined: Defined, args: tuple[s.Expr, ...], scope: Scope) -> bool:
@@ -152,8 +153,8 @@ class Levels:
         return any(p.arity and self.of(arg, scope) & PRIMED for p, arg in pairs)
 
     def of_meaning(self, meaning: Meaning) -> int:
-        """The level of a name by itself; PRIMED says that it primes a parameter, PARAMETER that
-        it uses one of a definition around it."""
+        """Return the level of a name without its arguments. PRIMED means that it primes a
+        parameter, and PARAMETER that it uses a parameter of an enclosing definition."""
         match meaning:
             case Variable():
                 return NOW
@@ -188,7 +189,7 @@ class Levels:
         return self.defined[key]
 
     def _settle(self) -> None:
-        """Definitions that speak of each other were first taken for constants there."""
+        """Recompute the levels of mutually recursive definitions, which start out as constant."""
         changed = self.circular
         while changed:
             changed = False
@@ -218,8 +219,8 @@ class Levels:
         return 0 if level == DRAWN and not arities and scope.module is not None else level
 
     def with_parameters(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
-        """The scope inside an operator. It is the same one each time, or else the definitions in
-        it would be new in each round of ``_settle``."""
+        """Return the scope inside an operator. Every call returns the same object; otherwise its
+        definitions would be new in each round of the fixpoint iteration."""
         if not arities:
             return scope
         key = (id(owner), id(scope), *arities.values())
@@ -230,27 +231,27 @@ class Levels:
 
     # --------------------------------------------------------------------------- finding
     def find(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
-        """What an operator stands for, also through instances; None if it is built in."""
+        """Resolve an operator's name, also through instances. The meaning is None if built in."""
         for name, args in e.path:
             scope = self.enter(name, args, scope, e)
         found = scope.find(e.name)
         if found is None and e.path:
             raise TlaError(
                 f"{e.path[-1][0]} has no {e.name}",
-                "see what the module of the instance defines; LOCAL definitions are not seen",
+                "see what the module of the instance defines; LOCAL definitions are not visible",
                 e.at,
                 "TLA104",
             )
         return (None if found is None else self.root.resolve(found)), scope
 
     def enter(self, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply) -> Scope:
-        """The scope of an instance, for these arguments."""
+        """Return the scope of an instance with these arguments."""
         meaning = scope.find(name)
         if meaning is not None:
             meaning = self.root.resolve(meaning)
         if not isinstance(meaning, Defined) or not isinstance(meaning.definition.body, s.Instance):
             raise TlaError(
-                f"{name} is no instance of a module",
+                f"{name} is not an instance of a module",
                 f"write `{name} == INSTANCE Module`",
                 e.at,
                 "TLA104",
@@ -266,7 +267,7 @@ class Levels:
         return self.instances[key]
 
     def part(self, e: s.Part, scope: Scope) -> tuple[s.Expr, Scope]:
-        """The part of a definition that ``Inv!2`` names."""
+        """Return the subexpression that a reference such as ``Inv!2`` denotes."""
         meaning, _ = self.find(e.whole, scope)
         if not isinstance(meaning, Defined) or isinstance(meaning.definition.body, s.Instance):
             meaning = self.theorem(e, scope)
@@ -296,7 +297,7 @@ class Levels:
         return body, inside
 
     def theorem(self, e: s.Part, scope: Scope) -> Defined:
-        """An assumption or theorem with a name."""
+        """Find a named assumption or theorem."""
         for module, around in self.root.scopes.items():
             read = self.root.library.read.get(module)
             if read is None:
@@ -312,7 +313,7 @@ IMPURE = (*RANDOM, "JavaTime", "TLCGet", "TLCSet")
 
 
 def bound_names(e: s.Expr) -> tuple[str, ...]:
-    """The names that a binder binds in its body."""
+    """Return the names that a binder binds in its body."""
     match e:
         case s.Quantified(_, bounds) | s.Image(_, bounds) | s.FunctionLiteral(bounds):
             return tuple(n for b in bounds for n in b.names)
@@ -327,7 +328,7 @@ def bound_names(e: s.Expr) -> tuple[str, ...]:
 
 
 def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
-    """The expressions directly inside, each with whether it stands inside the binder."""
+    """Yield the direct subexpressions, each with whether it is inside the binder's scope."""
     match e:
         case s.Apply(_, args) | s.SetLiteral(args) | s.TupleLiteral(args):
             yield from ((a, False) for a in args)
@@ -375,8 +376,7 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
 
 
 def mentions(e: s.Expr, name: str, *, repeated: bool = False) -> int:
-    """How often a name occurs; what stands where it may be evaluated again and again counts for
-    many."""
+    """Count the uses of a name. A use that may be evaluated repeatedly counts as many."""
     match e:
         case s.Apply(found, args, path):
             here = int(found == name and not path) * (100 if repeated else 1)
@@ -396,7 +396,7 @@ def mentions(e: s.Expr, name: str, *, repeated: bool = False) -> int:
 
 
 def strict(e: s.Expr, name: str) -> bool:
-    """Whether the value of ``name`` is surely needed for that of the expression."""
+    """Whether evaluating an expression always needs the value of ``name`` (strictness analysis)."""
     match e:
         case s.Apply(found, args, path):
             if found == name and not path:
@@ -455,4 +455,4 @@ EAGER = frozenset(
         "\\X",
     ]
 )
-"""Operators that need all their arguments."""
+"""Operators that are strict in all their arguments."""

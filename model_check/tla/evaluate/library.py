@@ -1,4 +1,4 @@
-"""All built-in modules: what each defines, and which others come with it."""
+"""The table of built-in modules: the operators of each, and the modules that it extends."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ THEOREMS = (
     "FunctionTheorems", "GraphTheorems", "NaturalsInduction", "SequenceTheorems",
     "SequencesExtTheorems", "WellFoundedInduction",
 )  # fmt: skip
-"""Modules of the proof system TLAPS, which hold nothing that is evaluated."""
+"""Modules of the proof system TLAPS, which contain nothing to evaluate."""
 
 MODULES: dict[str, dict[str, Operator]] = {
     **STANDARD,
@@ -60,4 +60,4 @@ EXTENDS = {
     "SequencesExtTheorems": ("SequencesExt",),
     "FiniteSetsExtTheorems": ("FiniteSetsExt",),
 }
-"""What a module that extends one of these sees besides."""
+"""The modules whose operators become visible by extending each of these."""

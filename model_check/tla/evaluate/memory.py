@@ -1,4 +1,4 @@
-"""What a definition is in a state, computed once though it is asked for again and again."""
+"""Memoisation wrappers for the functions that the evaluator generates."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Of = Callable[[tuple[Value, ...]], Value]
 
 
 def remembered(function: Of) -> Of:
-    """The function, which keeps its values in the last two states: for a step, both are asked."""
+    """Cache a state function's values for the last two states, because a step needs both."""
     first: object = None
     second: object = None
     in_first: Value = None
@@ -39,7 +39,7 @@ def remembered(function: Of) -> Of:
 
 
 def kept(function: Callable[..., Value]) -> Callable[..., Value]:
-    """A function of constants, which keeps what it was asked."""
+    """Cache the results of a constant operator, up to a limit."""
     known: dict[tuple[Value, ...], tuple[tuple[Value, ...], Value]] = {}
 
     def of(*args: Value) -> Value:
@@ -60,7 +60,7 @@ def kept(function: Callable[..., Value]) -> Callable[..., Value]:
 
 
 def counted(function: Callable[..., Value]) -> Callable[..., Value]:
-    """A function that calls itself: each call is work."""
+    """Count each call of a recursive function as work."""
 
     def of(*args: Value) -> Value:
         work(1)
@@ -70,7 +70,7 @@ def counted(function: Callable[..., Value]) -> Callable[..., Value]:
 
 
 def postponed(function: Callable[[], Value]) -> Callable[[], Value]:
-    """A constant that takes long: it is computed when it is needed and there is time."""
+    """Defer an expensive constant until it is needed and the work budget allows it."""
 
     @cache
     def value() -> Value:
@@ -81,7 +81,7 @@ def postponed(function: Callable[[], Value]) -> Callable[[], Value]:
 
 
 def costly(e: s.Expr) -> bool:
-    """Whether an expression goes through a set, or describes one."""
+    """Whether an expression iterates over a set or constructs a lazy set."""
     described = isinstance(e, s.FunctionSet | s.RecordSet)
     powerset = isinstance(e, s.Apply) and e.name == "SUBSET"
     if described or powerset or bound_names(e):

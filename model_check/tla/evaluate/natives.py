@@ -1,8 +1,7 @@
-"""The operators of the standard modules, and of the community modules in common use.
+"""Python implementations of the operators of the TLA+ standard modules.
 
-**Source** L. Lamport, "Specifying Systems" (2002), chapter 18, for the standard modules; the
-definitions of https://github.com/tlaplus/CommunityModules for the others. Written anew in Python,
-since there they are defined through CHOOSE and recursion, which would be slow here.
+**Source** L. Lamport, "Specifying Systems" (2002), chapter 18. The originals are defined through
+CHOOSE and recursion, which would be slow here.
 """
 
 from __future__ import annotations
@@ -47,12 +46,12 @@ def a_sequence(q: Value) -> tuple[Value, ...]:
     if isinstance(q, LazyFunction):
         q = q.force()
     if q.__class__ is not tuple:
-        raise fail(f"{show(q)} is no sequence")
+        raise fail(f"{show(q)} is not a sequence")
     return q
 
 
 def items(q: Value) -> Any:
-    """A sequence, or a string, which TLC takes for one of letters."""
+    """Return a sequence, or a string, which TLC treats as a sequence of characters."""
     if q.__class__ is not str:
         return a_sequence(q)
     if not q.isascii() and max(q) > "\uffff":
@@ -114,10 +113,10 @@ FINITE_SETS: dict[str, Operator] = {
 
 # --------------------------------------------------------------------------------------- TLC
 def merge(f: Value, g: Value) -> Value:
-    """``f @@ g``: where both are defined, f."""
+    """Compute ``f @@ g``. Where both are defined, ``f`` wins."""
     entries = dict(items_of(g))
     entries.update(items_of(f))
-    cup(domain(f), domain(g))  # which tells TRUE from 1
+    cup(domain(f), domain(g))  # raises if the domains confuse TRUE with 1
     return function(entries)
 
 
@@ -128,7 +127,7 @@ def items_of(f: Value) -> Iterable[tuple[Value, Value]]:
         return enumerate(f, 1)
     if f.__class__ is Function:
         return f.items()
-    raise fail(f"{show(f)} is no function")
+    raise fail(f"{show(f)} is not a function")
 
 
 def asserted(test: bool, message: Value) -> bool:
@@ -153,7 +152,7 @@ def permutations(s: Any) -> frozenset[Value]:
 
 
 def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
-    """Insertion from the right, as in TLC: the direction matters if the order is not total."""
+    """Sort by insertion from the right, as TLC does. That matters if the order is not total."""
     found: list[Value] = []
     for x in a_sequence(q):
         place = len(found)
@@ -164,7 +163,7 @@ def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
 
 
 def canonical(value: Value) -> Value:
-    """The value with the fields of its records in order, so that equal values look the same."""
+    """Sort the fields of all records in a value, so that equal values print the same."""
     match value:
         case Function():
             return Function({canonical(k): canonical(value[k]) for k in in_order(value)})
@@ -214,7 +213,7 @@ def bag_of(b: Value, x: Value) -> int:
 
 def bag_sum(a: Value, b: Value) -> Value:
     counts = dict(items_of(a))
-    cup(domain(a), domain(b))  # which tells TRUE from 1
+    cup(domain(a), domain(b))  # raises if the domains confuse TRUE with 1
     for x, n in items_of(b):
         counts[x] = counts.get(x, 0) + n
     return function(counts)
@@ -260,13 +259,14 @@ BAGS: dict[str, Operator] = {
 
 # ------------------------------------------------------------------------------------ choice
 def choose(s: Any, test: Callable[[Value], bool]) -> Value:
-    """``CHOOSE x \\in s : test(x)``: the first in the order of values."""
+    r"""Evaluate ``CHOOSE x \in s : test(x)``: the first fitting element in the order of values."""
     if len(each(s)) == 1:
         found = next(iter(s))
         if test(found):
             return found
     else:
-        for x in s if isinstance(s, Described) else in_order(s):  # those go by that order
+        # Such a set iterates in that order.
+        for x in s if isinstance(s, Described) else in_order(s):
             if test(x):
                 return x
     raise fail("nothing to CHOOSE: no element has the property",
@@ -286,17 +286,17 @@ MODULES: dict[str, dict[str, Operator]] = {
         "AssertError": assert_error,
         "TLCModelValue": ModelValue.named,
         "TLCCache": lambda x, _: x,
-        "Trace": lambda: Missing(fail("Trace of TLCExt is out of reach", "leave it out")),
+        "Trace": lambda: Missing(fail("Trace of TLCExt is not supported", "leave it out")),
     },
     "TLAPS": {},
     "Toolbox": {},
 }
-"""The operators that each standard module defines. It must not repeat those that it inherits:
-a configuration would replace only one of the two."""
+"""The operators that each standard module defines. A module must not repeat those that it inherits,
+because a configuration would replace only one of the two."""
 
 OPERATORS: dict[str, Operator] = {
     "BOOLEAN": lambda: BOOLEAN,
     "STRING": Strings,
     "SUBSET": Subsets,
 }
-"""What every module has."""
+"""The operators that are visible in every module."""

@@ -1,4 +1,4 @@
-"""The operators that are built into TLA+, as code, and what that code calls."""
+"""Compile the built-in operators of TLA+, and provide the run-time helpers that the code calls."""
 
 from __future__ import annotations
 
@@ -35,9 +35,10 @@ from .values import (
 __all__ = ["ANY", "BUILT_IN", "HELPERS"]
 
 
-# ------------------------------------------------------------------------- what code calls
+# ------------------------------------------------------------------------ run-time helpers
 def put(f: Value, key: Value, value: Value) -> Value:
-    """``[f EXCEPT ![key] = value]``; nothing happens outside the domain, as in TLA+."""
+    """Compute ``[f EXCEPT ![key] = value]``. As in TLA+, a key outside the domain changes
+    nothing."""
     if f.__class__ is Function:
         if not contains(f, key):
             return f
@@ -52,12 +53,12 @@ def put(f: Value, key: Value, value: Value) -> Value:
         if isinstance(f.domain, LazySet) and not f.domain.finite:
             return LazyFunction(f.domain, lambda x: value if same(x, key) else f.apply(x))
         return put(f.force(), key, value)
-    raise EvaluationError(f"{show(f)} is no function, and is to be changed at {show(key)}",
+    raise EvaluationError(f"{show(f)} is not a function, so it cannot be changed at {show(key)}",
                           "use EXCEPT on functions and records")  # fmt: skip
 
 
 def alter(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
-    """The same with a path into the function, and the old value given to the new one."""
+    """Compute an EXCEPT with a path of keys, where ``new`` maps the old value to the new one."""
     key, *rest = path
     if not contains(domain(f), key):
         return f
@@ -66,7 +67,7 @@ def alter(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> V
 
 
 def recursive(over: Any, make: Callable[[Value], Callable[[Value], Value]]) -> LazyFunction:
-    """A function whose rule speaks of the function itself."""
+    """Create a recursive function: ``make`` receives the function and returns its rule."""
     made = LazyFunction(over, lambda _: None)
     made._rule = make(made)
     return made
@@ -77,7 +78,7 @@ def spread(f: Callable[..., Value]) -> Callable[[Value], Value]:
 
 
 class Later:
-    """A value that is computed when it is first asked for."""
+    """A thunk: a value that is computed on first use."""
 
     __slots__ = ("_make", "_value")
 
@@ -93,6 +94,7 @@ class Later:
 
 
 def attempt(make: Callable[[], Value]) -> Value:
+    """Evaluate an argument, and defer any error until the value is used."""
     try:
         return make()
     except (EvaluationError, ArithmeticError, LookupError, TypeError, AttributeError) as error:
@@ -100,12 +102,12 @@ def attempt(make: Callable[[], Value]) -> Value:
 
 
 def anything_else(where: str) -> Value:
-    """``CHOOSE x : P(x)``: a value of its own, which is in no set that the module speaks of."""
+    """Evaluate an unbounded CHOOSE: a new model value, which is in none of the module's sets."""
     return ModelValue.named(f"CHOOSE@{where}")
 
 
 def unless_false(fits: bool, value: Value) -> Value:
-    """The value of an unbounded CHOOSE, if it has the property that is asked for."""
+    """Return the value of an unbounded CHOOSE, provided that it satisfies the predicate."""
     if not fits:
         raise EvaluationError(
             "a CHOOSE without a set can only give one value that is new to the model",
@@ -119,7 +121,7 @@ def no_case() -> Value:
 
 
 def union(s: Any) -> Any:
-    """``UNION s``"""
+    """Compute ``UNION s``."""
     if all(not isinstance(x, LazySet) or x.finite for x in strict.a_set(s)):
         return strict.set_of([x for part in s for x in strict.each(part)])
     return reduce(or_, s)
@@ -132,7 +134,7 @@ def between(low: int, x: Value, high: int) -> bool:
 
 
 def listing(items: tuple[Value, ...]) -> tuple[Value, ...]:
-    """The elements of a constant set, about to be gone through."""
+    """Charge the work of iterating over a constant set, and return its elements."""
     work(len(items))
     return items
 
@@ -148,7 +150,7 @@ def both_ways(a: Value, b: Value) -> bool:
 def power(a: int, b: int) -> int:
     strict.number(a)
     if strict.number(b) < 0:
-        raise EvaluationError(f"{a} ^ {b} is no integer", "use exponents from 0 on")
+        raise EvaluationError(f"{a} ^ {b} is not an integer", "use exponents from 0 on")
     if a == b == 0:
         raise EvaluationError("0 ^ 0 is undefined", "guard the expression with a condition")
     return int(a**b)
@@ -182,7 +184,7 @@ ELEMENT = s.Apply("the element")
 
 
 def called(name: str) -> Make:
-    """The operator is a function."""
+    """Create the compiler for an operator that calls the run-time helper ``name``."""
     return lambda x, e, scope, frame: x.code.call(
         name, *[x.expression(a, scope, frame) for a in e.args]
     )
@@ -205,7 +207,7 @@ def computed(op: Callable[[], ast.operator]) -> Make:
 
 
 def member(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-    """``x \\in S``, where S need not be made if it says what its elements are."""
+    r"""Compile ``x \in S``, without building S where its form allows a direct test."""
     code = x.code
     item, over = e.args
     if isinstance(over, s.Apply) and over.name == ".." and x.folded(over, scope) is None:
@@ -220,8 +222,8 @@ def member(x: Reader, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
 
 
 def described(x: Reader, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
-    """What it takes for ELEMENT to be in ``{f \\in [S -> T] : P}`` or ``UNION {[S -> T] : ...}``,
-    and in the like: they are types, and far too large to be listed."""
+    r"""Rewrite the membership of ELEMENT in sets such as ``{f \in [S -> T] : P}`` and ``UNION {[S
+    -> T] : ...}``. These serve as types, and are far too large to enumerate."""
     match e:
         case s.Apply(_, ()) if isinstance(found := x.levels.find(e, scope)[0], Defined):
             body = found.definition.body
@@ -298,4 +300,4 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("SUBSET", 1): called("Subsets"),
     ("\\X", ANY): called("Products"),
 }
-"""Operators by name and number of arguments, of which ANY number may do."""
+"""The compiler for each operator, by name and number of arguments; ANY means any number."""

@@ -1,4 +1,4 @@
-"""What the rules for operators and binders ask of whoever reads expressions."""
+"""The interface of the expression compiler that the rules for operators and binders use."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ AT_FIRST: dict[Value, Value] = {
     "config": Function({"mode": "bfs", "deadlock": True, "worker": 1}),
 }
 REGISTERS = dict(AT_FIRST)
-"""What TLCSet has set, and what the search tells of itself."""
+"""The values stored by TLCSet, and those that the search reports about itself."""
 
 FINAL = ("diameter", "distinct", "queue", "stats")
 COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
@@ -32,12 +32,12 @@ def refusal(what: str, advice: str, at: Span | None = None) -> TlaError:
 
 
 def is_register(key: Value) -> bool:
-    """Whether a key is the module's own, and none with a meaning to TLC."""
+    """Whether a key names one of the module's own registers, with no special meaning to TLC."""
     return (type(key) is int and key >= 0) or (type(key) is str and key.startswith("s:"))
 
 
 def get_register(key: Value) -> Value:
-    """``TLCGet(key)``. **Errors** TlaError."""
+    """Evaluate ``TLCGet(key)``. **Errors** TlaError."""
     if is_register(key):
         if key not in REGISTERS:
             raise EvaluationError(f"TLCGet({show(key)}): nothing was set", "call TLCSet first")
@@ -55,7 +55,7 @@ def get_register(key: Value) -> Value:
 
 
 def set_register(key: Value, value: Value) -> bool:
-    """``TLCSet(key, value)``. **Errors** TlaError."""
+    """Evaluate ``TLCSet(key, value)``. **Errors** TlaError."""
     if is_register(key):
         REGISTERS[key] = value
     elif key != COMPOSITION and not (key in ("exit", "pause") and value is False):

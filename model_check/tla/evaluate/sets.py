@@ -1,6 +1,6 @@
-"""Sets that are described rather than listed: ``Nat``, ``SUBSET S``, ``[S -> T]``, ``Seq(S)``.
+"""Lazy sets, which are not enumerated: ``Nat``, ``SUBSET S``, ``[S -> T]``, ``Seq(S)``.
 
-Each knows its elements without listing them, and is equal to the frozenset of them.
+Each can test membership without enumeration, and is equal to the frozenset of its elements.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ __all__ = [
 BOOLEAN = frozenset({True, False})
 MOST_KEPT = 4096
 MANY = 1000
-"""Going through a set of more elements is long work."""
+"""Iterating over a set with more elements than this counts as expensive work."""
 
 
 class LazySet:
-    """Base of the sets that are described. ``finite`` says whether their elements can be listed."""
+    """The base class of lazy sets. ``finite`` is true if the elements can be enumerated."""
 
     __slots__ = ("_all",)
     _all: frozenset[Value]
@@ -41,13 +41,13 @@ class LazySet:
         return contains(self.force(), x)
 
     def force(self) -> frozenset[Value]:
-        """The set as a list of its elements. **Errors** EvaluationError if there is no end."""
+        """Enumerate the set into a frozenset. **Errors** EvaluationError if it is infinite."""
         try:
             return self._all
         except AttributeError:
             if not self.finite:
                 raise EvaluationError(
-                    f"the elements of {self!r} cannot be listed: it has no end",
+                    f"the elements of {self!r} cannot be listed: it is infinite",
                     "choose from a finite set, or replace the set in the configuration, as in "
                     "`Nat <- 0..3`",
                 ) from None
@@ -58,7 +58,7 @@ class LazySet:
         return len(self.force())
 
     def at_most(self) -> int:
-        """A bound on the size of a finite set, found without listing it."""
+        """Return an upper bound on the size of a finite set, without enumerating it."""
         try:
             return len(self)
         except OverflowError:
@@ -132,7 +132,8 @@ def _undecided(question: str) -> EvaluationError:
 
 
 def is_finite(s: Any) -> bool:
-    """A set that cannot be listed may still be finite. **Errors** EvaluationError if in doubt."""
+    """Whether a set is finite. One that cannot be enumerated may still be finite, so this raises
+    EvaluationError when in doubt."""
     if not _listable(s) and not _infinite(s):
         raise _undecided(f"IsFiniteSet({s!r})")
     return _listable(s)
@@ -166,7 +167,7 @@ def _infinite(s: Any) -> bool:
 
 
 def _form(s: Any) -> object:
-    """A value that is equal exactly for equal sets; None if the set has no such form."""
+    """Return a value that is equal exactly for equal sets, or None if there is none."""
     if _listable(s):
         return listed(s)
     if isinstance(s, Filtered | Union) or not _infinite(s):
@@ -178,7 +179,7 @@ def _form(s: Any) -> object:
 
 
 def _alike(a: Any, b: Any) -> bool:
-    """Whether two sets are certainly equal, as they are built in the same way."""
+    """Whether two sets are certainly equal, because they are built in the same way."""
     if a is b or (_listable(a) and _listable(b)):
         return bool(a == b)
     if type(a) is not type(b):
@@ -195,7 +196,7 @@ def _alike(a: Any, b: Any) -> bool:
 
 
 def _within(a: LazySet, b: LazySet) -> bool:
-    """Whether ``a`` is certainly a subset of ``b``; neither can be listed."""
+    """Whether ``a`` is certainly a subset of ``b``, where neither can be enumerated."""
     if isinstance(a, Integers) and isinstance(b, Integers):
         return b.low <= a.low
     return _alike(a, b) or (isinstance(a, Filtered) and _within(a.of, b))
@@ -206,7 +207,7 @@ def listed(s: Any) -> frozenset[Value]:
 
 
 class Integers(LazySet):
-    """``Int``, or ``Nat`` from 0 on."""
+    """The set ``Int``, or ``Nat`` if ``low`` is 0."""
 
     __slots__ = ("low", "name")
     finite = False
@@ -234,14 +235,15 @@ class Strings(LazySet):
 
 
 class Described(LazySet):
-    """A set whose elements are made one by one. From the second time on they are kept, if few."""
+    """A set whose elements are generated one by one. If it is small, they are cached from the
+    second iteration on."""
 
     __slots__ = ("_made", "_seen")
     _seen: bool
     _made: tuple[Value, ...]
 
     def each(self) -> Iterator[Value]:
-        """The elements in order."""
+        """Yield the elements in order."""
         raise NotImplementedError
 
     def __iter__(self) -> Iterator[Value]:
@@ -403,7 +405,7 @@ class Sequences(LazySet):
 
 
 class Union(LazySet):
-    """Two sets together, of which one has no end or very many elements."""
+    """The union of two sets, at least one of which is infinite or very large."""
 
     __slots__ = ("finite", "left", "right")
 
@@ -428,8 +430,8 @@ class Union(LazySet):
 
 
 class Filtered(LazySet):
-    """The elements of a set without end for which something holds. ``removed`` is given if
-    that only takes a finite set away."""
+    """The elements of an infinite set that satisfy a predicate. ``removed`` is set if the predicate
+    only removes a finite set."""
 
     __slots__ = ("of", "removed", "where")
     finite = False
@@ -448,8 +450,8 @@ class Filtered(LazySet):
 
 
 def interval(low: int, high: int) -> Any:
-    """``low..high``"""
+    """Compute ``low..high``."""
     if low.__class__ is not int or high.__class__ is not int:
-        raise EvaluationError(f"{show(low)}..{show(high)} is no range of numbers", "use numbers")
+        raise EvaluationError(f"{show(low)}..{show(high)} is not a range of numbers", "use numbers")
     work(max(high - low, 0) // 8)
     return frozenset(range(low, high + 1))

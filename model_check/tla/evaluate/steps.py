@@ -1,8 +1,8 @@
-"""Actions to functions that list the steps they allow, and Init to one that lists initial states.
+r"""Compile actions into successor functions, and Init into an enumerator of initial states.
 
-A conjunction is read from left to right, as TLC reads it. The first part that says what ``x'`` is
-gives it a value, for each element if it says ``x' \\in S``; every other part is a test. What comes
-after a disjunction is made once, as a function that each branch calls.
+As in TLC, a conjunction is evaluated from left to right. The first conjunct of the form ``x' = e``
+assigns ``x'``, and ``x' \in S`` assigns each element in turn. Every other conjunct is a guard. The
+code after a disjunction is generated once, as a continuation that each branch calls.
 
 **Source** "Specifying Systems", section 14.2.6, for the order of evaluation.
 """
@@ -26,12 +26,12 @@ from .levels import NEXT, NOW, mentions, strict
 __all__ = ["Label", "Steps"]
 
 MOST_LOOPS = 12
-"""Python has room for twenty blocks, one inside the other."""
+"""Python allows only twenty nested blocks."""
 
 
 @dataclass(frozen=True, slots=True)
 class Label:
-    """The name of an action, those of its parameters, and where it is defined."""
+    """An action's name, the names of its parameters, and the location of its definition."""
 
     name: str
     parameters: tuple[str, ...]
@@ -40,8 +40,8 @@ class Label:
 
 @dataclass(frozen=True, slots=True)
 class _Place:
-    """Where a step stands: in which action, and how deep in loops. ``head`` until something has
-    been said that is no mere choice between actions."""
+    """The action being compiled and the current loop depth. ``head`` is true as long as the formula
+    has only chosen between actions."""
 
     name: str
     arguments: tuple[tuple[str, str], ...] = ()
@@ -52,7 +52,8 @@ class _Place:
 
 @dataclass(eq=False, slots=True)
 class _Then:
-    """What comes after: code for it, given what is known by then. ``small``: it may be repeated."""
+    """Generates the code that follows, given the variables assigned so far. A ``small``
+    continuation may be duplicated."""
 
     make: Callable[[Frame, _Place], list[ast.stmt]]
     small: bool = False
@@ -60,7 +61,7 @@ class _Then:
 
 @dataclass(eq=False, slots=True)
 class _Mode:
-    """What is being made: initial states, steps, or whether there is one at all."""
+    """What is being compiled: initial states, successors, or an ENABLED test."""
 
     initial: bool = False
     enabled: bool = False
@@ -77,7 +78,7 @@ def unassigned(name: str, action: str) -> None:
 
 
 def moved(scope: Scope, to: dict[Scope, Scope]) -> Scope:
-    """A scope, and the arguments in it, with other modules around."""
+    """Copy a scope and the arguments in it, replacing the enclosing module scopes."""
     if scope not in to and scope.module is None and scope.outer is not None:
         made = to[scope] = moved(scope.outer, to).inside(scope.names)
         for name, meaning in scope.names.items():
@@ -89,7 +90,7 @@ def moved(scope: Scope, to: dict[Scope, Scope]) -> Scope:
 
 
 class Steps:
-    """Makes functions of actions."""
+    """Compiles actions and initial predicates into Python functions."""
 
     def __init__(self, expressions: Expressions) -> None:
         self.x = expressions
@@ -102,7 +103,7 @@ class Steps:
 
     # --------------------------------------------------------------------------- functions
     def initial(self, e: s.Expr, scope: Scope) -> str:
-        """The name of a function that calls its argument with each initial state."""
+        """Compile a function that calls its argument with each initial state; return its name."""
         self.mode = _Mode(initial=True)
         frame = Frame(Parts(len(self.variables), ""))
         place = _Place("Init", head=False)
@@ -114,10 +115,10 @@ class Steps:
     def successors(
         self, e: s.Expr, scope: Scope, *, detailed: bool = False, partial: bool = False
     ) -> tuple[str, list[Label]]:
-        """The name of a function that lists the steps out of a state, and the actions there are.
+        """Compile a function that lists a state's steps. Return its name and the action labels.
 
-        A step is the number of its action, if ``detailed`` its arguments, and the state after it;
-        if ``partial``, it is only that state, with None for what is left open.
+        A step consists of its action's number, its arguments if ``detailed``, and the next state.
+        If ``partial``, it is only the next state, with None for unassigned variables.
         """
         self.mode = _Mode(detailed=detailed, partial=partial)
         now = self.code.state("now")
@@ -139,7 +140,7 @@ class Steps:
         return made
 
     def emit(self, frame: Frame, place: _Place) -> list[ast.stmt]:
-        """Note a state down: all that was to be said has been."""
+        """Generate the code that outputs a state, after all conjuncts have been compiled."""
         code, mode = self.code, self.mode
         if mode.enabled:
             return [code.give(code.constant(True))]
@@ -163,7 +164,7 @@ class Steps:
         return [code.do(code.call("add", code.tuple(items)))]
 
     def is_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        """``ENABLED e``: a function that says whether there is a step."""
+        """Compile ``ENABLED e`` to a function that tests whether a step exists."""
         before, self.mode = self.mode, _Mode(enabled=True)
         code, variables, now = self.code, self.variables, frame.now
         body: list[ast.stmt] = []
@@ -190,8 +191,11 @@ class Steps:
         return code.call(made, *[code.name(n) for n in names])
 
     def refuse_aliases(self, e: s.Expr, scope: Scope, replaced: list[str]) -> None:
-        """If WITH substitutes one variable for two, TLC keeps them apart under ENABLED, except in
-        an action that the module has passed as an argument or defined by LET."""
+        """Reject a case in which TLC departs from TLA+.
+
+        If WITH substitutes one variable for two, TLC keeps them apart under ENABLED, except in an
+        action that the module has passed as an argument or defined by LET.
+        """
         home = scope.home
         aliases = [n for n in replaced if self.variable(s.Apply(n), home, primed=False)]
         for name in scope.known() if aliases else ():
@@ -213,11 +217,12 @@ class Steps:
                 )
 
     def own(self, scope: Scope) -> tuple[Scope, list[tuple[Variable, Substituted]]] | None:
-        """The scope of an instance with variables of its own, in the place of expressions that
-        stand for them; None if there are none.
+        """Return the scope of an instance in which fresh variables replace the substituted
+        expressions, or None if there are none.
 
-        Whether a step is possible is asked of the module by itself: what stands for ``x`` need not
-        be able to become what the action says of ``x'``. **Source** "Specifying Systems", 17.8.
+        ENABLED is evaluated in the instantiated module alone: the expression substituted for ``x``
+        need not be able to take the value that the action gives ``x'``. **Source** "Specifying
+        Systems", 17.8.
         """
         at: Scope | None = scope
         while at is not None and at.module is None:
@@ -252,7 +257,7 @@ class Steps:
     def act(
         self, e: s.Expr, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
-        """Code for the steps that an action allows, and ``then`` for each."""
+        """Generate code for the steps that an action allows, each followed by ``then``."""
         before = self.code.stand(e.at)
         try:
             changes = NOW if self.mode.initial else NEXT
@@ -265,8 +270,9 @@ class Steps:
     def test(
         self, e: s.Expr, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
-        """Go on if an expression is true."""
-        if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:  # one test each: places
+        """Generate code that continues only if an expression is true."""
+        # One test per conjunct, for exact error locations.
+        if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.conjunction(e.args, scope, frame, place, then)
         code = self.x.truth(e, scope, frame)
         if isinstance(code, ast.Constant) and code.value is True:
@@ -358,7 +364,7 @@ class Steps:
         place: _Place,
         then: _Then,
     ) -> list[ast.stmt]:
-        """``IF`` and ``CASE``: the first arm whose test is true."""
+        """Compile ``IF`` and ``CASE``, which take the first arm whose test is true."""
         place = replace(place, head=False)
 
         def all_of(after: _Then) -> list[ast.stmt]:
@@ -380,8 +386,8 @@ class Steps:
         place: _Place,
         then: _Then,
     ) -> list[ast.stmt]:
-        """Code whose branches go on in the same way: by a function, one for each set of variables
-        that they have given values to."""
+        """Generate branches that share their continuation. It becomes one function for each set of
+        variables that the branches assign."""
         if then.small:
             return make(then)
         code, found = self.code, dict[tuple[int, ...], tuple[str, Frame]]()
@@ -413,7 +419,7 @@ class Steps:
         return [*functions, *body]
 
     def target(self, frame: Frame) -> Parts:
-        """The state that is being made."""
+        """Return the state that is being assigned."""
         parts = frame.now if self.mode.initial else frame.then
         assert isinstance(parts, Parts)
         return parts
@@ -423,7 +429,8 @@ class Steps:
 
     # -------------------------------------------------------------------------- assignments
     def variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None:
-        """The variable that an expression is, if it is one: ``x'`` for steps, ``x`` for Init."""
+        """Return the variable that an expression denotes, if any: ``x'`` in a step, ``x`` in
+        Init."""
         if not isinstance(e, s.Apply):
             return None
         if primed and e.name == "'" and not e.path:
@@ -449,7 +456,8 @@ class Steps:
         place: _Place,
         then: _Then,
     ) -> list[ast.stmt]:
-        """``x' = e`` or ``x' \\in S``, if x' has no value yet."""
+        r"""Compile ``x' = e`` or ``x' \in S``: an assignment if x' has no value yet, else a
+        guard."""
         code, parts = self.code, self.target(frame)
         variable = self.variable(left, scope, primed=not self.mode.initial)
         if e.name == "=" and (variable is None or variable.index in parts.codes):
@@ -473,7 +481,8 @@ class Steps:
         place: _Place,
         make: Callable[[_Place], list[ast.stmt]],
     ) -> list[ast.stmt]:
-        """Loops, one inside the other. Deep ones go into a function: Python allows no more."""
+        """Generate nested loops. Deep nests move into a function, because Python limits the
+        depth."""
         loops = place.loops + len(targets)
         deep = loops > MOST_LOOPS
         inner = replace(place, loops=0 if deep else loops)
@@ -495,7 +504,7 @@ class Steps:
     def unchanged(
         self, of: s.Expr, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
-        """``UNCHANGED``, variable by variable."""
+        """Compile ``UNCHANGED``, one variable at a time."""
         if isinstance(of, s.TupleLiteral):
             parts = tuple(s.Apply("UNCHANGED", (i,), at=i.at) for i in of.items)
             return self.conjunction(parts, scope, frame, place, then)
@@ -523,7 +532,7 @@ class Steps:
         place: _Place,
         then: _Then,
     ) -> list[ast.stmt]:
-        """The action that a name stands for."""
+        """Compile the action that a name denotes."""
         match meaning:
             case Substituted(expression, inside) if not e.args:
                 return self.act(expression, inside, frame, place, then)
@@ -551,8 +560,8 @@ class Steps:
     def arguments(
         self, definition: s.Definition, e: s.Apply, scope: Scope, frame: Frame, place: _Place
     ) -> tuple[dict[str, Meaning], tuple[tuple[str, str], ...], list[ast.stmt]]:
-        """What the parameters of an action stand for, the names of their values, and code that
-        computes them."""
+        """Bind an action's parameters. Return their meanings, the names of their values, and the
+        code that computes them."""
         found: dict[str, Meaning] = {}
         names: list[tuple[str, str]] = []
         values: list[ast.stmt] = []
@@ -584,7 +593,7 @@ class Steps:
     def exists(
         self, e: s.Quantified, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
-        """One step for each choice."""
+        r"""Compile ``\E`` to a loop, which gives one step for each choice."""
         over, inside = bind(self.x, e.bounds, scope, frame, e)
         if place.head:
             chosen = [(n, m.code) for n, m in inside.names.items() if isinstance(m, Local)]
@@ -594,7 +603,8 @@ class Steps:
     def for_all(
         self, e: s.Quantified, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
-        """``\\A`` over a constant set that gives values: one conjunct for each element."""
+        r"""Compile ``\A``. Over a constant set it can assign variables, as one conjunct per
+        element."""
         bound = e.bounds[0]
         known = None if bound.domain is None else self.x.known(bound.domain, scope)
         unmade = len(self.target(frame).codes) < len(self.variables)
@@ -619,7 +629,7 @@ class Steps:
         place: _Place,
         then: _Then,
     ) -> list[ast.stmt]:
-        """``A \\cdot B``: a step of each as one."""
+        r"""Compile ``A \cdot B``: a step of ``A`` followed by a step of ``B``, as one step."""
         code = self.code
 
         def resume(f: Frame, p: _Place) -> list[ast.stmt]:

@@ -1,5 +1,7 @@
-"""Operators where Python takes more than TLA+ does: to Python ``True`` is 1, everything is true or
-false, and a tuple can be gone through like a set."""
+"""Type-checked operators, for the cases in which Python accepts more than TLA+ does.
+
+In Python ``True`` equals 1, every value has a truth value, and a tuple can be iterated like a set.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +35,7 @@ class Conflated(EvaluationError):
     def __init__(self, x: Value) -> None:
         super().__init__(
             f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
-            "write a model value for what is no number",
+            "write a model value for anything that is not a number",
         )
 
 
@@ -41,7 +43,7 @@ def wrong(value: Value, wanted: str) -> Exception:
     if isinstance(value, Missing):
         return value.error
     return EvaluationError(
-        f"{show(value)} is no {wanted}",
+        f"{show(value)} is not a {wanted}",
         "look at what each name can be here: numbers, truth values, sets, functions and strings do "
         "not mix",
     )
@@ -66,7 +68,7 @@ def a_set(value: Value) -> Any:
 
 
 def each(s: Value) -> Any:
-    """A set that is about to be gone through; a described one counts its own work."""
+    """Charge the work of iterating over a set, and return it. A lazy set charges for itself."""
     if isinstance(s, (frozenset, range)):
         work(len(s) + 1)
         return s
@@ -74,7 +76,7 @@ def each(s: Value) -> Any:
 
 
 def kind_of(value: Value) -> type | None:
-    """None for what may be compared with anything, as a model value."""
+    """Return a value's kind, or None if it can be compared with anything, as a model value can."""
     if isinstance(value, (tuple, dict, LazyFunction)):
         return dict
     if isinstance(value, (frozenset, LazySet)):
@@ -92,7 +94,7 @@ def equal(a: Value, b: Value) -> bool:
 
 
 def unchanged(a: Value, b: Value) -> bool:
-    """A variable may change to a value of another kind."""
+    """Compare a variable's values in two states, which may be of different kinds."""
     return same(a, b)
 
 
@@ -104,7 +106,10 @@ def set_of(items: Collection[Value]) -> frozenset[Value]:
 
 
 def apart(s: frozenset[Value], items: Collection[Value]) -> None:
-    """**Errors** EvaluationError, or Outgrown in haste, if a set has taken an item for another."""
+    """Check that a set has not merged two items that differ only as TRUE does from 1.
+
+    **Errors** EvaluationError, or Outgrown in a speculative evaluation.
+    """
     for x in items:
         if not contains(s, x):
             long_work()

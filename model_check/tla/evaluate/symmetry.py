@@ -1,4 +1,4 @@
-"""Exchanging model values for each other, as SYMMETRY allows."""
+"""Symmetry reduction for SYMMETRY: permutations of model values, and orbits of states."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Exchange = dict[ModelValue, ModelValue]
 
 
 def group(generators: Iterable[Value]) -> list[Exchange]:
-    """All exchanges that those given lead to, one after the other; without the identity."""
+    """Return the permutation group that the generators generate, without the identity."""
     first = [
         {k: v for k, v in dict(f).items() if k is not v}
         for f in in_order(generators)
@@ -39,7 +39,7 @@ def group(generators: Iterable[Value]) -> list[Exchange]:
 
 
 def permuter(exchange: Exchange) -> Callable[[Value], Value]:
-    """What an exchange makes of a value; what it has made of parts is kept."""
+    """Return a memoised function that applies a permutation to a value."""
     known: dict[Value, Value] = {}
 
     def of(value: Value) -> Value:
@@ -67,10 +67,11 @@ def permuter(exchange: Exchange) -> Callable[[Value], Value]:
 
 
 class Orbits:
-    """Finds one of all states that differ by exchanging the elements of some sets.
+    """Finds a representative of the states that differ only by permuting some sets.
 
-    In each state every element has a mark, which says where it occurs and not which one it is. So
-    elements can be put in the order of their marks; only those that look alike are still exchanged.
+    In each state every element gets a signature, which describes where it occurs but not which
+    element it is. Elements are sorted by signature, so only those with equal signatures must still
+    be permuted.
     """
 
     def __init__(self, sets: Sequence[Sequence[ModelValue]]) -> None:
@@ -81,7 +82,7 @@ class Orbits:
 
     @classmethod
     def of(cls, exchanges: Sequence[Exchange]) -> Orbits | None:
-        """None if the exchanges are fewer than all those inside of some sets."""
+        """Return None unless the group consists of all permutations within some disjoint sets."""
         sets: list[set[ModelValue]] = []
         for exchange in exchanges:
             for a, b in exchange.items():
@@ -91,13 +92,13 @@ class Orbits:
         return cls([list(s) for s in sets]) if whole else None
 
     def first(self, state: Value) -> Value:
-        """A state of the same orbit, mostly the same one for all of them."""
+        """Return a state of the same orbit, usually the same one for the whole orbit."""
         mark = self.marks(state)[1].get
         order = [m for s in self.sets for m in sorted(s, key=lambda m: mark(m, 0))]
         return self.permuted(tuple(order), state)
 
     def alike(self, state: Value) -> Iterator[Value]:
-        """All states of the orbit that :meth:`first` may give for one of them."""
+        """Yield every state that :meth:`representative` may return for this orbit."""
         marks = self.marks(state)[1]
 
         def mark(m: ModelValue) -> int:
@@ -107,7 +108,7 @@ class Orbits:
         for elements in self.sets:
             for found, tie in itertools.groupby(sorted(elements, key=mark), key=mark):
                 same = tuple(tie)
-                # What does not occur at all need not be exchanged.
+                # Elements that do not occur in the state need not be permuted.
                 ways.append([*itertools.permutations(same)] if found else [same])
         for chosen in itertools.product(*ways):
             yield self.permuted(sum(chosen, ()), state)
@@ -121,7 +122,8 @@ class Orbits:
         return permute(state)
 
     def marks(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
-        """What a value looks like if elements cannot be told apart, and the mark of each."""
+        """Return a hash of a value that ignores which element is which, and each element's
+        signature."""
         kind = value.__class__
         if kind is int or kind is str or kind is bool:
             return hash((0, value)), {}

@@ -1,5 +1,7 @@
-"""The values of TLA+ as Python objects that are equal when the values are. Python also takes
-``True`` for 1 and ``False`` for 0; :func:`same` and :func:`contains` do not.
+"""TLA+ values as Python objects, which are equal when the values are equal.
+
+Python also considers ``True`` equal to 1 and ``False`` equal to 0; :func:`same` and
+:func:`contains` do not.
 
 | TLA+ | here |
 |---|---|
@@ -39,7 +41,7 @@ Value = Any
 
 
 class ModelValue:
-    """A value that is equal to itself alone. ``number`` is its place among those declared."""
+    """A value that is equal only to itself. ``number`` is its position in declaration order."""
 
     __slots__ = ("name", "number")
     made: dict[str, ModelValue] = {}  # noqa: RUF012  # one for each name, in all modules
@@ -62,7 +64,7 @@ class ModelValue:
 
 
 class Function(dict[Value, Value]):
-    """A function whose domain is no 1..n. Never changed once it has been made."""
+    """A function whose domain is not 1..n. It is never modified after construction."""
 
     __slots__ = ("_hash",)
     _hash: int
@@ -79,7 +81,7 @@ class Function(dict[Value, Value]):
 
 
 class LazyFunction:
-    """A function given by a rule, each of whose values is computed when it is asked for."""
+    """A function given by a rule, whose values are computed on demand and memoised."""
 
     __slots__ = ("_known", "_rule", "_whole", "domain")
 
@@ -115,7 +117,7 @@ class LazyFunction:
 
 
 class Missing:
-    """An argument that has no value; using it is the mistake, not passing it."""
+    """An argument whose evaluation failed. Passing it is fine; using it raises the error."""
 
     def __init__(self, error: Exception) -> None:
         self.error = error
@@ -131,7 +133,7 @@ class Missing:
 
 
 def same_kinds(a: Value, b: Value) -> bool:
-    """Of two values that Python takes for equal, that none has TRUE where the other has 1."""
+    """Given two values that Python considers equal, check that neither has TRUE for a 1."""
     if a is b or isinstance(a, (int, str)):
         return a.__class__ is b.__class__
     if a.__class__ is not b.__class__ or hasattr(a, "force"):
@@ -148,7 +150,7 @@ def same(a: Value, b: Value) -> bool:
 
 
 class _Exactly:
-    """Looks a value up in a set or a dict."""
+    """A wrapper that looks a value up in a set or a dict without confusing TRUE with 1."""
 
     __slots__ = ("value",)
 
@@ -173,7 +175,7 @@ def contains(s: Any, x: Value) -> bool:
 
 
 def function(entries: dict[Value, Value]) -> Value:
-    """The function with these values, in its one form.
+    """Build a function in its canonical form: a tuple if the domain is 1..n.
 
     >>> function({1: "a", 2: "b"})
     ('a', 'b')
@@ -190,7 +192,7 @@ def function(entries: dict[Value, Value]) -> Value:
 
 
 def apply(f: Value, argument: Value) -> Value:
-    """``f[argument]``"""
+    """Evaluate ``f[argument]``."""
     kind = f.__class__
     if kind is Function:
         if contains(f, argument):
@@ -203,7 +205,7 @@ def apply(f: Value, argument: Value) -> Value:
     if kind is LazyFunction:
         return f.apply(argument)
     raise EvaluationError(
-        f"{show(f)} is no function, and is applied to {show(argument)}",
+        f"{show(f)} is not a function, so it cannot be applied to {show(argument)}",
         "guard the expression so that it is only evaluated where there is a function",
     )
 
@@ -217,22 +219,24 @@ def outside(f: Value, argument: Value) -> EvaluationError:
 
 
 def domain(f: Value) -> Any:
-    """``DOMAIN f``"""
+    """Evaluate ``DOMAIN f``."""
     if f.__class__ is tuple:
         return frozenset(range(1, len(f) + 1))
     if f.__class__ is Function:
         return frozenset(f)
     if isinstance(f, LazyFunction):
         return f.domain
-    raise EvaluationError(f"{show(f)} has no domain: it is no function", "use DOMAIN of a function")
+    raise EvaluationError(
+        f"{show(f)} has no domain: it is not a function", "use DOMAIN of a function"
+    )
 
 
 # ------------------------------------------------------------------------------------- order
 def in_order(values: Iterable[Value]) -> list[Value]:
-    """The elements of a set in the order in which CHOOSE looks at them: that of TLC.
+    """Sort values in TLC's order, which is the order in which CHOOSE tries them.
 
-    Numbers by size, strings by their letters, model values as declared; sets and sequences by their
-    number of elements first.
+    Numbers are ordered by size, strings alphabetically and model values as declared. Sets and
+    sequences are ordered by their number of elements first.
     """
     found = list(values)
     if all(x.__class__ is int for x in found):
@@ -263,7 +267,7 @@ def _key(value: Value) -> tuple[Any, ...]:
 
 # ----------------------------------------------------------------------------------- showing
 def show(value: Value) -> str:
-    """The value in TLA+.
+    """Format a value as TLA+.
 
     >>> show(Function({"a": 1, "b": (True, frozenset({"x"}))}))
     '[a |-> 1, b |-> <<TRUE, {"x"}>>]'

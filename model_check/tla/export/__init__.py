@@ -1,1 +1,1 @@
-"""Specifications of this project as TLA+ modules, for other tools to read."""
+"""Export Python specifications as TLA+ modules, for other tools to read."""

@@ -1,8 +1,9 @@
-"""Actions of the IR as actions of TLA+.
+"""Translate IR actions into TLA+ actions.
 
-Here one statement comes after the other, there all happens at once. A field that will not change
-again is given its next value, ``x' = ...``, and what follows speaks of ``x'``; one that will is a
-name of a LET meanwhile. Branches become values, and loops functions and sets.
+IR statements run in sequence, whereas the conjuncts of a TLA+ action hold simultaneously. The last
+assignment to a field becomes ``x' = ...``, and later statements read ``x'``. An earlier assignment
+becomes a LET definition. Branches become conditional expressions, and loops become function and set
+constructors.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ Block = tuple[n.Stmt, ...]
 
 @dataclass(frozen=True, slots=True)
 class _Change:
-    """What one round of a loop does to a field: an entry of a map, or an element of a set."""
+    """What one loop iteration does to a field: it sets a map entry or adds a set element."""
 
     field: str
     key: n.Expr | None
@@ -37,7 +38,7 @@ class _Change:
 
 
 class Actions:
-    """Writes actions; ``first`` for what says how fields begin."""
+    """Writes actions as TLA+ text. ``first`` is true while it writes the initial predicate."""
 
     def __init__(self, writer: Writer) -> None:
         self.w = writer
@@ -51,7 +52,8 @@ class Actions:
         return "_of_".join([self.w.names.actions[a.name], *drawn])
 
     def action(self, a: n.Action, fixed: tuple[str, ...] = ()) -> list[str]:
-        """The lines of a definition. What it draws from a set is a parameter only if ``fixed``."""
+        """Return the lines of an action's definition. A value drawn from a set becomes a parameter
+        only if it is in ``fixed``."""
         scope, passed = Scope(), [p.name for p in a.parameters if not p.drawn or p.name in fixed]
         for name in passed:
             scope = scope.bind(**{name: self.w.fresh(name, scope)})
@@ -79,7 +81,7 @@ class Actions:
 
     # ------------------------------------------------------------------------------ statements
     def conjuncts(self, body: Block, scope: Scope) -> list[str]:
-        """One line for each thing that is said; what follows a name stands under it."""
+        """Write one conjunct per line. What follows a binding is indented under it."""
         lines: list[str] = []
         for i, statement in enumerate(body):
             rest = body[i + 1 :]
@@ -126,11 +128,12 @@ class Actions:
                     if later:
                         return [*lines, *self.named(later, rest, scope)]
                 case _:
-                    raise Unsupported(f"TLA+ has no words for {type(statement).__name__}")
+                    raise Unsupported(f"{type(statement).__name__} cannot be exported to TLA+")
         return [*lines, *self.stays(scope)]
 
     def named(self, values: dict[str, str], rest: Block, scope: Scope) -> list[str]:
-        """Names for what fields are meanwhile, and then the rest."""
+        """Bind intermediate values of fields in a LET, then write the remaining statements in
+        it."""
         definitions = []
         for field, text in values.items():
             made = self.w.fresh(f"next_{field}", scope)
@@ -148,11 +151,11 @@ class Actions:
         return field if self.first else f"{field}'"
 
     def again(self, field: str, rest: Block) -> bool:
-        """Whether the field may be assigned once more."""
+        """Whether one of the remaining statements may assign the field."""
         return field in walk.fields_written(rest)
 
     def stays(self, scope: Scope) -> list[str]:
-        """What becomes of the fields that were not given a next value yet."""
+        """Write the conjuncts for the fields that have no next value yet."""
         lines = [
             f"/\\ {self.next(f)} = {text}"
             for f, text in scope.fields.items()
@@ -166,7 +169,7 @@ class Actions:
         return lines or ["/\\ TRUE"]
 
     def drawn(self, sort: Sort, domain: n.Expr, scope: Scope) -> str:
-        """The elements of a collection that are of the sort of a parameter."""
+        """Write the set of a collection's elements that have the sort of a parameter."""
         over = self.w.elements(domain, scope)
         inner = getattr(domain.sort, "of", None)
         wanted, there = records_of(sort), records_of(inner) if inner is not None else ()
@@ -179,7 +182,8 @@ class Actions:
 
     # --------------------------------------------------------------------------------- effects
     def effect(self, statement: n.Stmt, scope: Scope) -> tuple[list[str], Scope]:
-        """What a statement asks, and what fields and locals are after it."""
+        """Execute a statement symbolically. Return its guards and the resulting fields and
+        locals."""
         match statement:
             case n.Require(condition):
                 return [self.w.of(condition, scope)], scope
@@ -195,7 +199,7 @@ class Actions:
                         return [], self.loop(statement, scope)
                 return self.w.rounds(statement, scope)
             case _:
-                raise Unsupported(f"TLA+ has no words for {type(statement).__name__} in a branch")
+                raise Unsupported(f"{type(statement).__name__} in a branch cannot be exported")
 
     def effects(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
         tests: list[str] = []
@@ -207,7 +211,7 @@ class Actions:
     def branch(
         self, test: str, then: Block, orelse: Block, scope: Scope
     ) -> tuple[list[str], Scope]:
-        """Both ways as one: each value depends on the test."""
+        """Execute both branches and merge them: each differing value becomes an IF on the test."""
         yes_tests, yes = self.effects(then, scope)
         no_tests, no = self.effects(orelse, scope)
         tests = [f"({test} => {t})" for t in yes_tests] + [f"({test} \\/ {t})" for t in no_tests]
@@ -222,7 +226,7 @@ class Actions:
 
     # ----------------------------------------------------------------------------------- loops
     def loop(self, loop: n.Loop, scope: Scope) -> Scope:
-        """All rounds of a loop at once: they do not depend on each other."""
+        """Execute all iterations of a loop at once. They must be independent of each other."""
         made = self.w.fresh(loop.name, scope)
         other = self.w.fresh(f"{made}_", scope)
         changes = list(self.round(loop.body, scope.bind(**{loop.name: made}), ()))
@@ -240,14 +244,14 @@ class Actions:
         return scope
 
     def round(self, body: Block, scope: Scope, tests: tuple[str, ...]) -> Iterable[_Change]:
-        """What one round changes, and under which conditions."""
+        """Yield the updates of one iteration, each with the conditions under which it happens."""
         changed: set[str] = set()
         for statement in body:
             read = {f for e in walk.expressions_of(statement) for f in walk.fields_read(e)}
             match statement:
                 case n.Let(name, value):
                     if read & changed:
-                        raise Unsupported("TLA+ gets no loop that reads what it has changed")
+                        raise Unsupported("cannot export a loop that reads a field it has changed")
                     scope = scope.bind(**{name: self.w.of(value, scope)})
                 case n.Branch(test, then, orelse):
                     asked = self.w.of(test, scope)
@@ -255,14 +259,12 @@ class Actions:
                     yield from self.round(orelse, scope, (*tests, f"~{asked}"))
                 case n.Assign(field, n.Put(n.Field(), key, value)):
                     if (read - {field}) & changed:
-                        raise Unsupported("TLA+ gets no loop that reads what it has changed")
+                        raise Unsupported("cannot export a loop that reads a field it has changed")
                     yield _Change(field, key, value, scope, tests)
                 case n.Assign(field, n.With(n.Field(), element)):
                     yield _Change(field, None, element, scope, tests)
                 case _:
-                    raise Unsupported(
-                        "TLA+ gets loops that set entries of maps or add to sets only"
-                    )
+                    raise Unsupported("can only export loops that set map entries or add to sets")
             changed |= walk.fields_written([statement])
 
     def added(
@@ -274,7 +276,8 @@ class Actions:
         sort: Sort,
         scope: Scope,
     ) -> str:
-        """A set with what all rounds add. The condition and the element bind a name each."""
+        """Write a set with the elements that all iterations add. The filter and the element each
+        need their own bound name."""
         (first, made), (second, other) = change, twin
         over = self.w.elements(loop.domain, scope)
         if first.tests:
@@ -287,7 +290,7 @@ class Actions:
     def entries(
         self, loop: n.Loop, change: _Change, made: str, before: str, sort: MapSort, over: str | None
     ) -> str:
-        """The map with all entries that the rounds set."""
+        """Write a map with the entries that all iterations set."""
         assert change.key is not None
         parts = change.key.items if isinstance(change.key, n.Tuple) else (change.key,)
         sorts = sort.key.items if isinstance(sort.key, TupleSort) else (sort.key,)
@@ -300,7 +303,7 @@ class Actions:
             names.append(name)
             tests.append(f"{name} = {self.w.of(part, change.scope)}")
         if made not in names:
-            raise Unsupported("TLA+ gets no loop whose rounds set one entry")
+            raise Unsupported("cannot export a loop whose iterations set the same entry")
         tests += [f"{made} \\in {over}"] * (over is not None) + list(change.tests)
         bounds = ", ".join(f"{x} \\in {self.w.all(s)}" for x, s in zip(names, sorts, strict=True))
         value = self.w.of(change.value, change.scope)
@@ -310,8 +313,11 @@ class Actions:
 
 
 def is_apart(loop: n.Loop, scope: Scope) -> bool:
-    """Whether all rounds can be said at once. The front end has seen to that where elements have
-    no order; but a bag counts how many rounds add the same."""
+    """Whether all iterations of a loop can be expressed at once.
+
+    The front end guarantees this for loops over unordered collections, except that a bag counts how
+    many iterations add the same element.
+    """
     inside = list(walk.statements_in(loop.body))
     for x in inside:
         if (

@@ -1,4 +1,4 @@
-"""Expressions of the IR as text of TLA+."""
+"""Translate IR expressions into TLA+ text."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ NOTHING = "None"
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """What names stand for: locals of the IR, and fields that have changed meanwhile."""
+    """The TLA+ text for each IR local, and for each field that has been assigned so far."""
 
     locals: Mapping[str, str] = field(default_factory=dict)
     fields: Mapping[str, str] = field(default_factory=dict)
 
     def bind(self, **names: str) -> Scope:
-        """A name that is hidden now stays in sight of TLA+."""
+        """Bind locals. A shadowed name stays reserved, because it is still in scope in TLA+."""
         hidden = {f"#{self.locals[x]}": self.locals[x] for x in names if x in self.locals}
         return replace(self, locals={**self.locals, **hidden, **names})
 
@@ -48,8 +48,8 @@ class Scope:
         return replace(self, fields={**self.fields, name: text})
 
 
-# TLA+ gives a meaning to `%` for divisors above 0 only (Naturals.tla), and TLC may round `\\div`
-# towards 0: so the quotient is one of numbers that divide without a rest.
+# TLA+ defines `%` only for positive divisors (Naturals.tla), and TLC may round `\\div` towards 0.
+# So the quotient is computed from numbers that divide exactly.
 REST = "IF y > 0 THEN x % y ELSE -((-x) % (-y))"
 
 HELPERS = {
@@ -79,29 +79,29 @@ HELPERS = {
         "   ELSE LET x == CHOOSE x \\in S : TRUE IN f[x] + Sum(f, S \\ {x})",
     ],
 }
-"""Operators that are defined where they are used."""
+"""Helper operators, whose definitions are added to a module that uses them."""
 
 
 class Writer:
-    """Writes expressions. What it uses of :data:`HELPERS` is in ``used``."""
+    """Writes expressions as TLA+ text, and records in ``used`` which :data:`HELPERS` it needs."""
 
     effects: Callable[[tuple[n.Stmt, ...], Scope], tuple[list[str], Scope]]
-    """What statements ask and change; the writer of actions gives it."""
+    """Executes statements symbolically. The action writer sets it."""
 
     def __init__(self, spec: n.Spec, names: Names, tagged: frozenset[str]) -> None:
         self.spec = spec
         self.names = names
-        self.tagged = tagged  # records that are told apart by their type
+        self.tagged = tagged  # records that need a `type` field to be distinguished
         self.functions = {f.name: f for f in spec.functions}
         self.used: dict[str, None] = {}
-        self.soft: set[str] = set()  # names of a LET, which may speak of the state
+        self.soft: set[str] = set()  # names bound by LET, which may depend on the state
 
     def helper(self, name: str, *args: str) -> str:
         self.used[name] = None
         return f"{name}({', '.join(args)})"
 
     def fresh(self, name: str, scope: Scope) -> str:
-        """A name for something bound: never one that is in sight."""
+        """Choose a name for a bound variable that differs from every name in scope."""
         name = re.sub(r"\W+", "_", name)
         made = name if name[:1].islower() or name[:1] == "_" else name.lower()
         while made in self.names.taken or made in scope.locals.values():
@@ -110,7 +110,7 @@ class Writer:
 
     # ----------------------------------------------------------------------------------- sets
     def all(self, sort: Sort) -> str:
-        """The set of all values of a finite sort."""
+        """Write the set of all values of a finite sort."""
         match sort:
             case BoolSort():
                 return "BOOLEAN"
@@ -131,7 +131,7 @@ class Writer:
                 raise Unsupported(f"TLA+ cannot list all values of {sort}")
 
     def elements(self, e: n.Expr, scope: Scope) -> str:
-        """The different elements of a collection."""
+        """Write the set of a collection's distinct elements."""
         text = self.of(e, scope)
         match e.sort:
             case BagSort():
@@ -145,7 +145,7 @@ class Writer:
 
     # ----------------------------------------------------------------------------- expressions
     def of(self, e: n.Expr, scope: Scope) -> str:  # one case for each kind of node
-        """An expression, in brackets if it could be torn apart."""
+        """Write an expression, in parentheses if it could otherwise be regrouped."""
         e = cast("n.AnyExpr", e)
         match e:
             case n.Literal(value, sort):
@@ -294,7 +294,7 @@ class Writer:
         return self.of(key, scope)
 
     def put(self, e: n.Put, scope: Scope) -> str:
-        """One entry after the other; the last word counts, as with EXCEPT."""
+        """Write a map update as an EXCEPT. Of several updates to one entry, the last one wins."""
         entry = f"![{self.key(e.key, scope)}] = {self.of(e.value, scope)}"
         return f"[{self.of(e.of, scope)} EXCEPT {entry}]"
 
@@ -360,7 +360,7 @@ class Writer:
                 return self.sequence(e, scope)
 
     def quantified(self, sign: str, link: str, e: n.Fold, scope: Scope) -> str:
-        """One quantifier for each loop."""
+        """Write one quantifier for each generator."""
         heads = []
         for g in e.generators:
             over = self.elements(g.domain, scope)
@@ -372,7 +372,7 @@ class Writer:
         return "(" + "".join(heads) + self.of(e.body, scope) + ")"
 
     def set_of(self, body: n.Expr, generators: tuple[n.Generator, ...], scope: Scope) -> str:
-        """The set of all values of the body."""
+        """Write the set of all values of the body."""
         g, *rest = generators
         over = self.elements(g.domain, scope)
         name = self.fresh(g.name, scope)
@@ -389,7 +389,7 @@ class Writer:
         return f"{{{self.of(body, inner)} : {name} \\in {over}}}"
 
     def sum(self, e: n.Fold, scope: Scope) -> str:
-        """A sum over all choices: they make a set, on which the body is a function."""
+        """Write a sum as that of a function, the body, over the set of the generator's values."""
         if e.generators[1:]:
             inner = replace(e, generators=e.generators[1:])
             e = replace(e, body=inner, generators=e.generators[:1])
@@ -412,7 +412,7 @@ class Writer:
         return self.helper("Sum", f"[{second} \\in {over} |-> {self.of(e.body, there)}]", over)
 
     def sequence(self, e: n.Fold, scope: Scope) -> str:
-        """``tuple(body for x in s if where)``, in the order of s."""
+        """Write ``tuple(body for x in s if where)``, in the order of ``s``."""
         if e.generators[1:]:
             rows = replace(
                 e, body=replace(e, generators=e.generators[1:]), generators=e.generators[:1]
@@ -438,7 +438,7 @@ class Writer:
         )
 
     def listed(self, e: n.Expr, scope: Scope) -> str:
-        """What a loop goes through, as a sequence."""
+        """Write the domain of a loop as a sequence."""
         if isinstance(e, n.Range):
             at = self.fresh("i", scope)
             low, high = (self.of(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
@@ -452,8 +452,8 @@ class Writer:
         )
 
     def rounds(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
-        """A loop, one round after the other: a fold that carries what they change, and whether
-        their guards have held."""
+        """Execute a loop as a fold. The accumulator carries the locals and fields that the loop
+        changes, and whether its guards have held."""
         inside = list(walk.statements_in(loop.body))
         names = [
             *dict.fromkeys(
@@ -500,7 +500,7 @@ class Writer:
 
     # --------------------------------------------------------------------------------- helpers
     def call(self, name: str, args: tuple[n.Expr, ...], scope: Scope) -> str:
-        """A call; written out where the fields that it reads have changed meanwhile."""
+        """Write a call. It is inlined if a field that it reads has already been assigned."""
         function = self.functions[name]
         texts = [self.of(a, scope) for a in args]
         if any(r in scope.fields for r in function.reads):
@@ -514,11 +514,11 @@ class Writer:
         return (f"{made}({', '.join(texts)})" if texts else made) + prime
 
     def rigid(self, text: str) -> bool:
-        """Whether an argument is a name that means the same in the next state."""
+        """Whether an argument is a name that has the same value in the next state."""
         return text.isidentifier() and text not in self.soft
 
     def block(self, body: tuple[n.Stmt, ...], scope: Scope) -> str:
-        """The value that a helper or property returns."""
+        """Write the value that a helper or property returns."""
         first, *rest = body
         match first:
             case n.Return(value):

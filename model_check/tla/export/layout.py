@@ -1,5 +1,5 @@
-"""Expressions and definitions as text that a person would have written: no more brackets than
-needed, and lines that end where a thought does.
+"""Pretty-print TLA+ expressions and definitions, with minimal parentheses and with line breaks that
+follow the structure.
 
 **Source** "Specifying Systems", table 6 (precedence of operators) and section 15.2.2 (lists of
 conjuncts and disjuncts are read by their columns).
@@ -32,17 +32,17 @@ PREFIX = {
 }  # fmt: skip
 POSTFIX = ("'", "^+", "^*", "^#")
 CHAINS = ("/\\", "\\/", "\\cap", "\\cup", "+", "*", "\\o", "@@", "\\oplus")
-"""``a + b + c`` needs no brackets, whichever comes first."""
+"""Associative operators: ``a + b + c`` needs no parentheses, however it is grouped."""
 WORDS = ("ENABLED", "UNCHANGED", "SUBSET", "UNION", "DOMAIN")
 SHOWN = {"-.": "-", "\\oplus": "(+)", "\\ominus": "(-)"}
 TIGHTEST = (17, 17)
 
 Open = (s.Quantified, s.Choose, s.If, s.Let, s.Case, s.Lambda)
-"""What goes on to the right as far as it can."""
+"""Constructs that extend as far to the right as possible."""
 
 
 def range_of(e: s.Expr) -> tuple[int, int]:
-    """How tightly the outermost operator binds."""
+    """Return the precedence range of the outermost operator."""
     if isinstance(e, s.Apply) and e.args and not e.path:
         if len(e.args) > 1 and e.name in INFIX:
             return INFIX[e.name]
@@ -54,7 +54,7 @@ def range_of(e: s.Expr) -> tuple[int, int]:
 
 
 def bare(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> bool:
-    """Whether an operand needs no brackets."""
+    """Whether an operand needs no parentheses."""
     if isinstance(e, Open):
         return last
     if isinstance(e, s.Apply) and e.name == parent and parent in CHAINS:
@@ -64,7 +64,7 @@ def bare(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> bool
 
 # -------------------------------------------------------------------------------- on one line
 def flat(e: s.Expr, *, last: bool = True) -> str:
-    """The expression on one line. ``last`` says that nothing follows it."""
+    """Format an expression on one line. ``last`` is true if nothing follows it."""
     match e:
         case s.Number(value):
             return str(value)
@@ -154,7 +154,7 @@ def arms(e: s.Case) -> list[str]:
 
 
 def below(subscript: s.Expr) -> str:
-    """A subscript: a name or a tuple, or else in brackets."""
+    """Format a subscript. Anything but a name or a tuple needs parentheses."""
     plain = isinstance(subscript, s.TupleLiteral) or (
         isinstance(subscript, s.Apply) and not subscript.args and not subscript.path
     )
@@ -162,13 +162,13 @@ def below(subscript: s.Expr) -> str:
 
 
 def tight(e: s.Expr) -> str:
-    """What is applied, or has a field."""
+    """Format the operand of a function application, a field access or a postfix operator."""
     text = flat(e, last=False)
     return f"({text})" if isinstance(e, Open) or range_of(e) < (15, 15) else text
 
 
 def called(e: s.Apply) -> str:
-    """The name of an operator with the instances before it."""
+    """Return the name of an operator, prefixed with its instances."""
     path = "".join(f"{n}({listed(given)})!" if given else f"{n}!" for n, given in e.path)
     return path + SHOWN.get(e.name, e.name)
 
@@ -199,7 +199,7 @@ def indented(lines: Sequence[str], by: str = STEP) -> list[str]:
 
 
 def hanging(first: str, lines: Sequence[str], after: str = "") -> list[str]:
-    """Lines that begin behind ``first`` and stay below that place."""
+    """Put ``first`` before the first line, and align the other lines after it."""
     found = [first + lines[0], *indented(lines[1:], " " * len(first))]
     found[-1] += after
     return found
@@ -207,7 +207,7 @@ def hanging(first: str, lines: Sequence[str], after: str = "") -> list[str]:
 
 @cache
 def block(e: s.Expr, room: int = WIDTH) -> list[str]:
-    """The expression on as many lines as it needs, each with ``room`` for so many characters."""
+    """Format an expression on as many lines as it needs, each at most ``room`` characters wide."""
     text = flat(e)
     if len(text) <= room:
         return [text]
@@ -277,13 +277,13 @@ def block(e: s.Expr, room: int = WIDTH) -> list[str]:
 
 
 def named_arms(e: s.Case) -> list[tuple[str, s.Expr]]:
-    """Each test as text, with what it leads to."""
+    """Return each arm of a CASE as its formatted test and its value."""
     found = [(flat(test), value) for test, value in e.arms]
     return found if e.other is None else [*found, ("OTHER", e.other)]
 
 
 def infix(e: s.Apply, left: s.Expr, right: s.Expr, room: int) -> list[str]:
-    """An operator between two long sides, or one with a long right side."""
+    """Format an infix operation that does not fit on one line."""
     sign, ranges = called(e), INFIX[e.name]
     before = f"{operand(left, e.name, ranges, last=False)} {sign}"
     if ranges[0] >= 5 and len(before) < room * 2 // 3:
@@ -317,7 +317,7 @@ def inside(first: str, items: Sequence[s.Expr], after: str, room: int) -> list[s
 
 
 def several(first: str, items: Sequence[tuple[str, s.Expr]], after: str, room: int) -> list[str]:
-    """Items with commas between them: those with names one a line, others as many as have room."""
+    """Format comma-separated items: one per line if they are labelled, else as many as fit."""
     if items and items[0][0]:
         lines = []
         for i, (name, value) in enumerate(items):
@@ -356,13 +356,14 @@ def head(d: s.Definition) -> str:
 
 
 def whole(d: s.Definition) -> s.Expr:
-    """What stands behind the ``==``."""
+    """Return the expression to the right of ``==``."""
     assert not isinstance(d.body, s.Instance)
     return d.body.body if d.function and isinstance(d.body, s.FunctionLiteral) else d.body
 
 
 def definition(d: s.Definition, room: int = WIDTH, *, spread: bool = False) -> list[str]:
-    """A definition: on one line if it fits. ``spread`` gives each conjunct a line of its own."""
+    """Format a definition, on one line if it fits. ``spread`` puts each conjunct on its own
+    line."""
     first, body = f"{head(d)} ==", whole(d)
     text = f"{first} {flat(body)}"
     if len(text) <= room and not spread:

@@ -1,4 +1,4 @@
-"""A model of this project as a TLA+ module with its configuration."""
+"""Export a Python model as a TLA+ module with its configuration."""
 
 from __future__ import annotations
 
@@ -41,15 +41,17 @@ MODULES = {
     "FiniteSets": r"\bCardinality\b",
     "Bags": r"\bBag|Bag\b|CopiesIn|\(\+\)|\(-\)",
 }
-"""The standard modules, and what tells that one is needed."""
+"""The standard modules, each with a pattern that matches text that needs it."""
 KINDS = n.PropertyKind
 
 
 @dataclass(frozen=True, slots=True)
 class Exported:
-    """The text of a module and of its configuration. ``deadlock`` says whether a state without
-    successors is an error; ``left`` names what TLA+ has no words for; ``abstract`` are the modules
-    that it refines, by name."""
+    """The text of an exported module and of its configuration.
+
+    ``deadlock`` is true if a state without successors is an error. ``left`` lists what could not be
+    exported. ``abstract`` holds the text of the modules that it refines, by name.
+    """
 
     name: str
     module: str
@@ -59,20 +61,20 @@ class Exported:
     abstract: Mapping[str, str] = field(default_factory=dict)
 
     def files(self) -> Iterator[tuple[str, str]]:
-        """What is to be written, by name."""
+        """Yield the name and the text of each file to write."""
         yield f"{self.name}.tla", self.module
         yield f"{self.name}.cfg", self.configuration
         yield from ((f"{name}.tla", text) for name, text in self.abstract.items())
 
 
 def export(model: Model, name: str | None = None) -> Exported:
-    """The model in TLA+. **Errors** Unsupported for what that has no words for."""
+    """Translate a model to TLA+. **Errors** Unsupported for a construct that cannot be exported."""
     spec = inline_effects(read(model.protocol, model))
     return _Exporter(model, spec, name or model.protocol.__name__).exported()
 
 
 class _Exporter:
-    """Writes one module. Those that it refines are of the same instance, and share its sorts."""
+    """Writes one module. The modules that it refines use the same instance and share its sorts."""
 
     def __init__(self, model: Model, spec: n.Spec, name: str) -> None:
         self.model, self.spec, self.name = model, spec, name
@@ -84,7 +86,7 @@ class _Exporter:
         self.left: list[str] = []
         self.claims: list[str] = []
         self.unfair = False
-        self.singled: dict[str, list[str]] = {}  # actions for one message, which fairness needs
+        self.singled: dict[str, list[str]] = {}  # per-message actions, which fairness needs
         self.elements: dict[str, None] = {}
         self.values: list[str] = []
 
@@ -94,7 +96,8 @@ class _Exporter:
         initial = self.laid(self.actions.initial(self.spec.init))
         steps = [line for a in self.spec.actions for line in self.action(a)]
         claims = list(self.properties())
-        ends = self.model.deadlock and self.spec.of_kind(KINDS.TERMINAL)  # then Next names claims
+        # Then Next refers to properties.
+        ends = self.model.deadlock and self.spec.of_kind(KINDS.TERMINAL)
         last = [*claims, *self.next(), ""] if ends else [*self.next(), "", *claims]
         rest = [*initial, "", *steps, *last]
         rest = [*constants, *self.needed(functions, "\n".join(rest)), *rest]
@@ -132,12 +135,12 @@ class _Exporter:
         return re.search(rf"\b{re.escape(word)}\b", "\n".join(lines)) is not None
 
     def extends(self, lines: list[str]) -> list[str]:
-        """The standard modules that the text needs."""
+        """List the standard modules that the text needs."""
         text = "\n".join(line for line in lines if not line.startswith("\\*"))
         return [m for m, words in MODULES.items() if re.search(words, text)] or ["Naturals"]
 
     def needed(self, functions: dict[str, list[str]], text: str) -> list[str]:
-        """Definitions of functions that the rest speaks of, or another that it does."""
+        """Keep the function definitions that ``text`` uses, directly or indirectly."""
         kept: dict[str, list[str]] = {}
         for name, lines in reversed(functions.items()):
             if re.search(rf"\b{name}\b", text):
@@ -146,13 +149,13 @@ class _Exporter:
         return [line for lines in reversed(kept.values()) for line in lines]
 
     def laid(self, lines: list[str], *, spread: bool = True) -> list[str]:
-        """A definition as a person would write it."""
+        """Parse a generated definition, simplify it and format it."""
         (made,) = parse_definitions("\n".join(lines), self.name)
         assert not isinstance(made.body, s.Instance)
         return definition(replace(made, body=tidy(made.body)), spread=spread)
 
     def constants(self) -> Iterator[str]:
-        """Definitions of constants that a configuration cannot hold, as it holds no tuples."""
+        """Define the constants that contain tuples, which a configuration file cannot express."""
         for name, _ in self.spec.constants:
             found = self.universe.constants[name]
             text = value(found)
@@ -163,7 +166,7 @@ class _Exporter:
                 yield f"{made} == {text}"
 
     def functions(self) -> Iterator[tuple[str, list[str]]]:
-        """Helpers, each after those that it calls."""
+        """Write the helper functions, each after those that it calls."""
         done: set[str] = set()
 
         def go(f: n.Function) -> Iterator[tuple[str, list[str]]]:
@@ -188,7 +191,8 @@ class _Exporter:
         return [*comment(a.doc), *self.laid(self.actions.action(a)), ""]
 
     def choice(self, a: n.Action, fixed: tuple[str, ...] = ()) -> str:
-        """An action for some choice of its parameters, but for those that are fixed."""
+        """Write a call of an action, existentially quantified over the parameters not in
+        ``fixed``."""
         scope, heads = Scope(), []
         for p in a.parameters:
             if p.drawn and p.name not in fixed:
@@ -212,7 +216,7 @@ class _Exporter:
         try:
             fair = list(self.fairness())
         except Unsupported as error:
-            self.left.append(f"fairness, and what is claimed of the long run: {error}")
+            self.left.append(f"fairness and liveness properties: {error}")
             self.unfair, fair = True, []
         parts = ["Init", "[][Next]_vars", *fair]
         spec = ["Spec ==", *(f"{STEP}/\\ {p}" for p in parts)]
@@ -234,8 +238,11 @@ class _Exporter:
             yield f"\\A {', '.join(over)} : {text}" if over else text
 
     def choices(self, actions: Sequence[str], p: n.Parameter) -> str:
-        """For which values of a parameter fairness is assumed. TLC needs a finite set: where the
-        sort is none, those are listed with which a step can be taken."""
+        """Write the set of parameter values for which fairness is assumed.
+
+        TLC needs a finite set. If the sort is not finite, this lists the values with which a step
+        is enabled in some reachable state.
+        """
         with suppress(Unsupported):
             return self.writer.all(p.sort)
         found = {given[p.name] for action, given in self.steps if action in actions}
@@ -248,7 +255,7 @@ class _Exporter:
 
     @cached_property
     def steps(self) -> list[tuple[str, Mapping[str, Any]]]:
-        """All actions with all arguments that can be taken. **Errors** Unsupported."""
+        """Every action and arguments enabled in some reachable state. **Errors** Unsupported."""
         system = Interpreter(read(self.model.protocol, self.model), self.model)
         states = ReachableStates(system.initial(), system.successors, within=system.within)
         found = {}
@@ -260,9 +267,9 @@ class _Exporter:
             found.update({(step.action, step.arguments): step for step in states.expand(visit)})
         return [(step.action, system.show_arguments(step)) for step in found.values()]
 
-    # ---------------------------------------------------------------------------------- claims
+    # ------------------------------------------------------------------------------ properties
     def properties(self) -> Iterator[str]:
-        """Everything that is said of states, steps and the long run."""
+        """Write the assumptions, invariants, step invariants and liveness properties."""
         for p in self.spec.properties:
             scope, heads = Scope(), []
             for x in p.parameters:
@@ -286,7 +293,7 @@ class _Exporter:
             yield from self.refinement(r)
 
     def refinement(self, r: n.Refinement) -> Iterator[str]:
-        """An INSTANCE of the abstract module, and the claim that its steps are taken."""
+        """Write an INSTANCE of the abstract module and the property that this module refines it."""
         name = r.abstract.name + "_" * (r.abstract.name == self.name)
         plain = replace(self.model, fairness=(), deadlock=False)
         inner = _Exporter(plain, replace(r.abstract, refinements=()), name)
@@ -368,13 +375,13 @@ class _Exporter:
 
 
 def listing(word: str, names: Sequence[str]) -> list[str]:
-    """``CONSTANTS a, b, c``"""
+    """Format a declaration such as ``CONSTANTS a, b, c``."""
     lines = textwrap.wrap(", ".join(names), WIDTH - len(word) - 1)
     return hanging(f"{word} ", lines) if names else []
 
 
 def value(x: Any, tags: frozenset[str] = frozenset()) -> str:
-    """A constant as a configuration has it; or a record, with its type if that is in ``tags``."""
+    """Format a constant as a TLA+ value. A record gets a ``type`` field if it is in ``tags``."""
     match x:
         case None:
             return NOTHING
@@ -406,7 +413,7 @@ def value(x: Any, tags: frozenset[str] = frozenset()) -> str:
 
 
 def elements_in(x: Any) -> Iterator[str]:
-    """The model values in a constant."""
+    """Yield the model values in a constant."""
     x = tuple(vars(x).values()) if is_dataclass(x) else x
     if isinstance(x, tuple | frozenset | SubsetOf):
         for inner in x:
@@ -416,7 +423,7 @@ def elements_in(x: Any) -> Iterator[str]:
 
 
 def tagged(spec: n.Spec) -> frozenset[str]:
-    """The records that share a place with others, or have no fields to tell them by."""
+    """Find the records that need a ``type`` field: members of a union, and those without fields."""
     found = {r.name for r in spec.records if not r.fields}
     for sort in every_sort(spec):
         if isinstance(sort, UnionSort):
@@ -425,7 +432,7 @@ def tagged(spec: n.Spec) -> frozenset[str]:
 
 
 def every_sort(spec: n.Spec) -> Iterator[Any]:
-    """All sorts that occur, those inside of others too."""
+    """Yield every sort that occurs in a specification, including nested ones."""
     waiting: list[Any] = [f.sort for f in spec.fields] + list(spec.records)
     for a in (spec.init, *spec.actions):
         waiting += [p.sort for p in a.parameters]
@@ -452,7 +459,7 @@ def calls(f: n.Function) -> Iterator[str]:
 
 
 def comment(text: str) -> list[str]:
-    """A docstring as a comment."""
+    """Format the first paragraph of a docstring as a TLA+ comment."""
     paragraphs = text.strip().split("\n\n")
     first = " ".join(paragraphs[0].split()).replace("(*", "( *").replace("*)", "* )")
     if not first:

@@ -1,4 +1,4 @@
-"""Names for TLA+, where nothing may be called like something else in sight."""
+"""Choose unique TLA+ names for an exported module, because TLA+ forbids shadowing."""
 
 from __future__ import annotations
 
@@ -20,19 +20,22 @@ CopiesIn BagUnion SubBag BagOfAll BagCardinality Sum Least Greatest Slice Smalle
 Elements Quotient Remainder Fold InOrder
 """
 RESERVED = frozenset(WORDS.split())
-"""What TLA+ and its standard modules have taken."""
+"""The keywords of TLA+, the names of its standard modules, and the names that we generate."""
 
 
 def camel(name: str) -> str:
-    """``handle_vote`` as ``HandleVote``; ``chosen'``, which speaks of the next state, as
+    """Convert ``handle_vote`` to ``HandleVote``, and the next-state helper ``chosen'`` to
     ``ChosenAfter``."""
     name = re.sub(r"\W", "_", name.replace("'", "_after"))
     return "".join(part[:1].upper() + part[1:] for part in name.split("_") if part)
 
 
 class Names:
-    """Definitions are written in capitals, and names of their own inside of them in small letters.
-    What would meet another name gets a stroke behind it."""
+    """The TLA+ name of each part of a specification.
+
+    Definitions are capitalised, and the names bound inside them are lower case. A name that would
+    collide with another gets a trailing underscore.
+    """
 
     def __init__(self, spec: n.Spec) -> None:
         self.fields = {f.name: f.name for f in spec.fields}

@@ -1,4 +1,4 @@
-"""What a machine has written, said as a person would: the same value, with less to read."""
+"""Simplify generated TLA+ expressions with rewrite rules that preserve their value."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ OPPOSITE = {
 
 
 def tidy(e: s.Expr) -> s.Expr:
-    """The expression with all parts said briefly, the innermost first."""
+    """Simplify an expression bottom-up until no rule applies."""
     made = rebuilt(e, tidy)
     while True:
         brief = briefly(made)
@@ -29,7 +29,7 @@ def tidy(e: s.Expr) -> s.Expr:
 
 
 def rebuilt(node: Any, change: Callable[[Any], Any]) -> Any:
-    """A node with other expressions directly inside."""
+    """Apply ``change`` to the direct subexpressions of a node."""
 
     def inside(x: Any) -> Any:
         if isinstance(x, tuple):
@@ -118,7 +118,7 @@ def operation(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
 
 
 def junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
-    """Without what is true anyway, and lists inside of lists."""
+    """Flatten nested conjunctions or disjunctions, and remove constant operands."""
     empty, full = (TRUE, FALSE) if name == "/\\" else (FALSE, TRUE)
     parts: list[s.Expr] = []
     for a in args:
@@ -141,12 +141,13 @@ def junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
 
 
 def keys_of(key: s.Expr) -> tuple[s.Expr, ...]:
-    """``f[a, b]`` has the keys of ``![a, b]``, which are kept as a tuple."""
+    """Return the keys of an update: ``![a, b]`` stores them as a tuple, ``f[a, b]`` as
+    arguments."""
     return key.items if isinstance(key, s.TupleLiteral) else (key,)
 
 
 def let(e: s.Let) -> s.Expr:
-    """One LET for several, without names that say no more than what they stand for."""
+    """Merge nested LETs, and inline definitions that are literals."""
     if isinstance(e.body, s.Let):
         return s.Let((*e.definitions, *e.body.definitions), e.body.body)
     for i, d in enumerate(e.definitions):
@@ -174,7 +175,7 @@ def let(e: s.Let) -> s.Expr:
 
 
 def replaced(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
-    """The expression with others in the place of parts; ``@`` inside of an EXCEPT is its own."""
+    """Replace subexpressions. An inner EXCEPT is skipped, because it rebinds ``@``."""
 
     def go(x: s.Expr) -> s.Expr:
         found = change(x)
@@ -186,10 +187,10 @@ def replaced(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
 
 
 def needs(e: s.Expr, x: s.Expr) -> bool:
-    """Whether an expression does more with ``x`` than to compare it.
+    r"""Whether an expression does more with ``x`` than compare it.
 
-    Then it may have no value where a test before it is true. In an action TLC looks at both sides
-    of ``x = None \\/ x < y``, but not at the right one of ``x # None => x < y``.
+    If so, the expression may be undefined when a preceding test is true. In an action TLC evaluates
+    both sides of ``x = None \/ x < y``, but skips the right side of ``x # None => x < y``.
     """
     match e:
         case s.Apply("=" | "#" | "\\in" | "\\notin", args, ()) if x in args:
@@ -199,7 +200,7 @@ def needs(e: s.Expr, x: s.Expr) -> bool:
 
 
 def joined(over: tuple[s.Bound, ...]) -> tuple[s.Bound, ...]:
-    """``x \\in S, y \\in S`` as ``x, y \\in S``."""
+    r"""Merge ``x \in S, y \in S`` into ``x, y \in S``."""
     found: list[s.Bound] = []
     for b in over:
         if found and found[-1].domain == b.domain and not b.tuple and not found[-1].tuple:
@@ -223,7 +224,8 @@ def every_name(e: s.Expr) -> Iterator[str]:
 
 
 def renamed(test: s.Expr, inner: s.Bound, name: str) -> s.Expr | None:
-    """A test of what ``inner`` binds, said of ``name``; None if that means something else there."""
+    """Rename the variable that ``inner`` binds to ``name`` in ``test``. Return None if that would
+    capture another use of ``name``."""
     if inner.tuple or len(inner.names) != 1:
         return None
     old = inner.names[0]

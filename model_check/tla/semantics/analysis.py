@@ -37,7 +37,7 @@ __all__ = ["Facts", "analyse"]
 
 N = TypeVar("N", bound=s.Node)
 Finder = Callable[[str, Span | None], s.Module | None]
-"""Gives the module of a name, or None if that is built in."""
+"""Finds a module by name; returns None for a built-in module."""
 
 LEVELS = ("a constant expression", "a state expression", "an action", "a temporal formula")
 AT_MOST = (
@@ -46,13 +46,16 @@ AT_MOST = (
     "write no [], <>, ~>, WF_ or SF_ here, directly or through a definition",
 )
 CHAINS = ("/\\", "\\/", "\\X")
-"""One node of these operators has any number of arguments."""
+"""An application of one of these operators may have any number of arguments."""
 
 
 @dataclass(frozen=True, slots=True)
 class Facts:
-    """``without_level`` has the places of the parameters whose level does not raise that of their
-    operator. ``used`` has the names of the operators of built-in modules that occur."""
+    """What semantic analysis found out for the evaluator.
+
+    ``without_level`` holds the locations of the parameters whose level does not raise the level of
+    their operator. ``used`` names the operators of built-in modules that occur.
+    """
 
     without_level: set[Span]
     used: set[str]
@@ -66,7 +69,7 @@ def analyse(module: s.Module, find: Finder) -> Facts:
 
 
 class _Modules:
-    """Checks each module once."""
+    """Analyses each module once, and detects cyclic imports."""
 
     def __init__(self, find: Finder) -> None:
         self.find = find
@@ -92,11 +95,11 @@ class _Modules:
 
 
 class _Analysis:
-    """Goes through one module in the order of its text."""
+    """Analyses the units of one module in source order."""
 
     def __init__(self, modules: _Modules, table: Table) -> None:
         self.modules, self.table = modules, table
-        self.announced: list[Symbol] = []  # by RECURSIVE in the innermost LET, or else the module
+        self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
 
     # ------------------------------------------------------------------------------- units
     def module(self) -> Exports:
@@ -141,7 +144,7 @@ class _Analysis:
         self.table.merge(parameter(declared, kind, level), declared.at, export=True)
 
     def announce(self, declared: s.Parameter) -> None:
-        """``RECURSIVE Op(_)``"""
+        """Declare an operator ahead of its definition: ``RECURSIVE Op(_)``."""
         parameters = tuple(placeholder() for _ in range(declared.arity))
         level = Level(CONSTANT, frozenset(parameters))
         symbol = Symbol(declared.name, Kind.OPERATOR, declared.at, parameters, level, pending=True)
@@ -171,7 +174,7 @@ class _Analysis:
         symbol = Symbol(name, Kind.OPERATOR, definition.at)
         if announced is None:
             with table.nested():
-                table.define(symbol)  # only to see that the name is new
+                table.define(symbol)  # only to check that the name is new
         elif len(announced.parameters) != len(definition.parameters):
             raise wrong_arity(announced, len(definition.parameters), definition.at)
         with table.nested():
@@ -202,7 +205,7 @@ class _Analysis:
 
     # --------------------------------------------------------------------------- instances
     def include(self, instance: s.Instance, *, export: bool) -> None:
-        """An INSTANCE without a name."""
+        """Import the definitions of an INSTANCE that has no name."""
         members, substitution = self.instance(instance)
         for symbol in members.symbols.values():
             copy = symbol
@@ -215,7 +218,8 @@ class _Analysis:
         self.table.exports.incomplete |= members.incomplete and export
 
     def instance(self, instance: s.Instance) -> tuple[Exports, dict[Symbol, Level]]:
-        """The definitions of the module, and the levels of what replaces its declared names."""
+        """Check an INSTANCE. Return its definitions and the levels of the substituted
+        expressions."""
         module, at = self.imported(instance.module, instance.at), instance.at
         declared = {x.name: x for x in module.declared}
         given: dict[str, s.Expr] = {}
@@ -266,7 +270,7 @@ class _Analysis:
             limits[symbol] = min(limits.get(symbol, TEMPORAL), limit)
 
     def at_most(self, limit: int, parts: Iterable[s.Expr], what: str = "this part") -> Level:
-        """The level of an expression of which no part may be above a limit."""
+        """Check that no part exceeds the level ``limit``, and return the highest level."""
         levels = []
         for e in parts:
             levels.append(self.level(e))
@@ -274,8 +278,8 @@ class _Analysis:
         return highest(levels)
 
     # ------------------------------------------------------------------------- expressions
-    def level(self, e: s.Expr) -> Level:  # one case a node
-        """Check an expression that must have a value, and give its level."""
+    def level(self, e: s.Expr) -> Level:  # one case for each kind of node
+        """Check an expression that must have a value, and return its level."""
         match e:
             case s.Apply():
                 return self.apply(e)
@@ -286,7 +290,7 @@ class _Analysis:
                 return Level()  # a part may be of any level up to that of the whole
             case s.Lambda():
                 advice = "use LAMBDA only as the argument of an operator that takes an operator"
-                raise TlaError("a LAMBDA is no value", advice, e.at, "TLA106")
+                raise TlaError("a LAMBDA is not a value", advice, e.at, "TLA106")
             case s.Quantified(kind, bounds, body):
                 if kind in ("\\AA", "\\EE"):
                     return self.hidden_variables(e)
@@ -327,7 +331,8 @@ class _Analysis:
     def binder(
         self, bounds: Sequence[s.Bound], body: s.Expr, limit: int, itself: Symbol | None = None
     ) -> Level:
-        """``itself`` is the function that is being defined, which its body may use."""
+        """Check a construct that binds names. ``itself`` is the function being defined, which its
+        body may apply recursively."""
         domains = self.at_most(ACTION, [b.domain for b in bounds if b.domain], "this set")
         with self.table.nested():
             if itself is not None:
@@ -342,7 +347,7 @@ class _Analysis:
         return highest((domains, inner))
 
     def check_index(self, e: s.Index) -> None:
-        """``f[a, b]`` needs a function of two arguments, if its definition shows how many."""
+        """Check that ``f[a, b]`` has as many arguments as the definition of ``f``, if known."""
         if isinstance(e.function, s.Apply) and not e.function.path and len(e.args) > 1:
             f = self.table.visible.get(e.function.name)
             if f is not None and f.indices not in (0, len(e.args)):
@@ -391,8 +396,8 @@ class _Analysis:
 
     # --------------------------------------------------------------------------- operators
     def resolve(self, e: s.Apply) -> tuple[Symbol, Level] | None:
-        """The operator that is applied, and its level as seen through the instances before it.
-        None if that is not known: for a label, and in a library of the proof system."""
+        """Return the applied operator and its level after the substitutions of its instances.
+        Return None if it is unknown, as for a label or a name from a proof system library."""
         names = [*(name for name, _ in e.path), e.name]
         symbol = self.table.find(names[0], e.at)
         through: list[Mapping[Symbol, Level]] = []
@@ -403,14 +408,14 @@ class _Analysis:
             through = [*symbol.substitutions, given, *through]
             if name not in symbol.members.symbols and not symbol.members.incomplete:
                 advice = (
-                    "see what the module of the instance defines; LOCAL definitions are not seen"
+                    "see what the module of the instance defines; LOCAL definitions are not visible"
                 )
                 raise TlaError(f"{prefix} has no {name}", advice, e.at, "TLA104")
             symbol = symbol.members.symbols.get(name)
         if symbol is None:
             return None
         if symbol.kind is Kind.INSTANCE:
-            what = f"{e.name} is an instance of a module, and no value"
+            what = f"{e.name} is an instance of a module, not a value"
             raise TlaError(what, f"write `{e.name}!Name` for what it defines", e.at, "TLA104")
         if symbol.home:
             self.modules.facts.used.add(symbol.name)
@@ -439,7 +444,7 @@ class _Analysis:
         return level.replaced(given)
 
     def arguments(self, symbol: Symbol, args: Sequence[s.Expr], at: Span) -> dict[Symbol, Level]:
-        """Check the arguments of an operator; the level for each of its parameters."""
+        """Check an operator's arguments, and return the level bound to each parameter."""
         if len(args) != len(symbol.parameters):
             raise wrong_arity(symbol, len(args), at)
         given: dict[Symbol, Level] = {}
@@ -458,7 +463,8 @@ class _Analysis:
         return given
 
     def argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
-        """The level of an argument; and its symbol, if an operator of ``arity`` is expected."""
+        """Return an argument's level, and also its symbol if an operator of ``arity`` is
+        expected."""
         if not arity:
             return self.level(e), None
         if isinstance(e, s.Lambda):
@@ -491,7 +497,7 @@ def position(node: s.Node) -> tuple[int, int]:
 
 
 def parameter(declared: s.Parameter, kind: Kind = Kind.BOUND, level: int = CONSTANT) -> Symbol:
-    """The symbol of a name that something else will replace."""
+    """Create the symbol for a parameter, constant or variable, which can be substituted."""
     parameters = tuple(placeholder() for _ in range(declared.arity))
     symbol = Symbol(declared.name, kind, declared.at, parameters)
     symbol.level = Level(level, frozenset([symbol]))
@@ -512,7 +518,7 @@ def wrong_arity(symbol: Symbol, given: int, at: Span) -> TlaError:
 
 
 def check_temporal(e: s.Apply, levels: Sequence[Level]) -> None:
-    """A temporal formula may contain an action only in a form that stuttering does not affect."""
+    """Reject an action inside a temporal formula unless its form is invariant under stuttering."""
     values = [level.value for level in levels]
     if ACTION not in values:
         return

@@ -107,7 +107,7 @@ IN_SOME_RELEASES = {
 
 
 def signatures(text: str) -> Iterator[tuple[str, tuple[int, ...]]]:
-    """Each name in an entry of a table, with the arities of its parameters."""
+    """Yield each name in a table entry with the arities of its parameters."""
     for word in text.split():
         name, _, arities = word.partition("(")
         yield name, tuple(map(int, arities.removesuffix(")")))

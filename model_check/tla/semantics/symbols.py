@@ -37,13 +37,14 @@ class Kind(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The level of an expression. It is at least that of whatever replaces one of ``symbols``."""
+    """The level of an expression: at least ``value``, and at least the level of whatever is
+    substituted for one of ``symbols``."""
 
     value: int = CONSTANT
     symbols: frozenset[Symbol] = frozenset()
 
     def replaced(self, given: Mapping[Symbol, Level]) -> Level:
-        """The level after some symbols are replaced by expressions."""
+        """Return the level after expressions are substituted for some symbols."""
         if self.symbols.isdisjoint(given):
             return self
         rest = Level(self.value, self.symbols.difference(given))
@@ -51,7 +52,7 @@ class Level:
 
 
 def highest(levels: Iterable[Level]) -> Level:
-    """The level of an expression that is made of parts with these levels."""
+    """Return the level of an expression whose parts have these levels."""
     value, symbols = CONSTANT, frozenset[Symbol]()
     for level in levels:
         value = max(value, level.value)
@@ -88,7 +89,7 @@ class Symbol:
 
 @dataclass(slots=True)
 class Exports:
-    """What other modules see of a module.
+    """The symbols that a module exports to other modules.
 
     ``limits`` has the highest level that may replace each constant or variable. The list of names
     is ``incomplete`` if it includes a library of the proof system, whose contents are not known.
@@ -104,7 +105,7 @@ class Exports:
 
 
 def placeholder(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
-    """A parameter without a name."""
+    """Create a parameter without a name."""
     return Symbol("_", Kind.BOUND, parameters=(ANONYMOUS,) * arity, limit=limit)
 
 
@@ -112,7 +113,7 @@ ANONYMOUS = Symbol("_", Kind.BOUND)
 
 
 def operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
-    """An operator of the language. Without a ``level``, it has that of its arguments."""
+    """Create a symbol for an operator of TLA+ itself. By default it has its arguments' level."""
     parameters = tuple(placeholder(0, limit) for limit in limits)
     made = Level(CONSTANT, frozenset(parameters)) if level is None else Level(level)
     return Symbol(name, Kind.OPERATOR, parameters=parameters, level=made)

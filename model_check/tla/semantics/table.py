@@ -1,4 +1,4 @@
-"""The symbol table: TLA+ lets no name hide another, and no name be used before it is introduced."""
+"""The symbol table. TLA+ forbids shadowing, and using a name before it is introduced."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ __all__ = ["Table"]
 
 
 class Table:
-    """The names that are visible at one point of a module. ``outer`` is the table of the module
-    around an inner one."""
+    """The names that are visible at one point of a module. For an inner module, ``outer`` is the
+    table of the enclosing module."""
 
     def __init__(self, module: s.Module, outer: Table | None = None) -> None:
         self.module = module
@@ -29,7 +29,7 @@ class Table:
 
     @contextmanager
     def nested(self) -> Iterator[None]:
-        """A scope, whose names are gone afterwards."""
+        """Open a scope whose names are removed on exit."""
         depth = len(self.undo)
         yield
         while len(self.undo) > depth:
@@ -55,8 +55,8 @@ class Table:
     def merge(
         self, symbol: Symbol, at: Span | None, *, export: bool, any_arity: bool = False
     ) -> None:
-        """Add a declared or imported name. If it repeats one of the same kind and arity, the first
-        one counts; SANY only warns of that. **Errors** TlaError."""
+        """Add a declared or imported name. If it repeats a name of the same kind and arity, the
+        first one wins, because SANY only warns about that. **Errors** TlaError."""
         old = self.visible.get(symbol.name)
         if old is None or (old.tentative and not symbol.tentative):
             self.put(symbol, export=export)
@@ -70,9 +70,10 @@ class Table:
             self.exports.symbols.setdefault(symbol.name, old)
 
     def find(self, name: str, at: Span) -> Symbol | None:
-        """The symbol of a name; None if it may be in a library whose contents are not known.
+        """Look up a name. Return None if it may come from a library whose contents are unknown.
 
-        **Errors** TlaError if it is not defined at this point."""
+        **Errors** TlaError if it is not defined at this point.
+        """
         found = self.visible.get(name)
         if found is not None or self.incomplete:
             return found
@@ -100,7 +101,7 @@ class Table:
 
 
 def clash(new: Symbol, old: Symbol, at: Span | None) -> TlaError:
-    """The error for a name that is introduced a second time."""
+    """Build the error for a name that is introduced a second time."""
     if old.at is not None:
         before = f"{old.kind.value}, at {shown_path(old.at.file)}:{old.at.line}"
     else:

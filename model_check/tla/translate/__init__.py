@@ -1,1 +1,1 @@
-"""TLA+ written anew in the language of this project: what ``ballotproof import`` prints."""
+"""Translate a TLA+ module into a typed Python specification: the ``ballotproof import`` command."""

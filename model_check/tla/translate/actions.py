@@ -1,4 +1,7 @@
-"""Actions of TLA+ as methods: a choice is a parameter, a disjunction gives several methods."""
+"""Translate TLA+ actions into Python methods.
+
+An existential choice becomes a parameter, and each disjunct becomes a method of its own.
+"""
 
 from __future__ import annotations
 
@@ -34,8 +37,8 @@ MOST_METHODS = 300
 
 @dataclass(frozen=True, slots=True)
 class Method:
-    """An action as far as it is written. While it is ``unnamed``, the next definition that it
-    enters names it. ``nested`` inside of an ``if``."""
+    """An action method under construction. While it is ``unnamed``, it takes the name of the next
+    definition that is expanded. ``nested`` is true inside an ``if``."""
 
     name: str
     comment: str = ""
@@ -53,12 +56,13 @@ class Method:
 
 
 class Methods:
-    """With ``first`` for ``Init``, where ``x = e`` gives a variable its value."""
+    """Translates actions, or with ``first`` the initial predicate, where ``x = e`` assigns
+    ``x``."""
 
     def __init__(self, texts: Texts, *, first: bool = False) -> None:
         self.t, self.first = texts, first
         self.asserts = False
-        self.drawn: dict[str, Type] = {}  # in all cases of Init, which become one method
+        self.drawn: dict[str, Type] = {}  # shared by all cases of Init, which become one method
 
     def changes(self, e: s.Expr, scope: Scope) -> bool:
         level = self.t.levels.of(e, scope)
@@ -71,7 +75,7 @@ class Methods:
         t.state = "next" if self.first else "middle" if m.middle else "self"
 
     def of(self, e: s.Expr, scope: Scope, m: Method) -> list[Method]:
-        """The ways in which a method goes on with one more conjunct."""
+        """Extend a method with one more conjunct. Return one method for each resulting case."""
         self.enter(m)
         with placed(e):
             try:
@@ -82,7 +86,7 @@ class Methods:
                 self.t.narrowing.assume(f"no step gets past {line_of(e.at)}")
                 return []
             if len(found) > MOST_METHODS:
-                raise beyond("an action with so many cases")
+                raise beyond("an action with too many cases")
             return found
 
     def each(self, parts: Sequence[s.Expr], scope: Scope, found: list[Method]) -> list[Method]:
@@ -107,7 +111,7 @@ class Methods:
         return [m.then(*[Line(part) for part in said])]
 
     def changed(self, e: s.Expr, scope: Scope, m: Method) -> list[Method] | None:
-        """None for what is a test after all."""
+        """Translate a conjunct that may assign variables. Return None if it is only a guard."""
         t = self.t
         match e:
             case s.Apply("/\\", parts):
@@ -119,7 +123,8 @@ class Methods:
                     )
                 if all(len(x.nexts) >= 0.9 * len(t.names) for x in ways):
                     return ways
-                return [replace(x, name=m.name, comment=m.comment) for x in ways]  # a mere part
+                # Only part of an action.
+                return [replace(x, name=m.name, comment=m.comment) for x in ways]
             case s.Apply("Assert", (test, _)) if not self.first:
                 self.asserts = True
                 return [m.then(Assertion(t.test(test, scope)))]
@@ -196,7 +201,7 @@ class Methods:
         return self.of(*body, m)
 
     def variable(self, e: s.Expr, scope: Scope, m: Method) -> str:
-        """The variable that gets its value here, if there is one."""
+        """Return the variable that this expression assigns, or an empty string."""
         found = self.t.machine.steps_of.variable(e, scope, primed=not self.first)
         return "" if found is None or attribute(found.name) in m.nexts else attribute(found.name)
 
@@ -212,7 +217,7 @@ class Methods:
     def branched(
         self, e: s.Expr, then: s.Expr, orelse: s.Expr, scope: Scope, m: Method
     ) -> list[Method]:
-        """An ``if``; where an arm has choices of its own, a method for each."""
+        """Translate a conditional to an ``if``, or to a method per arm if an arm has choices."""
         t = self.t
         test = t.test(e, scope)
         if test is TRUE or test is FALSE:
@@ -233,7 +238,8 @@ class Methods:
         return replace(m, nexts={**m.nexts, name: lambda: value}).then(*made)
 
     def initial(self, e: s.Expr, scope: Scope) -> Method:
-        """``init``; where there are several ways to begin, a parameter says which is taken."""
+        """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
+        one."""
         t, ways = self.t, self.of(e, scope, Method("init", unnamed=False))
         if not ways or any(len(m.nexts) != len(t.names) for m in ways):
             with placed(e):
@@ -283,5 +289,5 @@ def guards(parts: Sequence[Statement]) -> tuple[Statement, ...]:
 
 
 def renamed(m: Method) -> Method:
-    """One of several ways: it may have a name of its own if nothing has happened yet."""
+    """Let one of several cases take its own name, provided it has assigned nothing yet."""
     return replace(m, unnamed=not m.nexts)

@@ -1,8 +1,8 @@
-"""A variable that is a bag, to which elements come and go one by one, as a ``Bag``.
+"""Translate a bag variable that gains and loses single elements into a ``Bag`` field.
 
-Our language has no other bags: if the module needs more, all are sets of pairs with a count. One
-that differs from a field has no text of its own, only how it was made; its size and the statements
-that make it follow from that.
+The specification language has no other bags. If the module needs more, every bag becomes a set of
+(element, count) pairs. A bag that differs from a field has no Python text of its own, only a record
+of how it was built; its size and the statements that build it are derived from that record.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""CHOOSE, and the largest and least of a set.
+"""Translate CHOOSE, and the maximum and minimum of a set.
 
-TLC chooses the least value that will do. Where values have parts, the first guess is that only one
-will do, which ``the`` checks at every step; that needs no order, so sorts stay symmetric.
+TLC chooses the least value that satisfies the predicate. For compound values the import first
+guesses that exactly one value does, which ``the`` checks at every step. That needs no order, so
+sorts stay symmetric.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ SAMPLES = {"bool": False, "int": 0, "set": frozenset[int](), "seq": (0,), "tuple
 
 
 def chosen(t: Texts, e: s.Choose, scope: Scope, field: str = "") -> Code:
-    """The value, or one of its fields."""
+    """Translate a CHOOSE, or one ``field`` of the chosen record."""
     loops = Loops(t)
     t.risks += 1
     with t.knowing():
@@ -53,7 +54,7 @@ def chosen(t: Texts, e: s.Choose, scope: Scope, field: str = "") -> Code:
 
 
 def least(t: Texts, of: Type) -> str:
-    """The name of a helper that takes the least of a set."""
+    """Return the name of a helper method that takes the least element of a set."""
     if (key := ("least", of)) not in t.helpers:
         with t.knowing():
             t.used, t.facts = {}, {}
@@ -65,6 +66,7 @@ def least(t: Texts, of: Type) -> str:
 
 
 def before(t: Texts, a: Code, b: Code) -> Code:
+    """Build the test that ``a`` precedes ``b`` in the order that CHOOSE uses."""
     form = only(a.type)
     if a.text == b.text:
         return FALSE
@@ -128,7 +130,7 @@ def by_parts(t: Texts, pairs: Sequence[tuple[Code, Code]], last: Code = FALSE) -
 
 
 def by_fields(t: Texts, a: Code, b: Code) -> Code:
-    """Records by the number of their fields, then by the names, then by the values."""
+    """Order records by their number of fields, then by field names, then by values."""
     groups: dict[tuple[str, ...], Type] = {}
     for record in t.classes(a):
         names = tuple(sorted([*record.fields, *(record.tag or ())[:1]]))
@@ -149,7 +151,7 @@ def by_fields(t: Texts, a: Code, b: Code) -> Code:
 
 
 def with_none(t: Texts, a: Code, b: Code) -> Code:
-    """What stands for None comes before or after all other values."""
+    """Order optional values. The value that stands for None must be the first or the last."""
     nothing = only(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
     others = t.types.members(rest) or [SAMPLES.get(only(rest).kind, (0,))]

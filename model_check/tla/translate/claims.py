@@ -1,14 +1,15 @@
-"""Invariants and properties as marked methods, one for each conjunct that has a form of ours.
+"""Translate invariants and temporal properties into decorated methods, one for each conjunct that
+has a supported form.
 
 | TLA+ | here |
 |---|---|
 | ``[]P``, ``[][A]_v`` | ``@invariant``, ``@step_invariant`` |
-| ``<>P``, ``[]<>P``, ``<>[]P``, ``P ~> Q`` | the four claims about the long run |
+| ``<>P``, ``[]<>P``, ``<>[]P``, ``P ~> Q`` | the four liveness decorators |
 | ``P``, of initial states | the invariant ``Init => P`` |
 | ``P => <>Q`` | ``(Init /\\ P) ~> Q``: what follows an initial state is a fair behaviour itself |
-| ``P => []Q``, ``P => <>[]Q`` | a claim of a subclass whose ``init`` requires ``P`` |
+| ``P => []Q``, ``P => <>[]Q`` | a property of a subclass whose ``init`` requires ``P`` |
 | ``[](P => []P)`` | the step invariant ``P => P'`` |
-| ``\\A x \\in S : F`` | a parameter; one method for each ``x`` if it is of no sort or enumeration |
+| ``\\A x \\in S : F`` | a parameter; one method per ``x`` unless ``S`` is a sort or enumeration |
 """
 
 from __future__ import annotations
@@ -39,8 +40,8 @@ MOST_INSTANCES = 64
 
 @dataclass(frozen=True, slots=True)
 class Marked:
-    """A method that says a part of a claim. It is ``late`` if the module's is judged only when all
-    states are known."""
+    """A decorated method that expresses part of a property. It is ``late`` if the module's property
+    is checked only after all states are known."""
 
     claim: str
     mark: str
@@ -53,7 +54,7 @@ class Marked:
 
 @dataclass(frozen=True, slots=True)
 class Around:
-    """What stands around a formula: quantifiers, conditions, and perhaps ``[]``."""
+    """The context of a subformula: enclosing quantifiers, conditions, and possibly ``[]``."""
 
     claim: str
     name: str
@@ -65,12 +66,15 @@ class Around:
 
 
 class OneByOne(Exception):
-    """A bound name cannot be a parameter of a claim."""
+    """A bound name cannot be a property's parameter, so its quantifier must be expanded."""
 
 
 class Claims:
-    """``refined`` takes the safety of a formula if that is the specification of an instance.
-    ``left`` has, for a claim and a reason, the part that has no form here."""
+    """Translates the properties of a model.
+
+    ``refined`` translates the safety part of a formula that is the specification of an instance.
+    ``left`` maps a property and a reason to the part that could not be translated.
+    """
 
     def __init__(self, protocol: Protocol, refined: Callable[[str, s.Expr, Scope], str]) -> None:
         self.protocol, self.t, self.refined = protocol, protocol.t, refined
@@ -83,7 +87,8 @@ class Claims:
         t.nexts, t.state, t.used, t.facts, t.work = None, "self", {}, {}, 0
 
     def add(self, mark: str, claim: Claim) -> None:
-        """``mark`` is that of a state predicate; none for a property."""
+        """Translate one property. ``mark`` is a state predicate's decorator, or empty for a
+        temporal formula."""
         self.begin()
         around = Around(claim.name, claim.name)
         try:
@@ -92,7 +97,7 @@ class Claims:
             else:
                 self.formula(claim.formula, claim.scope, around)
         except Never:
-            raise beyond("a claim that never has a value") from None
+            raise beyond("a property that never has a value") from None
 
     def assertions(self, step: Formula) -> None:
         ways = Methods(self.t).of(*step, Method("Next", nested=True))
@@ -118,9 +123,9 @@ class Claims:
         if around.start:
             p.variants[name] = self.t.types.name(name, f"{name} case"), around.start
 
-    # ------------------------------------------------------------------------ taking apart
+    # ------------------------------------------------------------------------ decomposing
     def opened(self, e: s.Expr, scope: Scope) -> Formula:
-        """Without names and negations at its top."""
+        """Expand definitions and push negations inward at the top of a temporal formula."""
         while self.is_temporal(e, scope):
             if isinstance(e, s.Apply) and e.name == "~":
                 inner, inside = self.opened(e.args[0], scope)
@@ -154,7 +159,7 @@ class Claims:
             self.marked[name] = Marked(around.claim, "refines")
             self.begin()
             if self.reader.parts(Claim("", e, scope, e.at)).long_run:
-                self.left[around.claim, "fairness as a claim"] = self.opened(e, scope)[0]
+                self.left[around.claim, "fairness as a property"] = self.opened(e, scope)[0]
             return
         self.temporal(*self.opened(e, scope), around)
 
@@ -202,7 +207,9 @@ class Claims:
 
     def leave(self, e: s.Expr, around: Around, why: str = "") -> None:
         usual = (
-            "fairness as a claim" if isinstance(e, s.Fair) else "a temporal formula of another form"
+            "fairness as a property"
+            if isinstance(e, s.Fair)
+            else "a temporal formula of another form"
         )
         self.left.setdefault((around.claim, why or usual), e)
 
@@ -259,7 +266,7 @@ class Claims:
             for bound in e.bounds:
                 self.t.narrowing.fix(bound.domain or e, scope)
             if len(cases) > MOST_INSTANCES:
-                raise beyond("a claim about the long run for each of very many values") from None
+                raise beyond("a liveness property quantified over too many values") from None
             shown = {
                 "_".join(
                     re.findall(r"\w+", show(tuple(self.t.known(s.Apply(n), x) for n in names)))
@@ -299,7 +306,7 @@ class Claims:
             else:
                 lines, _ = self.t.block(*self.t.opened(e, scope))
         if lines == ["return True"]:
-            self.t.notes.add(f"The types say what {around.name} says.")
+            self.t.notes.add(f"{around.name} follows from the types.")
         else:
             self.put(mark, around, lines, late=late)
 
@@ -310,7 +317,7 @@ class Claims:
         if self.is_temporal(e, scope):
             self.leave(e, around)
         elif any(t.levels.of(*x) & NEXT for x in ((e, scope), *around.premises)):
-            self.leave(e, around, "a claim that steps are taken in the long run")
+            self.leave(e, around, "a liveness property about steps")
         elif t.types.lessons.unfair:
             self.leave(e, around, t.types.lessons.unfair)
         elif stays:

@@ -1,4 +1,4 @@
-"""What an expression of TLA+ becomes: text with a type, or a function that is yet to be applied."""
+"""The result of translating a TLA+ expression: typed Python text, or an unapplied function."""
 
 from __future__ import annotations
 
@@ -22,9 +22,12 @@ OPPOSITE |= {b: a for a, b in OPPOSITE.items()}
 
 @dataclass(frozen=True, slots=True)
 class Code:
-    """``level`` is how strongly the text holds together, ``value`` its value in this model if it is
-    constant, and ``how`` an operator with the parts that it was made of. A ``loose`` set can only
-    be gone through. ``yes`` and ``no`` are the types that names have if it is true, or false."""
+    """A Python expression as text, with its type.
+
+    ``level`` is its precedence. ``value`` is its value in this model, if it is constant. ``how``
+    records the operator and operands that it was built from. A ``loose`` set can only be iterated
+    over. ``yes`` and ``no`` are the narrowed types of names when the expression is true or false.
+    """
 
     text: str
     type: Type
@@ -36,7 +39,7 @@ class Code:
     no: Mapping[str, Type] = field(default_factory=dict)
 
     def at(self, level: int) -> str:
-        """The text as part of something that holds together so strongly."""
+        """Return the text, in parentheses if its precedence is below ``level``."""
         return self.text if self.level >= level else f"({self.text})"
 
     @property
@@ -47,8 +50,11 @@ class Code:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A function. Our language has such values only as whole fields, so elsewhere the text is that
-    of its entries. There is one of the ``domains`` for each part of its argument."""
+    """A TLA+ function, given by its domains and a way to translate one entry.
+
+    The specification language has such values only as whole fields, so elsewhere only entries get
+    text. There is one of the ``domains`` for each component of the argument.
+    """
 
     domains: tuple[Code, ...]
     entry: Callable[[Code], Thing]
@@ -97,7 +103,7 @@ def negated(code: Code) -> Code:
 
 
 def joined(word: str, parts: Iterable[Code]) -> Code:
-    """``and`` or ``or``; parts after one that decides are not even made."""
+    """Join parts with ``and`` or ``or``. Parts after a decisive one are not even generated."""
     usual, decisive = (TRUE, FALSE) if word == "and" else (FALSE, TRUE)
     said: list[Code] = []
     for part in parts:

@@ -1,5 +1,4 @@
-"""The place that is being written: its names, what tests have shown, and how a value gets the type
-that is needed there."""
+"""The translation context: names in scope, narrowed types, and conversions between types."""
 
 from __future__ import annotations
 
@@ -33,8 +32,8 @@ __all__ = ["Context", "Helper"]
 
 @dataclass(slots=True)
 class Helper:
-    """A method with a value. It is ``risky`` if it may have none; with a ``depth`` it calls
-    itself."""
+    """A generated method that returns a value. It is ``risky`` if it may be undefined for some
+    arguments, and recursive if it has a ``depth``."""
 
     name: str
     parameters: dict[str, Type]
@@ -46,8 +45,12 @@ class Helper:
 
 
 class Context(ABC):
-    """``used`` are the names of Python at the place being written, ``facts`` what tests have shown
-    there. ``risks`` counts texts that may have no value, and so stay behind their guards."""
+    """The state of the translation at one point of the generated code.
+
+    ``used`` holds the Python names in scope, and ``facts`` the types to which tests have narrowed
+    them. ``risks`` counts generated expressions that may be undefined, which must stay behind their
+    guards.
+    """
 
     def __init__(self, types: Types, members: Iterable[str]) -> None:
         self.types = types
@@ -61,12 +64,13 @@ class Context(ABC):
 
     @abstractmethod
     def relies_on(self, *codes: Code) -> None:
-        """Note that the translation depends on the values that these have in the model."""
+        """Record that the translation depends on the values of these expressions in this model."""
 
     # ------------------------------------------------------------------------------- names
     @contextmanager
     def knowing(self, facts: Mapping[str, Type] | None = None) -> Iterator[None]:
-        """Names and facts that are added in here are gone afterwards."""
+        """Open a scope with additional facts. Names and facts added inside it are dropped on
+        exit."""
         before = self.used, self.facts
         self.facts = {**self.facts, **(facts or {})}
         try:
@@ -99,7 +103,7 @@ class Context(ABC):
         return replace(code, type=self.facts[code.text]) if code.text in self.facts else code
 
     def is_of(self, code: Code, forms: Iterable[Form]) -> Code:
-        """Whether a value is None, or of some classes."""
+        """Build the test that a value has one of these forms: None, or certain classes."""
         wanted = code.type.intersection(forms)
         if wanted in (NEVER, code.type):
             return TRUE if wanted else FALSE
@@ -118,7 +122,7 @@ class Context(ABC):
         return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
     def taken_for(self, code: Code, wanted: Type) -> Code:
-        """A value of which the module knows more than its type says."""
+        """Cast a value to a narrower type, where the module knows more than the type says."""
         if not wanted:
             raise Never
         if wanted == code.type:
@@ -131,12 +135,12 @@ class Context(ABC):
                 "return found[0]",
             ]
             name = self.member("as_" + text.split("[")[0].replace(" | ", "_or_"))
-            said = "The value with a narrower type; it is a mistake if it has another."
+            said = "The value with a narrower type; any other type is an error."
             self.helpers[key] = Helper(name, {"value": code.type}, wanted, lines, said)
         return Code(f"self.{self.helpers[key].name}({code.text})", wanted)
 
     def unboxed(self, code: Code, *kinds: object) -> Code:
-        """A value that is not None, out of its box of one of these kinds if it is in one."""
+        """Cast a value to not None, and unwrap it if it is in a box of one of these kinds."""
         for kind in kinds:
             if (box := self.types.box_in(code.type, kind)) is not None:
                 inner = self.taken_for(code, frozenset({box}))
@@ -145,13 +149,13 @@ class Context(ABC):
 
     # ---------------------------------------------------------------------------- widening
     def alike(self, *codes: Code) -> tuple[Type, list[Code]]:
-        """The type that has all these values, and the values as they are written there."""
+        """Return the join of the values' types, and the values converted to that type."""
         type_ = self.types.join(*[x.type for x in codes])
         return type_, [self.widened(x, type_) for x in codes]
 
     def widened(self, code: Code, to: Type, *, declared: bool = False) -> Code:
-        """A value as it is written in a place whose type was joined with its own. Where that type
-        is ``declared``, a tuple is taken for a sequence."""
+        """Convert a value to a type that was joined with its own. If the target type is
+        ``declared``, a tuple is accepted as a sequence."""
         if only(code.type).kind == "none":
             return replace(code, text="None", level=ATOM)
         if fits(code.type, to):
@@ -188,7 +192,7 @@ class Context(ABC):
         return Code(f"self.{self.helpers[key].name}({text})", to, how=("sequence", text))
 
     def rebuilt(self, code: Code, form: Form, to: Form) -> str:
-        """A collection, part by part."""
+        """Convert a collection element by element."""
 
         def pair(key: Code, value: Code) -> str:
             return f"({self.widened(key, to.of[0]).text}, {self.widened(value, to.of[1]).text})"
@@ -229,7 +233,7 @@ class Context(ABC):
                 raise beyond("a place with values of several kinds")
 
     def numbered(self, code: Code, to: Type) -> Code:
-        """A number as a member of an enumeration that has names and numbers, or the way back."""
+        """Convert between a number and a member of an enumeration of names and numbers."""
         labels = code.type if to == INT else to
         numbers = self.types.numbers(only(labels))
         if code.value in numbers and to != INT:

@@ -1,6 +1,7 @@
-"""Definitions as helpers: those of a module, those of a LET, those that call themselves, and folds.
+"""Translate definitions into helper methods: top-level, LET and recursive ones, and folds.
 
-What is defined inside an expression may use the names around it. They become further parameters.
+A definition inside an expression may use the enclosing names. Those become additional parameters
+(lambda lifting).
 """
 
 from __future__ import annotations
@@ -27,16 +28,17 @@ from .types import INT, Never, Type, beyond, is_open
 __all__ = ["applied", "folded", "summed"]
 
 SHORT = 60
-"""A local definition with a text up to this length is written out where it is used."""
+"""A local definition whose text is at most this long is inlined."""
 MANY_PARTS = 2_000
-"""In an expression of more parts, an argument is translated once and not at each use, which would
-multiply with each definition that hands it on."""
+"""In an expression with more nodes than this, an argument is translated once rather than at each
+use, because the uses multiply with each definition that passes it on."""
 MOST_ROUNDS = 8
 FIRST_DEPTH = 4
 
 
 def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
-    """A call of the method that a definition becomes; where it cannot be one, its body."""
+    """Translate a use of a definition to a method call, or inline its body if that is
+    impossible."""
     if (found := extreme_of(t.machine, defined)) is not None:
         t.narrowing.assume(f"{defined.definition.name} is the {found[0]}imum, as on samples")
         return extreme(t, t.test(e.args[0], scope), *found)
@@ -108,7 +110,7 @@ def local(t: Texts, defined: Defined, name: str, args: Sequence[Code]) -> Code |
     text = "\n".join(made.lines) if made else ""
     if made is None or len(text) <= SHORT or "\1" in text or mentioned("after", text):
         return None
-    if any("." in path and path in text for path in t.facts):  # a helper would not know it
+    if any("." in path and path in text for path in t.facts):  # a helper would lose the narrowing
         return None
     return lifted(t, made, args, t.used)
 
@@ -120,7 +122,7 @@ def lifted(
     around: Mapping[str, Type],
     marks: tuple[str, str] = ("\0", "\0"),
 ) -> Code:
-    """A call of a helper that was written among the names ``around``."""
+    """Call a helper that was generated in the scope ``around``, passing the names that it uses."""
     text, owner = "\n".join(helper.lines), "self"
     if mentioned("after", text):
         if Order(t.helpers).names(text.replace("after.", "")) & set(t.names):
@@ -178,7 +180,7 @@ def recursion(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Code:
 
 
 def settled(t: Texts, defined: Defined, frame: Recursion, around: Mapping[str, Type]) -> Helper:
-    """The helper, written again until its calls of itself need no wider types."""
+    """Generate a recursive helper repeatedly, until its recursive calls widen no type."""
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     for _ in range(MOST_ROUNDS):
@@ -201,7 +203,7 @@ def settled(t: Texts, defined: Defined, frame: Recursion, around: Mapping[str, T
 
 # ------------------------------------------------------------------------------------- folds
 def summed(t: Texts, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope) -> Code | None:
-    """``FoldSet(op, base, over)`` as a sum, if it is one."""
+    """Translate ``FoldSet(op, base, over)`` to ``sum``. Return None if it is not a sum."""
     first, loops = t.code(base, scope), Loops(t)
     if first.type != INT:
         return None
@@ -220,7 +222,7 @@ def summed(t: Texts, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope) -> Co
 
 
 def folded(t: Texts, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope) -> Code:
-    """``FoldLeft(op, base, over)`` as a helper with a loop."""
+    """Translate ``FoldLeft(op, base, over)`` to a helper with a loop."""
     first, items = t.firm(t.of(base, scope)), t.sequence(t.of(over, scope))
     result = first.type
     for _ in range(MOST_ROUNDS):

@@ -1,4 +1,4 @@
-"""Expressions of TLA+ as typed text: each kind by its rule, here or in the modules beside."""
+"""Translate TLA+ expressions into typed Python text, with one rule for each kind of node."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ __all__ = ["Translator"]
 
 
 def name_of(function: s.Expr) -> str:
-    """What the declaration calls a function whose domain is not checked."""
+    """Name a function whose domain is not checked, for the ``restrict`` declaration."""
     while isinstance(function, s.Index):
         function = function.function
     if isinstance(function, s.Apply) and function.name.isidentifier():
@@ -99,7 +99,8 @@ class Translator(Texts):
         return self.field(of, name)
 
     def indexed(self, e: s.Index, scope: Scope) -> Thing:
-        """An entry of a function; one that is defined by a rule is called like an operator."""
+        r"""Translate ``f[x]``. A function defined as ``f[x \in S] == e`` is called like an
+        operator."""
         f = self.levels.find(e.function, scope)[0] if isinstance(e.function, s.Apply) else None
         if (
             isinstance(f, Defined)

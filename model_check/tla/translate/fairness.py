@@ -1,8 +1,9 @@
-"""``WF_v(A)`` and ``SF_v(A)`` as the fairness of a model.
+"""Translate ``WF_v(A)`` and ``SF_v(A)`` into the fairness conditions of a model.
 
-Ours is of actions by name. So ``A`` is translated as ``Next`` was, and each of its cases is looked
-for among the actions. If one is missing, ``A`` becomes an action of its own. That adds no step if
-``A`` is part of ``Next``, which the comparison with the module checks as an invariant.
+Our fairness conditions refer to actions by name. So ``A`` is translated in the same way as
+``Next``, and each of its cases is looked up among the actions. If one is missing, ``A`` becomes an
+action of its own. That adds no step if ``A`` implies ``Next``, which the comparison with the module
+checks as an invariant.
 """
 
 from __future__ import annotations
@@ -31,8 +32,12 @@ Body = tuple[dict[str, Type], list[str]]
 
 
 class Fairness:
-    """``texts`` are for the model; ``added`` are the actions that were made for them, which is done
-    only if they are ``needed``, and ``owed`` is what must hold of the module then."""
+    """Translates the fairness conditions of a specification.
+
+    ``texts`` are the conditions for the model. ``added`` are the actions created for them, which
+    happens only if they are ``needed``. ``owed`` are the invariants that the module must then
+    satisfy.
+    """
 
     def __init__(self, protocol: Protocol, *, needed: bool) -> None:
         self.protocol, self.t, self.needed = protocol, protocol.t, needed
@@ -44,7 +49,8 @@ class Fairness:
         self.owed: list[Claim] = []
 
     def write(self) -> None:
-        """**Errors** TlaError if the specification assumes something else of behaviours."""
+        """Translate all fairness conditions. **Errors** TlaError for any other temporal
+        assumption."""
         for f in self.model.fairness:
             self.formula(
                 s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope, Method("Step")
@@ -71,7 +77,7 @@ class Fairness:
             case _ if found := self.reader.opened(e, scope):
                 self.formula(*found, m)
             case _:
-                raise beyond("an assumption on behaviours that is no fairness")
+                raise beyond("an assumption on behaviours other than fairness")
 
     def fair(self, e: s.Fair, scope: Scope, m: Method) -> None:
         assert self.model.next is not None
@@ -93,7 +99,7 @@ class Fairness:
         names, each = [name for name, _ in found], found[0][1]
         if partial or not all(name and given == each for name, given in found):
             if not self.needed:
-                raise beyond("no claim that needs it")
+                raise beyond("fairness that no property needs")
             said, each = (
                 f"Steps of other actions, for the fairness in line {e.at.line}.",
                 list(m.parameters),
@@ -109,7 +115,8 @@ class Fairness:
         self.texts.append(f"{'strongly' if e.strong else 'weakly'}_fair({', '.join(given)})")
 
     def same(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
-        """The action with this text, and what it calls some parameters; no name if none has it."""
+        """Find the action with this body. Return its name, or an empty string, and its names for
+        the parameters in ``each``."""
         given, lines = body
         for name, (theirs, other) in self.bodies.items():
             if (len(given), len(lines)) != (len(theirs), len(other)):
@@ -136,7 +143,7 @@ class Fairness:
 
 
 def watched(t: Texts, e: s.Expr, scope: Scope) -> Iterator[str]:
-    """Variables that cannot change unless the subscript does."""
+    """Yield the variables that cannot change unless the subscript does."""
     e, scope = t.opened(e, scope)
     if isinstance(e, s.TupleLiteral):
         for item in e.items:
@@ -150,7 +157,7 @@ def op(name: str, *args: s.Expr) -> s.Expr:
 
 
 def plain(lines: list[str], names: Mapping[str, str]) -> tuple[set[str], list[str]]:
-    """The guards in any order, and the rest; parameters have other names, apart from all."""
+    """Normalise a body for comparison: rename parameters apart, and ignore the order of guards."""
     lines = [
         re.sub(
             r"(?<![\w.])\w+\b(?!=)", lambda x: f"${names[x[0]]}" if x[0] in names else x[0], line

@@ -1,6 +1,7 @@
-"""Variables as fields: the statements that give them a value.
+"""Translate assignments to TLA+ variables into statements that update fields.
 
-A function whose domain is a fixed set of names is a ``Map``. Any other is a value like the rest.
+A function whose domain is a fixed set of names becomes a ``Map``. Any other function is stored as
+an ordinary value.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ __all__ = ["Store"]
 
 @dataclass(slots=True)
 class Store:
-    """``first`` says that the fields have no value yet."""
+    """Generates field updates. ``first`` is true in ``init``, where fields have no value yet."""
 
     t: Texts
     fields: Fields
@@ -63,7 +64,7 @@ class Store:
     def written(
         self, name: str, keys: tuple[str, ...], depth: int, value: Thing
     ) -> list[Statement] | None:
-        """Statements that change only what differs; None if a map has to be made anew."""
+        """Generate statements that update only what differs; None if a map must be rebuilt."""
         t, shape = self.t, self.fields.keys[name]
         here = partial(self.written, name, keys, depth)
         if isinstance(value, Code) and only(value.type).kind == "bag" and not shape:
@@ -84,7 +85,7 @@ class Store:
                 while base.how[:1] == ("put",) and base.how[2].text == key.text:
                     base = base.how[1]
                 before, deeper = here(base), (*keys, *t.keyed(key, shape[depth]))
-                if before and isinstance(new, Code):  # what it was may have been overwritten
+                if before and isinstance(new, Code):  # the old value may have been overwritten
                     new = replace(new, how=())
                 elif before:
                     return None
@@ -105,7 +106,7 @@ class Store:
         return None if depth < len(shape) else [Write(name, keys, "=", self.stored(name, value))]
 
     def row(self, name: str, keys: tuple[str, ...], value: Table) -> list[Statement] | None:
-        """A loop that resets the entries with these first keys."""
+        """Generate a loop that resets the entries with these leading keys."""
         t, (over, *more) = self.t, self.fields.keys[name][-1]
         if more or not t.same_values(value.domains, [over]):
             return None
@@ -131,7 +132,7 @@ class Store:
         return f"Set({'' if code.how == ('set',) else text})" if is_set else text
 
     def blank(self, type_: Type) -> Code | None:
-        """Some value of a type, the same in every state."""
+        """Return some value of a type that is the same in every state."""
         t, form = self.t, only(type_)
         if nothing := frozenset(f for f in type_ if f.kind == "none"):
             return Code("None", nothing)
@@ -147,7 +148,8 @@ class Store:
         }.get(form.kind)
 
     def whole(self, name: str, value: Thing) -> str:
-        """A map has an entry for each key of its type; those beyond the domain never change."""
+        """Generate a field's complete value. A map has an entry for every key of its type, and the
+        entries outside the TLA+ domain never change."""
         t, names, keys, inside = self.t, list[Code](), list[Code](), list[Code]()
         if not self.fields.keys[name]:
             return self.stored(name, value)

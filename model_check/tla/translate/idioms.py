@@ -1,7 +1,7 @@
-"""Definitions that modules make for what TLA+ lacks and our language has: max, min, sum and bags.
+"""Recognise definitions of max, min, sum and bag operations, which Python has built in.
 
-What an operator does is seen by trying it on a few values. That is a guess, and the comparison with
-the module is what checks it. A sum is known by its form.
+An operator is recognised by evaluating it on sample values. That is a guess, which the comparison
+with the module then checks. A sum is recognised by its syntax.
 """
 
 from __future__ import annotations
@@ -24,13 +24,17 @@ SETS = [
     frozenset(chosen)
     for size in range(len(NUMBERS) + 1)
     for chosen in itertools.combinations(NUMBERS, size)
-] + [frozenset((0, 10**6)), frozenset((10**6,))]  # a maximum up to some bound is none
+    # Rules out a maximum that only works up to a bound.
+] + [frozenset((0, 10**6)), frozenset((10**6,))]
 
 
 @lru_cache(maxsize=64)
 def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
-    """``max`` or ``min``, with what the empty set yields and whether that counts as an element of
-    every set; None for any other operator."""
+    """Recognise ``max`` or ``min``, and return None for any other operator.
+
+    The result also holds the value for the empty set, and whether that value counts as an element
+    of every set.
+    """
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
         return None
@@ -49,7 +53,7 @@ def uses(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
 
 
 def configured(defined: Defined) -> bool:
-    """Whether it may read a constant: samples then tell only what it does in this model."""
+    """Whether a definition may read a constant, so that samples describe only this model."""
     found = [defined]
     for each in found:  # grows while it is read
         own = {p.name for p in each.definition.parameters}
@@ -63,7 +67,7 @@ def configured(defined: Defined) -> bool:
 
 
 def chooses(e: s.Expr) -> bool:
-    """Whether it needs what our language lacks."""
+    """Whether an expression contains a CHOOSE or a local function definition."""
     match e:
         case s.Choose():
             return True
@@ -100,7 +104,7 @@ def value_at(machine: Machine, defined: Defined, *args: Value) -> Value:
 
 @lru_cache(maxsize=256)
 def bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
-    """``add`` or ``remove``, and which argument is the bag; None for any other operator."""
+    """Recognise ``add`` or ``remove`` and the position of the bag; None for any other operator."""
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):
         return None
@@ -122,8 +126,8 @@ def bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
 
 
 def summand(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
-    """Of ``F(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \\in S : TRUE IN e + F(S \\ {x})``, the
-    operator that adds ``e``, and ``S``."""
+    r"""Match ``F(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN e + F(S \ {x})``.
+    Return the operator that adds ``e``, and ``S``."""
     match definition.body:
         case s.If(
             s.Apply("=", (s.Apply(name, ()) as over, s.SetLiteral(()))),

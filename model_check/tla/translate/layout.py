@@ -1,4 +1,4 @@
-"""Long lines of Python, broken as formatters break them: at brackets, then between parts."""
+"""Wrap long lines of generated Python as a formatter would: at brackets, then between operands."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|\w+: [^=]* = |[\w.]+(\[.*?\
 STEP = "    "
 PAIRS = {"(": ")", "[": "]", "{": "}"}
 SEPARATORS = (", ", " else ", " if ", " or ", " and ", " | ", " + ")
-"""Where the inside of a bracket is broken: at the first of these that it has at its top."""
+"""The contents of a bracket are split at the first of these that occurs at the top level."""
 
 
 def laid_out(line: str, indent: str) -> list[str]:
-    """One logical line as lines that fit.
+    """Wrap one logical line into lines that fit.
 
     >>> laid_out("require(" + " and ".join(["self.x[a] == 1"] * 6) + ")", "")[:3]
     ['require(', '    self.x[a] == 1', '    and self.x[a] == 1']
@@ -43,7 +43,7 @@ def laid_out(line: str, indent: str) -> list[str]:
 
 
 def inside(text: str, indent: str) -> list[str]:
-    """What stands in a bracket, in one line if it fits, else part by part."""
+    """Lay out the contents of a bracket: on one line if they fit, else one part per line."""
     if len(indent) + len(text) <= WIDTH:
         return [indent + text]
     loops = split(text, " for ")
@@ -82,7 +82,7 @@ def closed(lines: list[str]) -> list[str]:
 
 
 def depths(text: str) -> Iterator[tuple[int, str, int]]:
-    """Each character that is not in a string, with how many brackets are around it."""
+    """Yield each character outside strings, with its position and bracket depth."""
     depth, quote = 0, ""
     for i, c in enumerate(text):
         if quote:
@@ -101,7 +101,7 @@ def top_level(text: str, separators: tuple[str, ...]) -> bool:
 
 
 def split(text: str, separator: str) -> list[str]:
-    """The parts between separators that stand in no bracket."""
+    """Split a text at the separators that are outside all brackets."""
     places = [i for i, _, depth in depths(text) if not depth and text.startswith(separator, i)]
     parts, last = [], 0
     for i in places:
@@ -111,7 +111,7 @@ def split(text: str, separator: str) -> list[str]:
 
 
 def longest_bracket(text: str) -> tuple[int, int] | None:
-    """The longest bracket at the top with something in it."""
+    """Find the longest non-empty bracket at the top level."""
     found, start, longest = None, 0, 1
     for i, c, depth in depths(text):
         if depth == 0 and c in PAIRS:

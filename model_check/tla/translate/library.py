@@ -1,5 +1,8 @@
-"""Operators of the standard and community modules, said in TLA+ with those that have a text of
-their own. They are translated like any definition; a test compares each with the built-in one."""
+"""TLA+ definitions of standard and community operators, in terms of those that have a direct
+translation.
+
+They are translated like any other definition. A test compares each with the built-in operator.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A whole TLA+ module as a specification in our language: the text that ``import`` prints."""
+"""Translate a whole TLA+ module into the Python specification that ``import`` prints."""
 
 from __future__ import annotations
 
@@ -48,22 +48,23 @@ MOST_ATTEMPTS = 100
 
 
 def write(model: Model) -> str:
-    """The text of a specification with the same states, which has been tried beside the module.
+    """Return the text of a specification with the same states, validated against the module.
 
-    **Errors** TlaError for what our language has no words for, with its place."""
+    **Errors** TlaError, with a location, for a construct that cannot be translated.
+    """
     return imported(model).text
 
 
 @dataclass(frozen=True, slots=True)
 class Omission:
-    """A claim, or a part of it, that the specification does not make."""
+    """A property, or part of one, that the imported specification leaves out."""
 
     claim: str
     reason: str
     at: Span
 
     def __str__(self) -> str:
-        return f"{self.claim} ({Path(self.at.file).name}:{self.at.line}), for {self.reason}"
+        return f"{self.claim} ({Path(self.at.file).name}:{self.at.line}), because of {self.reason}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,11 +78,12 @@ class Imported:
 
 
 def imported(model: Model, *, with_expectation: bool = True) -> Imported:
-    """As :func:`write`, with what is left out. ``with_expectation`` searches the whole module
-    for the model's ``expect``."""
+    """Translate a model, and return the text together with what was left out.
+    ``with_expectation`` searches the whole module for the model's ``expect``."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
-    check(replace(model, symmetry=[]), limits=Limits(states=1))  # what is wrong is said as such
+    # Reports the module's own errors first.
+    check(replace(model, symmetry=[]), limits=Limits(states=1))
     machine, lessons = Machine(model), Lessons()
     with placed(model.next[0]), machine.explained():
         for _ in range(MOST_ATTEMPTS):
@@ -94,7 +96,7 @@ def imported(model: Model, *, with_expectation: bool = True) -> Imported:
                 continue
             except Rejected as rejected:
                 writer.blame(rejected)
-        raise beyond("a module whose types are not found")
+        raise beyond("a module whose types could not be inferred")
 
 
 class _Writer:
@@ -111,7 +113,7 @@ class _Writer:
         self.fields = Fields([attribute(name) for name in machine.names])
         self.t = Translator(machine, self.types, self.fields)
         self.abstracts: dict[tuple[str, s.Expr], Abstract | None] = {}
-        self.others: dict[Protocol, str] = {}  # the classes that are refined, and by which claim
+        self.others: dict[Protocol, str] = {}  # the refined classes, each with its property
         given = [
             n
             for n, c in root.constants.items()
@@ -123,7 +125,7 @@ class _Writer:
             self.types.sort(name, values[name])
 
     def settle(self) -> None:
-        """Write all methods until that changes no type."""
+        """Translate all methods repeatedly, until no type changes."""
         assert self.model.next is not None
         cuts = [(c.formula, c.scope) for c in self.model.action_constraints]
         initial = self.machine.conjunction(self.model.initial)
@@ -165,10 +167,11 @@ class _Writer:
                 lessons.unfair = reason_of(error)
                 raise Again from error
             self.fairness.texts = []
-            self.t.notes.add("The fairness is not carried over; no claim here depends on it.")
+            self.t.notes.add("The fairness is not carried over; no property here depends on it.")
 
     def refined(self, claim: str, e: s.Expr, scope: Scope) -> str:
-        """The name of a method marked ``@refines`` for this formula, if it can be one."""
+        """Translate a formula to a ``@refines`` method if possible, and return the method's
+        name."""
         if claim in self.lessons.unfolded:
             return ""
         try:
@@ -199,12 +202,12 @@ class _Writer:
                 )
             )
         found += [
-            Omission("an Assert", "an Assert that is no conjunct of an action", at)
+            Omission("an Assert", "an Assert that is not a conjunct of an action", at)
             for at in self.t.asserts
         ]
         found += [
             Omission(
-                f"deadlock, and claims on the steps that {c.name} cuts",
+                f"deadlock, and properties of the steps that {c.name} cuts",
                 "an ACTION_CONSTRAINT, which becomes a guard",
                 c.at,
             )
@@ -212,7 +215,7 @@ class _Writer:
         ]
         if view := model.view:
             found.append(
-                Omission(view.name, "a VIEW: states that it takes for one count apart", view.at)
+                Omission(view.name, "a VIEW: the states that it merges stay distinct", view.at)
             )
         return found + [Omission(c.name, "POSTCONDITION", c.at) for c in [model.postcondition] if c]
 
@@ -228,9 +231,10 @@ class _Writer:
         )
 
     def blame(self, rejected: Rejected) -> None:
-        """Take back a guess, or leave out the claims that need a method which will not do.
+        """Retract a guess, or leave out the properties that need the rejected method.
 
-        **Errors** TlaError if more than claims need it."""
+        **Errors** TlaError if something other than properties needs that method.
+        """
         lessons, marked = self.lessons, self.claims.marked
         deep = [
             n
@@ -280,7 +284,11 @@ class _Writer:
             return [f"class {name}({base}):", *said]
         if isinstance(what, Record):
             fields = [f"    {attribute(n)}: {types.text(t, n)}" for n, t in what.fields.items()]
-            return ["@record", f"class {name}:", *(fields or ['    """Its class says it all."""'])]
+            return [
+                "@record",
+                f"class {name}:",
+                *(fields or ['    """This record has no fields."""']),
+            ]
         if isinstance(what, tuple):
             union = types.text(frozenset(what), spelled=True)
             return (
@@ -346,7 +354,7 @@ class _Writer:
         return "\n".join([*head, "", "", text]) + "\n"
 
     def restriction(self, general: set[str]) -> list[str]:
-        """The call of ``restrict`` that says what the import has fixed or left out, if anything."""
+        """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         sizes, conditions = self.t.narrowing.declared(general)
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, model.postcondition) if c}
@@ -374,7 +382,8 @@ class _Writer:
         return ["\n".join([*lines, ")"])]
 
     def models(self, settings: dict[str, list[str]], expected: str, compared: str) -> list[str]:
-        """Within a constraint nothing is shown of the long run: that gets a model of its own."""
+        """Generate ``MODELS``. Liveness cannot be established under a state constraint, so it then
+        gets a model of its own."""
         model, marked, title = self.model, self.claims.marked, self.root.module.name
         variants = self.protocol.variants
         given = [f"protocol={self.name}"]
@@ -420,7 +429,7 @@ class _Writer:
         return [*lines, "]"]
 
     def value(self, value: Value, first: int | None = None) -> str:
-        """As a model gives it: elements by their numbers."""
+        """Format a constant for a ``Model``, where the elements of a sort are given by number."""
         if isinstance(value, frozenset):
             return (
                 f"{{{', '.join(self.value(x, first) for x in in_order(value))}}}"
@@ -434,12 +443,12 @@ class _Writer:
 
 
 def bare(*texts: str) -> str:
-    """Without what is said to people."""
+    """Join texts, and remove their docstrings, strings and comments."""
     return re.sub(r'(?s:""".*?""")|"[^"\n]*"|#.*', "", "\n".join(texts))
 
 
 def import_lines(names: list[str]) -> list[str]:
-    """One import, each name on a line of its own where they do not fit."""
+    """Generate the import statement, with one name per line if it is too long."""
     line = f"from ballotproof.spec.lang import {', '.join(names)}"
     if len(line) <= 100:
         return [line]

@@ -1,7 +1,7 @@
-"""Records where the import says less than the module, so that a proof can name those limits.
+"""Record where the import covers less than the module, so that a proof can state those limits.
 
-A constant stays general if it becomes a sort or a ``Const``. Wherever the translation uses the
-value that the configuration gives it instead, the result stands for that value only.
+A constant stays general if it becomes a sort or a ``Const``. Wherever the translation uses its
+configured value instead, the result is valid for that value only.
 """
 
 from __future__ import annotations
@@ -30,31 +30,33 @@ def line_of(at: Span) -> str:
 
 
 class Narrowing:
-    """``fixed`` are constants of the root module whose configured value has been used."""
+    """The restrictions of an import. ``fixed`` lists the root module's constants whose configured
+    value was used."""
 
     def __init__(self, machine: Machine) -> None:
         self.machine, self.root, self.levels = machine, machine.model.root, machine.x.levels
         self.fixed: set[str] = set()
         self.conditions: dict[str, None] = {}
-        self.partial: set[str] = set()  # operators that are given a value where TLC stops
+        self.partial: set[str] = set()  # operators that have a value where TLC reports an error
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
-        self.sources: dict[str, list[Formula]] = {}  # of the texts of constant expressions
+        # The sources of each translated constant expression.
+        self.sources: dict[str, list[Formula]] = {}
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
     def assume(self, condition: str) -> None:
         self.conditions[condition] = None
 
     def fix(self, e: s.Expr, scope: Scope) -> None:
-        """The value of this expression in the configured model has been used."""
+        """Record that this expression's value in the configured model was used."""
         self.fixed.update(self.constants_in(e, scope))
 
     def fix_text(self, text: str) -> None:
-        """The same for whatever has been translated to this text."""
+        """Call :meth:`fix_constants` for every expression that was translated to this text."""
         for formula in self.sources.pop(text, ()):
             self.fix(*formula)
 
     def constant_of(self, e: s.Expr, scope: Scope) -> str | None:
-        """The constant of the root module for which an expression is only another name."""
+        """Return the root module's constant for which an expression is just another name."""
         while isinstance(e, s.Apply) and not e.args:
             meaning, inside = self.levels.find(e, scope)
             if name := self.names.get(id(inside.find(e.name))):
@@ -65,7 +67,7 @@ class Narrowing:
         return None
 
     def constants_in(self, e: s.Expr, scope: Scope) -> Iterator[str]:
-        """The constants of the root module on which an expression may depend."""
+        """Yield the root module's constants on which an expression may depend."""
         waiting, seen = [(e, scope)], set[int]()
         for part, around in waiting:  # grows while it is read
             if isinstance(part, s.Part):
@@ -83,7 +85,7 @@ class Narrowing:
             waiting += [(x, inner) for x, _ in children(part)]
 
     def declared(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
-        """The fixed sizes and the conditions. ``general`` has the names of sorts and ``Const``."""
+        """Return the fixed sizes and the conditions. ``general`` names the sorts and ``Const``s."""
         model, sizes, conditions = self.machine.model, dict[str, int](), list[str]()
         claims = (*model.invariants, *model.properties, *model.action_constraints)
         formulas = [*model.initial, *filter(None, [model.next])]

@@ -1,4 +1,4 @@
-"""The operators of TLA+ and of its standard modules, as typed text."""
+"""Translate the operators of TLA+ and of its standard modules into typed Python text."""
 
 from __future__ import annotations
 

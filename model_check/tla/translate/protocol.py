@@ -1,4 +1,4 @@
-"""One class of the specification: the module's own, or one that it refines."""
+"""Generate one ``Protocol`` class: the module's own, or one that it refines."""
 
 from __future__ import annotations
 
@@ -22,15 +22,17 @@ __all__ = ["Protocol"]
 
 
 class Protocol:
-    """``methods`` has the lines of each that is no helper; ``steps`` are the actions."""
+    """Generates a class. ``methods`` holds the lines of all methods but helpers, and ``steps``
+    holds the actions."""
 
     def __init__(self, name: str, comment: str, t: Texts) -> None:
         self.name, self.comment, self.t, self.types = name, comment, t, t.types
         self.root = t.machine.model.root
         self.methods: dict[str, list[str]] = {}
         self.steps: dict[str, Method] = {}
-        self.choices: dict[str, Type] = {}  # of init
-        self.variants: dict[str, tuple[str, str]] = {}  # of a claim: a subclass, and its condition
+        self.choices: dict[str, Type] = {}  # the parameters of init
+        # For each property that needs one: a subclass, and its condition on the initial state.
+        self.variants: dict[str, tuple[str, str]] = {}
         self.asserts = False
         self.variables()  # classes are named after the fields that hold them
 
@@ -48,7 +50,7 @@ class Protocol:
         return [*lines, ""]
 
     def behave(self, initial: Formula, step: Formula, cuts: Sequence[Formula] = ()) -> None:
-        """``cuts`` are action constraints."""
+        """Translate the initial predicate and the actions. ``cuts`` are the action constraints."""
         first = Methods(self.t, first=True).initial(*initial)
         self.methods["init"] = self.action("init", first)
         self.choices, _ = self.body(first)
@@ -60,7 +62,7 @@ class Protocol:
         self.asserts = methods.asserts
 
     def add(self, found: Sequence[Method], kept: Sequence[str] = ()) -> list[str]:
-        """More actions; their names. The ``kept`` parameters stay even if nothing uses them."""
+        """Add actions and return their names. The ``kept`` parameters stay even if unused."""
         total, seen, names = Counter(m.name for m in found), Counter[str](), []
         for m in found:
             seen[m.name] += 1
@@ -86,7 +88,7 @@ class Protocol:
         return self.method(f"{name}(self", given, "None", m.comment, lines)
 
     def users(self, method: str) -> list[str]:
-        """The methods that are no helpers and need this one."""
+        """List the methods, other than helpers, that depend on this one."""
         order = Order(self.t.helpers)
         return [
             n for n, lines in self.methods.items() if method in {n, *order.names("\n".join(lines))}
@@ -94,7 +96,7 @@ class Protocol:
 
     # -------------------------------------------------------------------------------- text
     def above(self, name: str) -> str:
-        """What the module says of a name."""
+        """Return the module's comment on a name."""
         found = self.root.scope.find(name)
         if isinstance(found, Defined):
             return found.definition.comment
@@ -162,7 +164,7 @@ class Protocol:
             "",
             "",
             f"class {name}({self.name}):",
-            f'    """The behaviours of which {claim} speaks."""',
+            f'    """The behaviours to which {claim} applies."""',
             "",
         ]
         return [

@@ -1,4 +1,5 @@
-"""``Other!Spec`` as a second class, and the method marked ``@refines`` that maps states to its."""
+"""Translate ``Other!Spec`` into a second class and a ``@refines`` method, the refinement
+mapping."""
 
 from __future__ import annotations
 
@@ -23,7 +24,7 @@ __all__ = ["Abstract", "abstract_of", "refine"]
 
 @dataclass(frozen=True, slots=True)
 class Abstract:
-    """An instance with variables of its own; ``mapping`` has what the module puts for them."""
+    """An instantiated module with its own variables. ``mapping`` holds their substitutions."""
 
     module: s.Module
     initial: Formula
@@ -40,7 +41,7 @@ def variables(root: Root, name: str) -> Iterator[s.Parameter]:
 
 
 def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
-    """None unless a formula is ``Init /\\ [][Next]_vars`` of an instance, with fairness or not."""
+    r"""Match ``Init /\ [][Next]_vars`` of an instance, with or without fairness; else None."""
     reader, root = Reader(t.machine), t.machine.model.root
     while isinstance(e, s.Apply) and not e.path and (inner := reader.opened(e, scope)):
         e, scope = inner
@@ -82,7 +83,8 @@ def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
 
 
 def refine(protocol: Protocol, abstract: Abstract, claim: str) -> tuple[Protocol, str]:
-    """The other class, and the name of the method that has been added to this one."""
+    """Generate the abstract class and add the refinement mapping. Return the class and the method's
+    name."""
     t, module = protocol.t, abstract.module
     texts = Translator(t.machine, t.types, abstract.fields)
     texts.constants, texts.notes, texts.narrowing = t.constants, t.notes, t.narrowing

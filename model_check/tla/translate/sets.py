@@ -1,4 +1,4 @@
-"""What goes through sets, and what asks them for an element, as typed text."""
+"""Translate iteration over sets, and set membership, into typed Python text."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from .types import BOOL, INT, Form, Never, beyond, family, is_open, only, typed
 __all__ = ["Loops", "belongs", "bound", "is_described", "within"]
 
 MOST_CHOICES = 8
-"""Up to so many elements, subsets are a sort, and a function is chosen entry by entry."""
+"""Up to this many elements, subsets become a sort, and a function is chosen entry by entry."""
 
 
 @dataclass(slots=True)
 class Loops:
-    """Names with the sets that they go through, and conditions. **Errors** Never for a set that is
-    always empty."""
+    """The ``for`` and ``if`` clauses of a comprehension under construction. **Errors** Never for a
+    set that is always empty."""
 
     t: Texts
     names: list[tuple[Code, Code]] = field(default_factory=list)
@@ -47,7 +47,8 @@ class Loops:
         return self.names[-1][0]
 
     def bind(self, bounds: Sequence[s.Bound], scope: Scope) -> tuple[Scope, Thing]:
-        """The scope with the bound names, and the element that was chosen last."""
+        """Add loops for quantifier bounds. Return the scope with their names, and the last
+        element."""
         things: dict[str, Thing] = {}
         last: Thing = TRUE
         for b in bounds:
@@ -66,7 +67,7 @@ class Loops:
         return self.t.bind(scope, things), last
 
     def each(self, name: str, e: s.Expr, scope: Scope) -> Thing:
-        """Any element of a set; of one that is described, part by part."""
+        """Add loops over a set and return its element. A symbolic set is iterated by component."""
         t = self.t
         inner, around = t.opened(e, scope)
         match inner:
@@ -132,7 +133,7 @@ class Loops:
         return Table(overs, partial(t.entry, f), ("pairs", f))
 
     def source(self, over: Code) -> Code:
-        """A set whose elements can be stored."""
+        """Convert a set so that its elements can be stored."""
         form = only(self.t.element(over))
         return self.t.firm(over) if form.kind == "sort" and form.of.base else over
 
@@ -155,7 +156,7 @@ class Loops:
 
 
 def bound(t: Texts, e: s.Expr, scope: Scope) -> Code:
-    """Quantifiers, and sets that are made element by element."""
+    """Translate a quantifier, or a set that is built element by element."""
     loops = Loops(t)
     with t.knowing():
         try:
@@ -207,7 +208,7 @@ def quantified(loops: Loops, e: s.Quantified, scope: Scope) -> Code:
 
 # -------------------------------------------------------------------------------- membership
 def belongs(t: Texts, e: s.Expr, scope: Scope, x: Thing) -> Code:
-    """``x \\in e``; what the type of x says already is left out."""
+    r"""Translate ``x \in e``, omitting the tests that the type of ``x`` already implies."""
     inner, around = t.opened(e, scope)
     match inner:
         case s.Apply("\\cup", parts):
@@ -271,7 +272,7 @@ def optional(t: Texts, x: Thing) -> bool:
 
 
 def either_way(t: Texts, parts: Sequence[s.Expr], scope: Scope, x: Code) -> Code:
-    """Whether what may be None is in a union; TRUE if it is, be it None or not."""
+    """Test whether an optional value is in a union; TRUE if it is, whether None or not."""
     tests = [belongs(t, part, scope, x) for part in parts]
     return (
         TRUE
@@ -281,7 +282,7 @@ def either_way(t: Texts, parts: Sequence[s.Expr], scope: Scope, x: Code) -> Code
 
 
 def is_described(t: Texts, e: s.Expr, scope: Scope) -> bool:
-    """Whether a set may be too large to be built, and says by its form what is in it."""
+    """Whether a set may be too large to build, but its syntax tells what is in it."""
     e, scope = t.opened(e, scope)
     match e:
         case s.FunctionSet() | s.RecordSet() | s.Apply("SUBSET" | "Seq" | "Nat" | "Int" | "\\X"):
@@ -297,7 +298,7 @@ def is_described(t: Texts, e: s.Expr, scope: Scope) -> bool:
 
 
 def if_present(t: Texts, x: Thing, kind: str, test: Callable[[Code], Code]) -> Code:
-    """Whether a value is of a family, and passes a test."""
+    """Build the test that a value belongs to a type family and passes ``test``."""
     code = t.plain(x)
     if kind == "seq" and Form("none", ()) in code.type:
         t.sequence(code)
@@ -320,7 +321,7 @@ def within(t: Texts, items: Code, e: s.Expr, scope: Scope) -> Code:
 
 
 def is_sequence(t: Texts, of: s.Expr, scope: Scope, f: Code) -> Code:
-    """Whether a function has the domain ``1..n``, and its values in a set."""
+    """Build the test that a function has the domain ``1..n`` and its values in a set."""
     form = only(f.type)
     if form.low != 1 or (form.kind == "fun" and t.types.join(form.of[0]) != INT):
         return compared(length(f), "==", number(0))

@@ -1,7 +1,7 @@
-"""The parts of an action in an order that Python can follow: guards first, then what changes.
+"""Schedule the conjuncts of an action as Python statements: guards first, then updates.
 
-In TLA+ all of a step happens at once. Here one statement comes after the other, so a field is
-written only when nothing that follows still needs what it was.
+In TLA+ a step's conjuncts hold simultaneously, but Python statements run in sequence. So a field is
+written only after every statement that reads its old value.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A guard; with a ``name``, the value of a local."""
+    """A guard, or with a ``name`` the definition of a local variable."""
 
     code: Code
     name: str = ""
@@ -41,20 +41,20 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Draw:
-    """A parameter takes each element of a set."""
+    """A parameter that ranges over a set."""
 
     name: str
     over: Code
 
     @property
     def text(self) -> str:
-        """Nothing if its type says it all."""
+        """The membership guard, which is empty if the parameter's type implies it."""
         return "" if self.over.how[:1] == ("all",) else f"{self.name} in {self.over.at(UNION)}"
 
 
 @dataclass(frozen=True, slots=True)
 class Assertion:
-    """It has no text in the action: an invariant says that it holds."""
+    """An ``Assert``. It generates no code in the action; an invariant checks it instead."""
 
     code: Code
     text: str = ""
@@ -62,7 +62,8 @@ class Assertion:
 
 @dataclass(frozen=True, slots=True)
 class Write:
-    """``how`` is ``=``, or a method such as ``add``; perhaps in a ``loop``."""
+    """An update of a field, possibly in a ``loop``. ``how`` is ``=`` or a method such as
+    ``add``."""
 
     variable: str
     keys: tuple[str, ...]
@@ -98,8 +99,8 @@ def writes(x: Statement) -> set[str]:
 
 
 def reaches(parts: Sequence[Statement], *, failure: bool = False) -> Code:
-    """Whether some choice leads to the end of statements without locals; with ``failure``, to an
-    assertion that is false."""
+    """Build the condition that some choice reaches the end of these statements, or with ``failure``
+    a false assertion. The statements must not define locals."""
     if not parts:
         return FALSE if failure else TRUE
     first = parts[0]
@@ -136,14 +137,14 @@ def assuming(parts: Sequence[Statement], test: Code, truth: bool) -> tuple[State
 
 
 class Order:
-    """``helpers`` are the methods that may be called."""
+    """Orders statements by their dependencies. ``helpers`` are the methods that they may call."""
 
     def __init__(self, helpers: Mapping[object, Helper]) -> None:
         self.helpers = {h.name: "\n".join(h.lines) for h in helpers.values()}
         self.made = 0
 
     def names(self, text: str) -> set[str]:
-        """The members of the class that a text needs, also by way of helpers."""
+        """Return the class members that a text uses, directly or through helpers."""
         found = list(dict.fromkeys(re.findall(r"\b(?:self|after)\.(\w+)", text)))
         for name in found:  # grows while it is read
             found += set(re.findall(r"\bself\.(\w+)", self.helpers.get(name, ""))) - set(found)
@@ -159,7 +160,7 @@ class Order:
             self.text(x) for x in parts if not writes(x) and not (isinstance(x, Line) and x.name)
         ]
         blocks.append(self.effects([x for x in parts if writes(x)]))
-        for x in reversed(parts):  # a local stands just before what needs it
+        for x in reversed(parts):  # define a local just before its first use
             if isinstance(x, Line) and x.name:
                 users = [i for i, block in enumerate(blocks) if mentioned(x.name, "\n".join(block))]
                 if users:
@@ -212,7 +213,8 @@ class Order:
         return self.text(Branch(test, assuming(parts, test, True), assuming(parts, test, False)))
 
     def at_once(self, parts: list[Write]) -> list[str]:
-        """Each needs what another changes: that is computed first."""
+        """Generate updates that depend on each other cyclically, by saving values in locals
+        first."""
         before: dict[str, str] = {}
         written: set[str] = set()
 
@@ -224,7 +226,7 @@ class Order:
 
         lines = []
         for x in sorted(parts, key=lambda x: not x.value.startswith(("Map(", "fill("))):
-            if x.loop:  # it needs nothing that changes
+            if x.loop:  # a loop reads nothing that changes
                 lines += self.text(x)
                 written.add(x.variable)
                 continue

@@ -1,4 +1,4 @@
-"""What the rules for expressions share: scopes, variables, blocks, and the text of a part."""
+"""The base of the expression translator: scopes, variables, blocks and size limits."""
 
 from __future__ import annotations
 
@@ -39,21 +39,21 @@ __all__ = ["Fields", "Recursion", "Texts"]
 DEEPEST = 60
 LONGEST = 20_000
 MOST_PARTS = 30_000
-"""Of one claim or conjunct: what is written out in place can double with each definition."""
+"""The limit for one property or conjunct. Inlining can double the size with each definition."""
 
 
 @dataclass(slots=True)
 class Fields:
-    """The type of each variable. Of a ``Map`` it is that of the entries, and ``keys`` has the
-    domains of each function, one inside the other."""
+    """The inferred type of each variable. For a ``Map`` it is the type of the entries, and ``keys``
+    holds the domains of the nested functions, outermost first."""
 
     names: list[str]
-    padded: bool = False  # entries beyond a domain are blank: first values differ
+    padded: bool = False  # entries outside a domain get a default, as initial values differ
     types: dict[str, Type] = field(default_factory=dict)
     keys: dict[str, list[tuple[Code, ...]]] = field(default_factory=dict)
 
     def signature(self, name: str, t: Texts) -> str:
-        """The same for fields that hold the same values in the same way; empty if unknown."""
+        """Return a text that is equal for fields with the same representation; empty if unknown."""
         overs = [x for xs in self.keys.get(name, ()) for x in xs]
         if name not in self.types or any(x.how != ("all",) for x in overs):
             return ""
@@ -62,7 +62,8 @@ class Fields:
         )
 
     def is_set(self, name: str, types: Types) -> bool:
-        """Whether a variable is a ``Set``: of records, which come and go one by one."""
+        """Whether a variable becomes a ``Set``: it holds records that are added and removed
+        singly."""
         form = only(self.types.get(name, NEVER))
         if form.kind != "set" or self.keys.get(name) or name in types.lessons.whole:
             return False
@@ -71,8 +72,8 @@ class Fields:
 
 @dataclass(slots=True)
 class Recursion:
-    """A helper that is being written and may call itself. ``fixed`` are the operators and functions
-    that it is written for; ``types`` those of its other parameters."""
+    """A recursive helper under construction. ``fixed`` holds the operator and function arguments
+    that it is specialised for, and ``types`` the types of its other parameters."""
 
     fixed: dict[str, Meaning]
     types: dict[str, Type]
@@ -80,14 +81,17 @@ class Recursion:
 
     @property
     def marks(self) -> tuple[str, str]:
-        """What stands for its name and its further parameters until they are known."""
+        """Placeholders for the helper's name and additional parameters, until they are known."""
         return f"\1{id(self)}\1", f"\2{id(self)}\2"
 
 
 class Texts(Values, ABC):
-    """``state`` is whose variables are meant: ``self``, ``after``, or ``next`` for the values that
-    an action has given so far, which are ``nexts``; or ``middle`` for those after the first of two
-    actions in a row."""
+    """The state and the services that all translation rules share.
+
+    ``state`` selects the values that variables denote: ``self``, ``after``, ``next`` for those that
+    the action has assigned so far (``nexts``), or ``middle`` for those after the first of two
+    composed actions.
+    """
 
     def __init__(self, machine: Machine, types: Types, fields: Fields) -> None:
         super().__init__(types, fields.names)
@@ -99,10 +103,10 @@ class Texts(Values, ABC):
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
         self.middle: Mapping[str, Callable[[], Thing]] = {}
         self.recursions: Mapping[Defined, Recursion] = {}
-        self.instances: set[Meaning | None] = set()  # bound names that have one value for now
-        self.in_place: set[object] = set()  # definitions that are no helpers
-        self.operators: dict[Defined, Defined] = {}  # of definitions of functions
-        self.asserts: dict[Span, None] = {}  # those that are left out
+        self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
+        self.in_place: set[object] = set()  # definitions that are always inlined
+        self.operators: dict[Defined, Defined] = {}  # the operator form of each function definition
+        self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
         self.work = 0
         self.notes: set[str] = set()
@@ -135,11 +139,11 @@ class Texts(Values, ABC):
         return scope.inside(names)
 
     def known(self, e: s.Expr, scope: Scope) -> Value:
-        """The value of a constant expression; None of any other."""
+        """Return the value of a constant expression, or None for any other expression."""
         return (self.machine.x.known(e, scope) or (None,))[0]
 
     def opened(self, e: s.Expr, scope: Scope) -> Formula:
-        """What stands behind names without arguments."""
+        """Expand names without arguments to the expression that they stand for."""
         for _ in range(DEEPEST):
             if not isinstance(e, s.Apply) or e.args:
                 break
@@ -149,7 +153,7 @@ class Texts(Values, ABC):
         return e, scope
 
     def unfolded(self, e: s.Apply, scope: Scope) -> Formula | None:
-        """What stands behind a name with its arguments, unless it calls itself."""
+        """Expand one operator application to its body. Return None for a recursive operator."""
         meaning = self.levels.find(e, scope)[0]
         if isinstance(meaning, Native):
             meaning = definition_of(e.name, meaning)
@@ -170,14 +174,14 @@ class Texts(Values, ABC):
         return self.of(s.Apply("op", tuple(map(s.Apply, given))), inside)
 
     def settled(self) -> None:
-        """**Errors** for what only wider types could have given a meaning."""
+        """Raise the errors that were deferred because wider types might have resolved them."""
         if self.spelled is not None:
             with placed(self.spelled):
                 raise beyond("a string as a sequence of letters")
 
     def fix(self, e: s.Expr, scope: Scope, value: Value) -> None:
-        """Note that an expression is written as its value. That loses nothing for a CHOOSE that
-        becomes any element of a sort, or a value outside all sets."""
+        """Record that an expression was replaced by its value. Nothing is lost for a CHOOSE that
+        becomes an arbitrary element of a sort, or a value outside all sets."""
         inner, around = e, scope
         if self.narrowing.constant_of(e, scope) is None:
             inner, around = self.opened(e, scope)
@@ -188,7 +192,7 @@ class Texts(Values, ABC):
         self.narrowing.fix(e, scope)
 
     def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
-        """The value that a constant expression has in this model."""
+        """Translate a constant expression to its value in this model, if possible."""
         if self.levels.of(e, scope):
             return None
         try:
@@ -229,7 +233,7 @@ class Texts(Values, ABC):
 
     @abstractmethod
     def written(self, e: s.Expr, scope: Scope) -> Thing:
-        """By the rule for its kind."""
+        """Translate an expression by the rule for its kind of node."""
 
     def code(self, e: s.Expr, scope: Scope) -> Code:
         with placed(e):
@@ -239,7 +243,7 @@ class Texts(Values, ABC):
         return self.present(self.code(e, scope))
 
     def domains(self, e: s.Expr, scope: Scope) -> tuple[Code, ...]:
-        """The domain of a function, as the factors of a product."""
+        """Translate the domain of a function into the factors of a Cartesian product."""
         inner, around = self.opened(e, scope)
         if isinstance(inner, s.Apply) and inner.name == "\\X":
             return tuple(self.test(part, around) for part in inner.args)
@@ -252,7 +256,7 @@ class Texts(Values, ABC):
         return (self.test(e, scope),)
 
     def enumeration(self, values: frozenset[Value]) -> Code:
-        """Names and numbers, as the processes of a PlusCal algorithm are."""
+        """Translate a set of names and numbers, such as PlusCal's processes, to an enumeration."""
         lessons = self.types.lessons
         sorts = [sort for sort in map(self.types.sort_of, values) if sort]
         if sorts or values & lessons.nones:
@@ -287,8 +291,11 @@ class Texts(Values, ABC):
         return Table(domains, entry, ("field", text))
 
     def application(self, f: Thing, key: Code, name: str) -> Thing:
-        """``f[key]`` as the module writes it. Where that becomes the text of the entry, nothing
-        checks the domain, so the import declares it unless the type of the key settles it."""
+        """Translate the module's ``f[key]``.
+
+        Where this inlines the entry, nothing checks the domain. The import then declares that
+        restriction, unless the type of the key guarantees it.
+        """
         if isinstance(f, Code):
             unchecked = f.how[:1] == ("table",) or (
                 f.how[:1] == ("put",) and f.how[2].text == key.text
@@ -314,8 +321,11 @@ class Texts(Values, ABC):
     def block(
         self, e: s.Expr, scope: Scope, result: Type | None = None, *, tables: bool = False
     ) -> tuple[list[str], Thing]:
-        """The statements that return the value of an expression, and that value. A function is
-        returned as text if a type of ``result`` is given; with ``tables``, if its domain varies."""
+        """Return the statements that return an expression's value, and that value.
+
+        A function is converted to text if a ``result`` type is given, or with ``tables`` if its
+        domain is not constant.
+        """
         named: list[tuple[str, str]] = []
         while isinstance(e, s.Let):
             scope = self.let(e, scope, named)
@@ -333,7 +343,8 @@ class Texts(Values, ABC):
         return lines, made
 
     def let(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
-        """The scope of its body. What surely has a value gets a name; the rest is written out."""
+        """Return the scope of a LET's body. A definition that is always defined becomes a local
+        variable; the others are inlined."""
         for definition in e.definitions:
             inner, body, risks = scope.inside({}), definition.body, self.risks
             inner.names[definition.name] = Defined(definition, inner)

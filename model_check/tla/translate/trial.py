@@ -1,4 +1,4 @@
-"""What ``import`` has written, checked beside the module before anybody sees it."""
+"""Validate an imported specification by searching it and the module and comparing the results."""
 
 from __future__ import annotations
 
@@ -30,19 +30,19 @@ from .claims import Marked
 __all__ = ["NOT_COMPARED", "Rejected", "Trial", "loaded", "tried"]
 
 COMPARED = 5_000
-"""Both are searched for as many whole levels as have about so many states."""
+"""Both are searched for as many complete levels as contain about this many states."""
 WIDEST = 20
-"""So many times more are taken to get past the initial states."""
+"""The factor by which that number may grow, so that the search gets past the initial states."""
 NOT_COMPARED = "Not compared with the module: it has too many states within a step or two."
 COUNTED = Limits(states=2_000_000, seconds=10)
-"""So far the module alone is searched for what the model must yield."""
+"""The limits for searching the module alone, to find the model's expected result."""
 WALKS = Walks(seed=1, number=20, steps=100)
-"""Beyond the compared states, these look for deeper recursions, and a CHOOSE with two answers."""
+"""Random walks beyond the compared states, to find deeper recursion or an ambiguous CHOOSE."""
 
 
 class Rejected(Exception):
-    """The text is no specification, or another one. ``method`` of the class ``owner`` is where, and
-    ``code`` the diagnostic, as far as they are known."""
+    """The generated text is not a valid specification, or differs from the module. Where known,
+    ``method`` and its class ``owner`` give the location, and ``code`` the diagnostic."""
 
     def __init__(self, reason: str, method: str = "", owner: str = "", code: str = "") -> None:
         super().__init__(reason)
@@ -51,8 +51,11 @@ class Rejected(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Trial:
-    """Claims are left out ``partly``, or ``dropped`` whole. ``owed`` are invariants of the module
-    on which the fairness of the text rests."""
+    """A module and its translation, to be compared.
+
+    Properties may be left out ``partly``, or ``dropped`` entirely. ``owed`` are the invariants of
+    the module on which the translated fairness depends.
+    """
 
     model: Model
     text: str
@@ -82,7 +85,7 @@ class Trial:
         return verdict
 
     def broken(self, verdict: Verdict, depth: int) -> dict[str, int]:
-        """After how many steps each claim of the text is broken, in its states or steps."""
+        """Return the number of steps to each safety violation of the translation, by property."""
         found: dict[str, int] = {}
         for name, steps in broken(verdict, depth).items():
             part = self.marked.get(name, Marked(name, ""))
@@ -92,13 +95,15 @@ class Trial:
 
     def differs(self, claim: str) -> Rejected:
         method = next((m for m, x in self.marked.items() if x.claim == claim), "")
-        return Rejected("a claim whose translation has another verdict", method)
+        return Rejected("a property whose translation has another verdict", method)
 
 
 def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
-    """What the model is to expect, and a remark if the two were not compared to the end.
+    """Compare the two. Return the model's expected result, and a remark if the comparison was
+    incomplete.
 
-    **Errors** Rejected."""
+    **Errors** Rejected.
+    """
     limits = Limits(states=COMPARED)
     theirs = trial.module(limits)
     if theirs.evidence.complete:
@@ -123,7 +128,7 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
             else mine
         )
     if mine.evidence.states != theirs.evidence.states:
-        counts = f"{mine.evidence.states:,} in the place of {theirs.evidence.states:,}"
+        counts = f"{mine.evidence.states:,} instead of {theirs.evidence.states:,}"
         raise Rejected(f"a module whose translation has other states ({counts})")
     for name, _ in trial.broken(mine, depth).items() ^ broken(theirs, depth).items():
         raise trial.differs(name)
@@ -155,7 +160,8 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
 
 
 def broken(verdict: Verdict, depth: int) -> dict[str, int]:
-    """After how many steps each claim is broken; engines differ in what they see of the edge."""
+    """Return the number of steps to each violation. Those near the depth limit are ignored, because
+    the engines differ there."""
     steps = {
         v.name if v.kind is not Kind.DEADLOCK else "": v.counterexample.steps
         for v in violations_of(verdict)[::-1]
@@ -164,7 +170,7 @@ def broken(verdict: Verdict, depth: int) -> dict[str, int]:
 
 
 def expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
-    """Nothing if it is not known which of the ``methods`` is broken."""
+    """Format the ``expect=`` value; empty if it is unknown which of the ``methods`` is violated."""
     for first in violations_of(verdict):
         if first.kind is Kind.DEADLOCK:
             return f"Deadlocks(steps={first.counterexample.steps})"
@@ -176,7 +182,8 @@ def expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
 
 @contextmanager
 def loaded(text: str) -> Iterator[list[lang.Model]]:
-    """The models of a text. **Errors** Rejected, also for mistakes that it makes in here."""
+    """Load the models of a generated text. **Errors** Rejected, also for its errors inside the
+    ``with`` block."""
     paths = list(sys.path)
     with tempfile.TemporaryDirectory(prefix="imported_") as folder:
         path = Path(folder, f"{Path(folder).name}.py")
@@ -191,7 +198,7 @@ def loaded(text: str) -> Iterator[list[lang.Model]]:
             above = "\n".join(text.splitlines()[: int(line) + (code == "BP518")])
             methods = re.findall(r"^    def (\w+)", above, re.MULTILINE) or [""]
             owners = re.findall(r"^class (\w+)", above, re.MULTILINE) or [""]
-            reason = f"what our language does not take ({said})"
+            reason = f"code that the Python front end rejects ({said})"
             raise Rejected(reason, methods[-1], owners[-1], code) from error
         finally:
             sys.path[:] = paths

@@ -1,8 +1,9 @@
-"""Types, found by writing the module again and again until no variable or field needs a wider one.
+"""Type inference: the module is translated repeatedly until no variable or field needs a wider
+type.
 
-Guesses come first that give the plainest text: a named set is a sort, a string a member of an
-enumeration, a field ``type`` the class of a record. Where the module contradicts one, that is noted
-in the :class:`Lessons`, and all begins anew.
+The first guesses are those that give the simplest text: a named set is a sort, a string is a member
+of an enumeration, and a field ``type`` is the class of a record. When the module contradicts a
+guess, that is recorded in the :class:`Lessons` and the translation restarts.
 """
 
 from __future__ import annotations
@@ -24,8 +25,11 @@ __all__ = [
 
 
 class Form(NamedTuple):
-    """``kind`` is int, bool, none or label (``of`` a value), sort, record, set, bag, seq (whose
-    first place has the number ``low``), tuple, or fun: a function as a set of pairs."""
+    """One alternative of a union type.
+
+    ``kind`` is int, bool, none or label (``of`` a value), sort, record, set, bag, seq (whose first
+    index is ``low``), tuple, or fun: a function as a set of pairs.
+    """
 
     kind: str
     of: Any = None
@@ -43,19 +47,19 @@ def typed(kind: str, of: Any = None, low: int = 1) -> Type:
 NEVER: Type = frozenset()
 INT, BOOL = typed("int"), typed("bool")
 EMPTY = typed("seq", NEVER)
-"""Of ``<<>>``, which is also the function of nothing, and the empty bag."""
+"""The type of ``<<>>``, which is also the empty function and the empty bag."""
 
 
 class Again(Exception):
-    """A guess was wrong."""
+    """A guess was wrong, and the translation must restart."""
 
 
 class Never(Exception):
-    """By the types known so far, an expression has no value: so it is not reached."""
+    """Under the types inferred so far an expression has no value, so it is never reached."""
 
 
 def beyond(what: str) -> TlaError:
-    advice = "`ballotproof check` takes the module as it stands"
+    advice = "`ballotproof check` can check the module without importing it"
     return out_of_reach(f"{what}, for a specification with types,", advice)
 
 
@@ -65,7 +69,7 @@ def reason_of(error: TlaError) -> str:
 
 @contextmanager
 def placed(e: s.Expr) -> Iterator[None]:
-    """Errors without a place get this one, if it is in a file."""
+    """Give errors without a location that of this expression, if it is in a file."""
     try:
         yield
     except TlaError as error:
@@ -75,13 +79,14 @@ def placed(e: s.Expr) -> Iterator[None]:
 
 
 def family(form: Form) -> object:
-    """Forms of one family have a common form. Others share a place only in boxes."""
+    """Return a form's family. Forms of one family have a join; others can be mixed only in
+    boxes."""
     return form.of if form.kind == "sort" else "seq" if form.kind in ("tuple", "fun") else form.kind
 
 
 def fits(a: Type, b: Type, *, exactly: bool = False) -> bool:
-    """Whether the text of a value can stand for one of a wider type. Inside a tuple, the front end
-    converts nothing: there the two have to agree ``exactly`` on None."""
+    """Whether a value's text can be used at a wider type without conversion. The front end converts
+    nothing inside a tuple, so there the two types must agree ``exactly`` on None."""
     if exactly and a and {f.kind for f in a} != {f.kind for f in b}:
         return False
 
@@ -100,7 +105,7 @@ def only(type_: Type) -> Form:
 
 
 def is_pair(form: Form) -> bool:
-    """Whether it is a tuple that no sequence is like."""
+    """Whether a form is a tuple with components of different families, unlike any sequence."""
     return (
         form.kind == "tuple" and len({family(f) for part in form.of for f in part} - {"none"}) > 1
     )
@@ -115,7 +120,7 @@ def is_open(type_: Type) -> bool:
 
 @dataclass(eq=False, slots=True)
 class Sort:
-    """With a ``base``, its members are sets of the members of that."""
+    """An inferred sort. If it has a ``base``, its members are sets of members of that sort."""
 
     name: str
     members: list[Value]
@@ -125,8 +130,8 @@ class Sort:
 
 @dataclass(eq=False, slots=True)
 class Record:
-    """``tag`` is the field, with its value, that the class stands for. A ``box`` holds one value
-    of that family: only records can share a place."""
+    """An inferred record class. ``tag`` is the field and value that the class replaces. A ``box``
+    wraps one value of that family, because only records can form a union."""
 
     tag: tuple[str, Value] | None
     fields: dict[str, Type]
@@ -135,37 +140,40 @@ class Record:
 
 @dataclass(slots=True)
 class Lessons:
-    """What earlier attempts have shown."""
+    """What earlier attempts at the translation have found out."""
 
     no_sorts: set[frozenset[Value]] = field(default_factory=set)
     nones: set[Value] = field(default_factory=set)  # values that stand for None
-    no_nones: set[Value] = field(default_factory=set)  # and those that meet another which does
+    # Values that occur together with another None.
+    no_nones: set[Value] = field(default_factory=set)
     no_tags: set[str] = field(default_factory=set)
-    whole: set[str] = field(default_factory=set)  # variables that are no Set
-    maps: dict[str, int] = field(default_factory=dict)  # how many functions deep one is a Map
+    whole: set[str] = field(default_factory=set)  # variables that cannot be a Set
+    maps: dict[str, int] = field(default_factory=dict)  # the nesting depth of each Map
     no_bags: bool = False
-    careful: bool = False  # arguments that have no value, EXCEPT and SubSeq beyond the ends
+    careful: bool = False  # guard undefined arguments, and EXCEPT and SubSeq out of range
     ambiguous: bool = False  # some CHOOSE has several answers
-    depths: dict[str, int] = field(default_factory=dict)  # of recursions
-    unfolded: set[str] = field(default_factory=set)  # refinements that are said as invariants
+    depths: dict[str, int] = field(default_factory=dict)  # the depth bound of each recursion
+    unfolded: set[str] = field(default_factory=set)  # refinements that are translated as invariants
     unfair: str = ""  # why the fairness is not carried over
-    left: dict[str, str] = field(default_factory=dict)  # claims, with the reason
+    left: dict[str, str] = field(default_factory=dict)  # omitted properties, with the reason
 
 
 class Types:
+    """The sorts, enumerations and record classes inferred so far, with their names."""
+
     def __init__(self, lessons: Lessons, defined: Iterable[str]) -> None:
         self.lessons = lessons
         self.defined = set(defined)
         self.sorts: dict[object, Sort] = {}
         self.records: dict[object, Record] = {}
-        self.groups: dict[Value, frozenset[Value]] = {}  # labels that meet: an enumeration
+        self.groups: dict[Value, frozenset[Value]] = {}  # labels that occur together
         self.names: dict[object, str] = {}
-        self.titles: dict[frozenset[Value], str] = {}  # what the module calls constant sets
+        self.titles: dict[frozenset[Value], str] = {}  # the module's names for constant sets
         self.changes = 0
 
     # ------------------------------------------------------------------------------- sorts
     def sort(self, name: str, value: frozenset[Value]) -> Sort | None:
-        """The sort that a named set is, if it can be one."""
+        """Return the sort for a named set, or None if the set cannot be a sort."""
         members = in_order(value)
         numbers = all(type(x) is int for x in members)
         key = (name, value) if numbers else value
@@ -200,7 +208,7 @@ class Types:
         return self.groups.setdefault(label, frozenset({label}))
 
     def numbers(self, form: Form) -> list[int]:
-        """The numbers in an enumeration: processes are often a few of them and some names."""
+        """List the numbers in an enumeration. A set of processes often mixes numbers and names."""
         return (
             sorted(x for x in self.group(form.of) if type(x) is int) if form.kind == "label" else []
         )
@@ -213,7 +221,7 @@ class Types:
         return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
 
     def members(self, type_: Type) -> list[Value] | None:
-        """All values of a sort or an enumeration."""
+        """List all values of a sort or an enumeration."""
         form = only(type_)
         if form.kind == "label":
             return in_order(self.group(form.of))
@@ -221,7 +229,7 @@ class Types:
 
     # ----------------------------------------------------------------------------- joining
     def join(self, *types: Type) -> Type:
-        """The type that has the values of all these. **Errors** Again, TlaError."""
+        """Return the least type that includes all these types. **Errors** Again, TlaError."""
         forms = NEVER.union(*types)
         if forms > EMPTY and any(f.kind == "bag" for f in forms):
             forms -= EMPTY
@@ -247,7 +255,8 @@ class Types:
         return frozenset([*nones, *(f for kind, x in kinds.items() for f in self.merged(kind, x))])
 
     def mixed(self, kinds: dict[object, list[Form]], optional: bool) -> list[Form]:
-        """A single name is None; names of several sets are one enumeration; all else is boxed."""
+        """Join different families. A single name becomes None, names from several sets become one
+        enumeration, and everything else is boxed."""
         labels = {label for form in kinds.get("label", ()) for label in self.group(form.of)}
         named = {label for label in labels if isinstance(label, ModelValue)} or labels
         if (
@@ -315,14 +324,14 @@ class Types:
         return self.names[what]
 
     def label(self, value: Value) -> str:
-        """Its name in its enumeration."""
+        """Return the name of a value in its enumeration."""
         name = member_name(str(value))
         alike = [x for x in in_order(self.group(value)) if member_name(str(x)) == name]
         return name + "_" * alike.index(value)
 
     def text(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
-        """The annotation. A class that has no name yet is called after the ``hint``.
-        Unless it is to be ``spelled`` out, the union of all messages has a name."""
+        """Return the Python annotation for a type. A class that has no name yet is named after
+        ``hint``. The union of all messages gets an alias unless it is to be ``spelled`` out."""
         records = [Form("record", r) for r in self.records.values() if Form("record", r) in type_]
         others = [form for form in type_ if form.kind not in ("record", "none")]
         parts = [self.form(form, hint) for form in (*records, *others)] or ["bool"]

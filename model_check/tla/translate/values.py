@@ -1,4 +1,4 @@
-"""Making, comparing, looking into and changing values, as typed text."""
+"""Generate typed Python text that builds, compares, reads and updates values."""
 
 from __future__ import annotations
 
@@ -54,14 +54,14 @@ MOST_LISTED = 130
 class Values(Context):
     # --------------------------------------------------------------------------- constants
     def constant(self, name: str, type_: Type, value: Value) -> Code:
-        """A ``Const`` that the model binds."""
+        """Declare a ``Const`` that the model binds."""
         key = f"{name} = {value}"
         if key not in self.constants:
             self.constants[key] = Code(f"self.{self.member(name)}", type_, value=value)
         return self.constants[key]
 
     def all_of(self, type_: Type) -> Code:
-        """A sort or an enumeration as a set."""
+        """Return the set of all values of a sort or an enumeration."""
         value = frozenset(self.types.members(type_) or ())
         return Code(self.types.text(type_), typed("set", type_), ATOM, value, ("all",), loose=True)
 
@@ -92,7 +92,7 @@ class Values(Context):
                 raise beyond("a very large constant")
 
     def listed(self, entries: Mapping[Value, Thing]) -> Table:
-        """The function with these entries."""
+        """Build the function with these entries."""
 
         def entry(keys: list[Value], key: Code) -> Thing:
             test = self.equal(key, self.literal(keys[0])) if keys[1:] else TRUE
@@ -102,7 +102,7 @@ class Values(Context):
 
     # ------------------------------------------------------------------------------ making
     def plain(self, thing: Thing) -> Code:
-        """As text: a function of a range is a sequence, any other a set of pairs."""
+        """Convert to text. A function on a range becomes a sequence, any other a set of pairs."""
         if isinstance(thing, Code):
             return self.narrowed(thing)
         if thing.how[:1] == ("pairs",):
@@ -141,7 +141,7 @@ class Values(Context):
         return Code(f"frozenset({text})", typed("fun", only(pair.type).of), how=entries)
 
     def keys(self, overs: Sequence[Code], name: str) -> tuple[Code, str]:
-        """Any element of a product, and the loops that give it."""
+        """Return an element of a Cartesian product, and the loops that produce it."""
         if not all(map(self.element, overs)):
             raise Never
         names = [self.local(name, self.element(over)) for over in overs]
@@ -149,12 +149,12 @@ class Values(Context):
         return self.key(names), loops
 
     def pair_of(self, f: Code) -> tuple[Code, Code, str]:
-        """Any key of a set of pairs, its value, and the loop that gives them."""
+        """Return a key and a value of a set of pairs, and the loop that produces them."""
         k, v = map(self.local, "kv", map(self.types.join, only(f.type).of))
         return k, v, f"for {k.text}, {v.text} in {f.at(OR)}"
 
     def as_range(self, table: Table) -> Code | None:
-        """Its domain, if that is all numbers from a constant one to another."""
+        """Return a function's domain if it is an integer range with a constant lower bound."""
         over, *more = table.domains
         if more or self.element(over) != INT:
             return None
@@ -171,7 +171,7 @@ class Values(Context):
         return None
 
     def firm(self, thing: Thing) -> Code:
-        """As a value that can be stored and compared."""
+        """Convert to a value that can be stored and compared."""
         code = self.plain(thing)
         form = only(code.type)
         if not code.loose and not (form.kind == "sort" and form.of.base):
@@ -213,7 +213,7 @@ class Values(Context):
         return Code(f"({text})", type_, how=("tuple", *items))
 
     def record(self, things: Mapping[str, Thing], old: Code | None = None) -> Code:
-        """With an ``old`` one of the same class, only what differs from it is written."""
+        """Build a record. Given an ``old`` one of the same class, write only the differences."""
         types = self.types
         fields = {name: self.firm(x) for name, x in things.items()}
         name = next((n for n in TAGS if n in fields and n not in types.lessons.no_tags), None)
@@ -269,7 +269,7 @@ class Values(Context):
     # --------------------------------------------------------------------------- narrowing
 
     def present(self, thing: Thing, *kinds: str) -> Code:
-        """A value that is taken to be of one of these families; else a truth value or a set."""
+        """Cast a value to one of these type families, by default a Boolean or a set."""
         code, kinds = self.plain(thing), kinds or ("bool", "set")
         if "int" in kinds and self.types.numbers(only(code.type)):
             return self.numbered(code, INT)
@@ -280,7 +280,7 @@ class Values(Context):
                 and isinstance(only(code.type).of, str)
                 and only(code.type).kind == "label"
             )
-            raise Never  # the place has yet to get such values
+            raise Never  # the type has yet to be widened to such values
         return code
 
     def integer(self, thing: Thing) -> Code:
@@ -310,7 +310,7 @@ class Values(Context):
             raise beyond("a place with values of several kinds")
         return self.types.join(form.of)
 
-    # ----------------------------------------------------------------------------- looking
+    # ----------------------------------------------------------------------------- reading
     def classes(self, code: Code) -> list[Record]:
         return [
             r
@@ -319,7 +319,7 @@ class Values(Context):
         ]
 
     def by_class(self, code: Code, make: Callable[[Code, list[str]], Thing]) -> Code:
-        """What is made of a record and the names of its fields, whichever class it has."""
+        """Apply ``make`` to a record and its field names, for each class that it may have."""
 
         def made(records: list[Record]) -> Thing:
             first, *rest = records
@@ -477,7 +477,7 @@ class Values(Context):
         )
 
     def inside(self, thing: Thing, over: Code) -> Code:
-        """Whether a value is in a set; TRUE if its type says so."""
+        """Build the test that a value is in a set; TRUE if its type implies that."""
         x, of = self.plain(thing), self.element(over)
         if not of:
             return FALSE
@@ -533,13 +533,13 @@ class Values(Context):
         return self.junction("and", [lambda: self.is_of(x, possible), test])
 
     def junction(self, word: str, makers: Iterable[Callable[[], Code]]) -> Code:
-        """``and`` or ``or``, each part of which knows how those before it came out."""
+        """Build ``and`` or ``or``. Each part is translated with the facts from earlier parts."""
 
         def parts() -> Iterator[Code]:
             for make in makers:
                 try:
                     part = make()
-                except Never:  # so those before it decide
+                except Never:  # unreachable, so the earlier parts decide
                     return
                 yield part
                 self.facts = {**self.facts, **(part.yes if word == "and" else part.no)}
@@ -547,9 +547,9 @@ class Values(Context):
         with self.knowing():
             return joined(word, parts())
 
-    # ---------------------------------------------------------------------------- changing
+    # ---------------------------------------------------------------------------- updating
     def put(self, f: Thing, key: Code, new: Thing) -> Thing:
-        """``[f EXCEPT ![key] = new]``"""
+        """Build ``[f EXCEPT ![key] = new]``."""
         if isinstance(f, Table):
             old = f.entry
             return Table(

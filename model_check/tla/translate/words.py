@@ -1,4 +1,4 @@
-"""Names and comments of a module as Python has them."""
+"""Convert the names and comments of a TLA+ module into Python identifiers and docstrings."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ WIDTH = 96
 
 
 def safe(name: str) -> str:
-    """The name itself, unless Python or the language has it already."""
+    """Make a valid identifier that clashes with nothing in Python or the specification language."""
     plain = re.sub(r"\W", "_", name)
     if plain[:1].isdigit():
         plain = f"x{plain}"
@@ -33,14 +33,14 @@ def safe(name: str) -> str:
 
 
 def attribute(name: str) -> str:
-    """The name of a field or variable, which may be that of a function of Python."""
+    """Make the name of a field or variable. It may equal the name of a Python built-in."""
     plain = re.sub(r"\W", "_", name)
     plain = "x" * plain[:1].isdigit() + plain
     return f"{plain}_" if keyword.iskeyword(plain) or plain in ("init", "self") else plain
 
 
 def class_name(text: str, before: str = "Message") -> str:
-    """``prepare ok`` and ``prepare_ok`` as ``PrepareOk``; ``1b`` as ``Message1b``."""
+    """Convert ``prepare ok`` and ``prepare_ok`` to ``PrepareOk``, and ``1b`` to ``Message1b``."""
     parts = [p for p in re.split(r"[^A-Za-z0-9]+", text) if p]
     made = "".join(p[:1].upper() + p[1:] for p in parts)
     if not made or made[0].isdigit():
@@ -49,7 +49,7 @@ def class_name(text: str, before: str = "Message") -> str:
 
 
 def member_name(text: str) -> str:
-    """``waiting for vote`` as ``WAITING_FOR_VOTE``."""
+    """Convert ``waiting for vote`` to ``WAITING_FOR_VOTE``."""
     made = re.sub(r"\W+", "_", re.sub(r"(?<=[a-z])(?=[A-Z])", "_", text)).strip("_").upper()
     if not made:
         made = "EMPTY"
@@ -57,7 +57,8 @@ def member_name(text: str) -> str:
 
 
 def cleaned(comment: str) -> list[str]:
-    """Paragraphs of a comment, without the marks of LaTeX that TLA+ comments have."""
+    """Split a comment into paragraphs, and remove the LaTeX markup that TLA+ comments often
+    have."""
     text = re.sub(r"\\(?:vspace|vspace\*|hspace)\{[^}]*\}", "", comment)
     text = re.sub(r"\\(?:textsc|emph|textit|textbf)\{([^}]*)\}", r"\1", text).replace("$", "")
     text = text.replace("``", '"').replace("''", '"').replace("\\", "").replace('"""', "'''")
@@ -67,7 +68,7 @@ def cleaned(comment: str) -> list[str]:
 
 
 def docstring(comment: str, indent: str) -> list[str]:
-    """A comment as the docstring of a method or class; nothing if it says nothing."""
+    """Format a comment as the docstring of a method or class. An empty comment gives no lines."""
     paragraphs = cleaned(comment)
     if not paragraphs:
         return []
@@ -84,7 +85,7 @@ def docstring(comment: str, indent: str) -> list[str]:
 
 
 def remark(comment: str) -> str:
-    """A comment that fits behind a line; empty if it does not."""
+    """Return a comment if it is short enough to follow code on a line, else an empty string."""
     found = " ".join(cleaned(comment))
     return found if len(found) <= 60 else ""
 

@@ -108,8 +108,8 @@ def test_a_wrong_translation_is_not_printed(tmp_path):
 def test_a_claim_without_words_is_left_out_and_a_constraint_refused(tmp_path):
     small = 'Small == ToString(x) # "9"'
     text = write(swapping(tmp_path, small, "INVARIANT Small"))
-    assert "# Left out: Small (It.tla:5), for the operator ToString." in text
-    with pytest.raises(TlaError, match="out of reach") as raised:
+    assert "# Left out: Small (It.tla:5), because of the operator ToString." in text
+    with pytest.raises(TlaError, match="is not supported") as raised:
         write(swapping(tmp_path, small, "CONSTRAINT Small"))
     assert raised.value.span.line == 5
 
@@ -223,7 +223,7 @@ def test_fairness_of_other_steps_adds_none_and_is_told(tmp_path):
     assert [x.claim for x in made.left] == ["Each", "Counts", "Rests", "Opens"]
     assert "_fair" not in made.text
     said = run("import", str(tmp_path / "It.tla")).stderr
-    assert "warning: Left out: Opens (It.tla:12), for fairness of steps that Next" in said
+    assert "warning: Left out: Opens (It.tla:12), because of fairness of steps that Next" in said
 
 
 @pytest.mark.parametrize(("by", "expected"), [(2, "Holds(states=4"), (1, 'Violated("Refines"')])

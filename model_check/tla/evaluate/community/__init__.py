@@ -1,5 +1,5 @@
-"""The community modules in common use, written anew in Python.
+"""Python implementations of the commonly used TLA+ community modules.
 
-There they are defined through CHOOSE and recursion, which would be slow here. **Source** the
-definitions of https://github.com/tlaplus/CommunityModules, by whose tests these were checked.
+The originals are defined through CHOOSE and recursion, which would be slow here. **Source** the
+definitions in https://github.com/tlaplus/CommunityModules, whose tests these pass.
 """

@@ -1,4 +1,4 @@
-"""Going through sets, functions and bags: Folds, Functions, FiniteSetsExt and BagsExt."""
+"""The community modules Folds, Functions, FiniteSetsExt and BagsExt."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ __all__ = [
 
 
 def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
-    """``op(xn, ... op(x2, op(x1, base)))``"""
+    """Compute ``op(xn, ... op(x2, op(x1, base)))``."""
     for x in values:
         base = op(x, base)
     return base
 
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
-    """The elements one after the other. The definition leaves the order open; this is TLC's."""
+    """Fold over a set. The definition leaves the order open; this uses TLC's order."""
     return fold(op, base, in_order(a_set(s)))
 
 
@@ -58,7 +58,7 @@ FOLDS: dict[str, Operator] = {"MapThenFoldSet": map_then_fold}
 
 # ---------------------------------------------------------------------------------- functions
 def values_of(f: Value) -> frozenset[Value]:
-    """``Range(f)``"""
+    """Compute ``Range(f)``."""
     return set_of([v for _, v in items_of(f)])
 
 
@@ -78,7 +78,8 @@ def restrict(f: Value, s: Any) -> Value:
 
 
 def inverse(f: Value, s: Any, t: Any) -> Value:
-    """For a value outside the range of ``f``, any element of ``s`` will do: the first."""
+    """Invert a function. A value outside its range may map to any element of ``s``: we take the
+    first."""
     from_value: dict[Value, Value] = {}
     ordered = in_order(a_set(s))
     for x in ordered:
@@ -161,12 +162,13 @@ def a_bag(b: Value) -> list[tuple[Value, int]]:
     found = [(x, n) for x, n in items_of(b)]
     for x, n in found:
         if n.__class__ is not int or n < 0:
-            raise fail(f"{show(b)} is no bag: {show(x)} is in it {show(n)} times")
+            raise fail(f"{show(b)} is not a bag: {show(x)} is in it {show(n)} times")
     return found
 
 
 def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Value) -> Value:
-    """Each element counts as often as it is there, and ``base`` once for each more."""
+    """Fold over a bag. Each element is folded once per copy, starting from ``base``, and those
+    results are then folded again."""
 
     def handled(x: Value) -> Value:
         value = base
@@ -189,7 +191,7 @@ def bag_remove_all(b: Value, x: Value) -> Value:
 
 
 def bag_remove(b: Value, x: Value) -> Value:
-    """As in the definition, other elements stay, even those with a count of 0."""
+    """Remove one copy. As in the definition, other elements stay, even with a count of 0."""
     if not contains(domain(b), x):
         return b
     count = number(apply(b, x))

@@ -1,7 +1,7 @@
 """Graphs and relations: the modules Graphs, UndirectedGraphs and Relation.
 
-**Source** the definitions of https://github.com/tlaplus/CommunityModules. What is no edge between
-two nodes of the graph is passed over, as there.
+**Source** the definitions in https://github.com/tlaplus/CommunityModules. As there, anything that
+is not an edge between two nodes of the graph is ignored.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ Edges = Callable[[Value], Iterable[Value]]
 
 
 def reached(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
-    """What can be reached in one step or more."""
+    """Return the nodes that are reachable in one or more steps."""
     found: dict[Value, None] = {}
     waiting = list(starts)
     while waiting:
@@ -33,7 +33,7 @@ def reached(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
 
 
 def edges_of(graph: Value) -> list[tuple[Value, Value]]:
-    """The edges that join two nodes of the graph."""
+    """List the edges that join two nodes of the graph."""
     nodes = graph["node"]
     return [
         e
@@ -50,7 +50,7 @@ def ahead(graph: Value) -> Edges:
 
 
 def successors(graph: Value, n: Value) -> frozenset[Value]:
-    """Only nodes count, but ``n`` itself need not be one."""
+    """Return the successors of ``n`` that are nodes. ``n`` itself need not be a node."""
     return frozenset(m for m in graph["node"] if (n, m) in graph["edge"])
 
 
@@ -59,7 +59,7 @@ def predecessors(graph: Value, n: Value) -> frozenset[Value]:
 
 
 def connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
-    """A node has a way to itself, that without a step; what is no node has none."""
+    """Whether a path leads from ``m`` to ``n``. Both must be nodes; the path may be empty."""
     nodes = graph["node"]
     return m in nodes and n in nodes and (m == n or n in reached([m], follow))
 
@@ -78,7 +78,7 @@ def transpose(graph: Value) -> Value:
 
 
 def beside(graph: Value) -> Edges:
-    """For graphs whose edges are sets of two nodes."""
+    """Return the neighbour function of a graph whose edges are sets of nodes."""
     near: dict[Value, set[Value]] = {}
     for edge in graph["edge"]:
         if isinstance(edge, frozenset) and 1 <= len(edge) <= 2 and edge <= graph["node"]:
@@ -112,7 +112,7 @@ def has_cycle(graph: Value) -> bool:
 
 
 def is_tree(graph: Value, root: Value) -> bool:
-    """Edges lead from a node to its parent."""
+    """Whether a graph is a tree with this root, where edges lead from a node to its parent."""
     if not is_directed(graph) or root not in graph["node"]:
         return False
     follow = ahead(graph)
@@ -195,7 +195,7 @@ UNDIRECTED: dict[str, Operator] = {
 
 # --------------------------------------------------------------------------------- relations
 def relation(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    """A property of a function of two arguments that gives a boolean."""
+    """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
     return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), a_set(s))
 
 

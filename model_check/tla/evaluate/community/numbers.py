@@ -51,7 +51,7 @@ def rational(above: int, below: int) -> Value:
 
 
 def add(p: Value, q: Value) -> Value:
-    """As in the definition: exact only if one denominator divides the other."""
+    """Add dyadic rationals. As in the definition, one denominator must divide the other."""
     if p == rational(0, 1):
         return q
     common = max(p["den"], q["den"])
@@ -101,7 +101,8 @@ def random_subset(size: int, s: Any) -> Value:
 
 
 def random_subsets(picks: int, size: int, s: Any) -> Value:
-    """``size`` is the average: each element is drawn by itself, so any subset may come up."""
+    """Draw random subsets of average ``size``. Elements are drawn independently, so any subset can
+    occur."""
     elements = in_order(a_set(s))
     if natural(size) > len(elements) or natural(picks) > 2 ** len(elements):
         raise fail(f"RandomSetOfSubsets({picks}, {size}, ...) of a set of {len(elements)} elements")
@@ -119,7 +120,7 @@ RANDOMIZATION: dict[str, Operator] = {
 
 # ------------------------------------------------------------------------------------- clocks
 def before(a: Value, b: Value) -> bool:
-    """Whether the clock ``a`` is behind ``b``; where it has no entry, it stands at 0."""
+    """Whether the vector clock ``a`` precedes ``b``. A missing entry counts as 0."""
     keys = domain(a) | domain(b)
     pairs = [(a.get(k, 0), b.get(k, 0)) for k in keys]
     return all(x <= y for x, y in pairs) and any(x < y for x, y in pairs)
@@ -138,7 +139,7 @@ def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
 
 
 def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator) -> Value:
-    """The log with every entry after those that its clock knows of."""
+    """Sort a log so that every entry follows the entries that its vector clock includes."""
     left = list(a_sequence(log))
     found: list[Value] = []
     while left:

@@ -1,7 +1,8 @@
-"""What reaches outside the module: files, the environment, pictures.
+"""The community modules for input and output: files, the environment and pictures.
 
-Traces and tables may be read; what would write is true and does nothing, and no command is run.
-**Source** https://github.com/tlaplus/CommunityModules: Json, CSV, IOUtils, SVG, GraphViz.
+Traces and tables can be read. An operator that would write succeeds without doing anything, and no
+command is ever run. **Source** https://github.com/tlaplus/CommunityModules: Json, CSV, IOUtils,
+SVG, GraphViz.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
 
 
 def refused(name: str, takes: int) -> Operator:
-    """An operator of so many arguments that cannot be had here."""
+    """Create an operator with ``takes`` arguments that always raises an error."""
 
     def refuse(*_: Value) -> Value:
         raise EvaluationError(
@@ -37,7 +38,7 @@ def refused(name: str, takes: int) -> Operator:
 
 # --------------------------------------------------------------------------------------- JSON
 def text(value: Value) -> str:
-    """As a string of JSON; what is none becomes one."""
+    """Format a value as a JSON string. Any value but a string is first shown as TLA+."""
     shown = value if isinstance(value, str) else show(value)
     return json.dumps(shown, ensure_ascii=False)
 
@@ -77,13 +78,13 @@ def to_array(value: Value) -> str:
 
 
 def contents(file: str) -> str:
-    """**Errors** EvaluationError."""
+    """Read a text file. **Errors** EvaluationError."""
     try:
         return Path(file).read_text(encoding="utf-8")
     except (OSError, ValueError) as error:
-        reason = getattr(error, "strerror", None) or "it is no text"
+        reason = getattr(error, "strerror", None) or "it is not text"
         raise EvaluationError(
-            f"{file} cannot be read: {reason}", "name it from the folder where the check was begun"
+            f"{file} cannot be read: {reason}", "give its path relative to the working directory"
         ) from None
 
 
@@ -91,7 +92,7 @@ def parsed(source: str, file: str) -> Value:
     try:
         return from_json(json.loads(source))
     except ValueError as error:
-        raise EvaluationError(f"{file} is no JSON: {error}", "look at that place") from None
+        raise EvaluationError(f"{file} is not JSON: {error}", "look at that place") from None
 
 
 def from_json(x: Any) -> Value:
@@ -103,13 +104,13 @@ def from_json(x: Any) -> Value:
         case None:
             return ModelValue.named("null")
         case float():
-            raise ValueError(f"{x} is no integer")
+            raise ValueError(f"{x} is not an integer")
         case _:
             return x
 
 
 def lines(file: str) -> list[str]:
-    """Only line ends separate lines; ``splitlines`` would also cut at a form feed or U+2028."""
+    """Read a file's lines. ``splitlines`` would also split at a form feed or U+2028."""
     found = contents(file).split("\n")
     return found if found[-1] else found[:-1]
 
@@ -139,7 +140,7 @@ CSV: dict[str, Operator] = {
 # ------------------------------------------------------------------------------ files, commands
 def number(digits: str) -> int:
     if not re.fullmatch(r"[+-]?[0-9]+", digits):
-        raise EvaluationError(f"{show(digits)} is no number", "give atoi digits")
+        raise EvaluationError(f"{show(digits)} is not a number", "give atoi digits")
     return int(digits)
 
 
@@ -171,7 +172,7 @@ def shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "")
 
 
 def markup(e: Value) -> str:
-    """An element as text."""
+    """Format an SVG element as text."""
     given = e["attrs"] or {}
     attributes = "".join(f" {k.replace('_', '-')}='{v}'" for k, v in given.items())
     children = dict(items_of(e["children"]))
@@ -212,6 +213,6 @@ SVG: dict[str, Operator] = {
         {k: int(a[k] + (b[k] - a[k]) / n) for k in ("x", "y")}  # TLC rounds towards zero
     ),
 }
-"""Where nodes of a picture stand is not computed: that takes a library which draws graphs."""
+"""Graph layout is not computed, because that needs a graph drawing library."""
 
 GRAPH_VIZ: dict[str, Operator] = {"DotDiGraph": lambda _, __, ___: True}

@@ -41,7 +41,7 @@ def select_last(q: Value, test: Operator) -> int:
 
 
 def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
-    """The place in the whole sequence."""
+    """Select within a range of positions, and return the position in the whole sequence."""
     found = select(sub_seq(q, low, high), test)
     return found + low - 1 if found else 0
 
@@ -68,7 +68,7 @@ def remove_match(q: Value, test: Operator) -> Value:
 
 
 def replace_at(q: Value, i: int, x: Value) -> Value:
-    """``[q EXCEPT ![i] = x]``, so ``q`` may be any function."""
+    """Compute ``[q EXCEPT ![i] = x]``, where ``q`` may be any function."""
     return merge(function({i: x}), q) if contains(domain(q), i) else q
 
 
@@ -88,7 +88,7 @@ def sub_seqs(q: Value) -> frozenset[Value]:
 
 
 def places(s: Value, t: Value) -> Iterator[int]:
-    """Where ``s`` begins in ``t``, one after the other."""
+    """Yield each offset at which ``s`` occurs in ``t``."""
     return (i for i in range(len(t) - len(s) + 1) if t[i : i + len(s)] == s)
 
 
