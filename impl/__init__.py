@@ -1,1 +1,1 @@
-"""The protocols as programs would run them, without I/O."""
+"""Executable implementations of the protocols, with the protocol logic kept free of I/O."""

@@ -1,30 +1,29 @@
-"""What a protocol core is: a function from a state and one input to a state and effects.
+"""The interface of a protocol core: a function from a state and an input to a state and effects.
 
-A core does no I/O. It has no clock, socket, thread, random source or log inside: everything that
-happens to it comes in as an input, everything it wants done goes out as an effect, and nothing else
-passes between a core and its host. So a core can be run by a simulator, by a model checker and by a
-real host, and is the same program in all three.
+A core does no I/O (the "sans-I/O" style). It contains no clock, socket, thread, random source or
+logging. Every event arrives as an input, every action leaves as an effect, and nothing else passes
+between a core and its host. The same core therefore runs unchanged in a simulator, a model checker
+and a real host.
 
 **The contract of a host**
 
-1. It hands one input at a time to ``step``, and carries out the effects in the order in which they
-   stand. It may carry out the effects of several steps together, as long as that order is kept.
-2. What stands after a :class:`Persist` waits until the record is on stable storage: no message that
-   follows one may leave before. If storing fails, the host stops; it does not try again, because
-   nobody knows what is on the disk after a failed write.
-3. A crash may come between any two effects. After it the host makes a new state from what was
+1. The host passes one input at a time to ``step``, and carries out the effects in order. It may
+   batch the effects of several steps, as long as it keeps that order.
+2. Effects after a :class:`Persist` wait until the record is on stable storage: no later message may
+   leave before then. If the write fails, the host stops. It does not retry, because the contents of
+   the disk are unknown after a failed write.
+3. A crash may occur between any two effects. The host then rebuilds the state from what was
    persisted, and from nothing else.
-4. Messages may be lost, repeated, delayed and reordered. A message arrives as it was sent: a host
-   checks that it is whole, and from the sender it claims.
-5. A timer that is set replaces the one of the same name. It may go off late, never early by the
-   host's own clock, and a core must accept one that it did not wait for.
-6. ``now`` is the host's clock, in ticks: whole ticks since some moment of its own choice. It never
-   goes back while the host runs. A core that does without a clock does not read it.
+4. Messages may be lost, duplicated, delayed and reordered, but not corrupted: the host checks that
+   a message is intact and comes from the sender that it names.
+5. Setting a timer replaces the timer of the same name. A timer may fire late, but never early by
+   the host's own clock, and a core must tolerate one that it no longer expects.
+6. ``now`` is the host's clock, in whole ticks since an arbitrary moment. It never goes back while
+   the host runs. A core that needs no clock does not read it.
 
-All that goes in and out is frozen, and equal to what has the same class and fields. These classes
-are msgspec's structs and not dataclasses: to change one field of many costs them a small part of
-the time (docs/decisions/0010-cores-are-structs.md), and a host may write them to files and sockets
-as they are.
+All inputs and effects are immutable and compare by class and fields. They are msgspec structs
+rather than dataclasses, because replacing one field of many is several times faster
+(docs/decisions/0010-cores-are-structs.md), and a host can serialise them directly.
 """
 
 from __future__ import annotations
@@ -45,12 +44,12 @@ __all__ = [
 ]
 
 NodeId = int
-"""A server, known to all others by this number."""
+"""The number by which all servers identify a server."""
 
 
 class ProtocolError(Exception):
-    """A peer says what no correct peer can say. The server must stop: what was agreed on is not
-    what it holds, or somebody has lost what was stored."""
+    """A peer sent something that no correct peer can send. The server must stop, because its state
+    contradicts what was agreed, or some server has lost stored data."""
 
 
 Message_co = TypeVar("Message_co", covariant=True)
@@ -69,7 +68,7 @@ class Receive(Struct, Generic[Message_co], frozen=True):
 
 
 class TimerExpired(Struct, Generic[Timer_co], frozen=True):
-    """The time of a timer is over. **Units** ``now`` in ticks of the host's clock."""
+    """A timer has fired. **Units** ``now`` in ticks of the host's clock."""
 
     timer: Timer_co
     now: int = 0
@@ -77,7 +76,7 @@ class TimerExpired(Struct, Generic[Timer_co], frozen=True):
 
 # --------------------------------------------------------------------------------- effects
 class Persist(Struct, Generic[Record_co], frozen=True):
-    """Write this to stable storage, before anything that follows; as a whole or not at all."""
+    """Write this record to stable storage atomically, before any later effect."""
 
     record: Record_co
 
@@ -90,7 +89,7 @@ class Send(Struct, Generic[Message_co], frozen=True):
 
 
 class SetTimer(Struct, Generic[Timer_co], frozen=True):
-    """Wait for a time between ``least`` and ``most``, drawn by the host.
+    """Start a timer, with a duration that the host draws between ``least`` and ``most``.
 
     **Units** ticks, whose length is the host's choice.
     """
@@ -101,6 +100,6 @@ class SetTimer(Struct, Generic[Timer_co], frozen=True):
 
 
 class Deliver(Struct, Generic[Value_co], frozen=True):
-    """Tell the application. May be told again after a crash, and then the same."""
+    """Deliver a value to the application. After a crash the same value may be delivered again."""
 
     value: Value_co

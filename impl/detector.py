@@ -1,10 +1,11 @@
-"""The φ accrual failure detector: how unusual is it that a peer has been silent for so long?
+"""The φ accrual failure detector, which rates how unusual a peer's current silence is.
 
-Gaps between heartbeats are taken as normally distributed. φ is minus the decimal logarithm of the
-chance that a gap is longer than the present silence: at 8, one in a hundred million would be.
+Gaps between heartbeats are assumed to be normally distributed. φ is the negative decimal logarithm
+of the probability that a gap is longer than the current silence: at 8, that is one gap in a hundred
+million.
 
-The detector reads no clock. Its answer is advice, for where to send work and what to show; nothing
-that must be safe may rest on it (:mod:`ballotproof.spec.detector`).
+The detector reads no clock. Its answer is only a hint for routing work and for status displays;
+safety must never depend on it (:mod:`ballotproof.spec.detector`).
 
 **Source** N. Hayashibara, X. Défago, R. Yared and T. Katayama, "The φ Accrual Failure Detector"
 (SRDS 2004).
@@ -26,17 +27,17 @@ from sys import float_info
 __all__ = ["Detector"]
 
 WINDOW = 100
-"""So many gaps are remembered."""
+"""The number of gaps that are remembered."""
 
 LEAST_DEVIATION = 0.5
-"""In intervals. After perfectly even heartbeats, one that is lost would else be a failure."""
+"""In intervals. Without it, one lost heartbeat after perfectly regular ones would mean failure."""
 
 LONGEST_GAP = 10
-"""In intervals. A longer gap is an outage, and counts as this long: the next is noticed soon."""
+"""In intervals. A longer gap is an outage and is capped, so that the next one is noticed soon."""
 
 
 class Detector:
-    """What one watcher knows of one peer, which is to be heard at least once an ``interval``.
+    """A failure detector for one peer, which should be heard at least once per ``interval``.
 
     **Units** Any unit of time, the same throughout, of a clock that does not go back.
 
@@ -52,17 +53,17 @@ class Detector:
         self._gaps = deque([1.0], maxlen=WINDOW)
 
     def heard(self, now: float) -> None:
-        """Any message of the peer has come. A burst of them does not shorten the patience."""
+        """Record that a message from the peer arrived. Bursts do not shorten the expected gap."""
         self._gaps.append(min(max((now - self._last) / self.interval, 1.0), LONGEST_GAP))
         self._last = now
 
     def phi(self, now: float) -> float:
-        """The level of suspicion. It grows with the silence, from 0 to about 308."""
+        """Return the suspicion level, which grows with the silence from 0 to about 308."""
         mean = fmean(self._gaps)
         deviation = max(sqrt(fmean((gap - mean) ** 2 for gap in self._gaps)), LEAST_DEVIATION)
         late = (now - self._last) / self.interval - mean
         return abs(log10(max(erfc(late / deviation / sqrt(2)) / 2, float_info.min)))
 
     def suspects(self, now: float) -> bool:
-        """Whether the level is above the threshold."""
+        """Whether the suspicion level is above the threshold."""
         return self.phi(now) > self.threshold

@@ -1,8 +1,8 @@
-"""Users, roles and what they may do with which keys, as in etcd; part of the first group's state.
+"""Role-based access control as in etcd. It is part of the first group's replicated state.
 
-A password never enters the log: the server that is told one stores its scrypt hash. A token is the
-user's name and the end of its validity, signed with a secret of that user, so every server can
-check it, and a new password ends all tokens.
+A password never enters the log: the server that receives one stores its scrypt hash. A token
+consists of the user's name and an expiry time, signed with a secret of that user. So every server
+can verify it, and changing the password invalidates all tokens.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Permission(Message, frozen=True):
 
 
 class Password(Struct, frozen=True):
-    """Without a ``digest`` the user has none, and is known by a certificate alone."""
+    """A password hash. A user without a ``digest`` can authenticate only by certificate."""
 
     salt: bytes = b""
     digest: bytes = b""
@@ -58,12 +58,13 @@ class User(Struct):
 
 
 def hashed(password: str, salt: bytes) -> bytes:
-    """**Cost** 16 MiB and some 50 ms, on purpose."""
+    """Hash a password with scrypt. **Cost** 16 MiB and about 50 ms, on purpose."""
     return hashlib.scrypt(password.encode(), salt=salt, n=1 << 14, r=8, p=1, dklen=32)
 
 
 class Access(Struct):
-    """``revision`` counts changes. **Errors** Failure, of each method."""
+    """The users and roles. ``revision`` counts changes. **Errors** Every method may raise
+    Failure."""
 
     enabled: bool = False
     revision: int = 0
@@ -144,7 +145,7 @@ class Access(Struct):
         return f"{said}.{hmac.digest(secret, said.encode(), 'sha256').hex()}"
 
     def bearer(self, token: str, now_s: float) -> str:
-        """Whose token this is."""
+        """Verify a token and return its user's name."""
         try:
             who, until, _ = token.split(".")
             name, until_s = bytes.fromhex(who).decode(), int(until)
@@ -160,7 +161,8 @@ class Access(Struct):
         return not self.enabled or (name in self.users and ROOT in self.users[name].roles)
 
     def permit(self, name: str, request: Request) -> None:
-        """Both branches of a transaction count, and to be told what was there is to read it."""
+        """Check that a user may make a request. Both branches of a transaction are checked, and
+        asking for previous values needs read permission."""
         if self.is_root(name):
             return
         roles = self.users[name].roles if name in self.users else []

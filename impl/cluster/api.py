@@ -1,11 +1,11 @@
-"""Requests about keys, and the JSON in which etcd's gateway takes and answers all requests.
+"""The key-value request types, and the JSON encoding of etcd's gateway for all requests.
 
-That is the JSON of protocol buffers: bytes in base64, 64-bit numbers as text or as numbers, members
-of an enumeration by name or number, fields in snake_case or camelCase. Unknown fields are skipped,
-and an answer leaves out what is zero or empty.
+This is the JSON mapping of protocol buffers: bytes in base64, 64-bit numbers as strings or numbers,
+enumeration members by name or number, and field names in snake_case or camelCase. Unknown fields
+are ignored, and a response omits values that are zero or empty.
 
 **Source** https://etcd.io/docs/latest/dev-guide/api_grpc_gateway, and etcd 3.4.16 itself:
-``tests/impl/cluster/test_gateway.py`` holds our answers against its.
+``tests/impl/cluster/test_gateway.py`` compares our responses with etcd's.
 """
 
 from __future__ import annotations
@@ -39,11 +39,11 @@ ENUMS = {
 
 
 class Message(Struct, frozen=True, omit_defaults=True, tag=True, tag_field="@", gc=False):
-    """A request, or a command in a log; there the name of its class is part of what is stored."""
+    """A request, or a command in a log. The class name is stored in the log as its tag."""
 
 
 class KeyValue(Struct, frozen=True, array_like=True, gc=False):
-    """One version of a key. Version 0 says that it was deleted."""
+    """One version of a key. Version 0 is a tombstone: the key was deleted."""
 
     key: bytes
     create_revision: int = 0
@@ -110,14 +110,14 @@ class Txn(Message, frozen=True):
 
 
 class Compaction(Message, frozen=True):
-    """``key`` is ours: it names the range whose group is compacted."""
+    """A compaction request. ``key`` is our extension: it selects the group by one of its ranges."""
 
     revision: Int = 0
     key: Key = b""
 
 
 class PlainPut(Struct, forbid_unknown_fields=True, gc=False):
-    """The most frequent request, which needs no second look."""
+    """A put with only a key and a value: the most frequent request, decoded on a fast path."""
 
     key: Key
     value: bytes
@@ -128,7 +128,7 @@ _plain = msgspec.json.Decoder(PlainPut).decode
 
 
 def plain_put(body: bytes) -> Put | None:
-    """The request, if it has a key and a value and nothing else."""
+    """Decode a put that has a key and a value and nothing else; otherwise return None."""
     try:
         plain = _plain(body)
     except (msgspec.DecodeError, UnicodeError):
@@ -137,7 +137,7 @@ def plain_put(body: bytes) -> Put | None:
 
 
 def parsed(body: bytes, kind: type[T]) -> T:
-    """**Errors** Failure.
+    """Decode a request body. **Errors** Failure.
 
     >>> parsed(b'{"key": "YQ==", "sortOrder": "DESCEND", "limit": "2"}', Range).sort_order
     2
@@ -170,7 +170,8 @@ def _normal(name: str, said: object) -> object:
 
 
 def rendered(answer: Answer) -> bytes:
-    """
+    """Encode a response as JSON.
+
     >>> rendered({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
     b'{"count":"1","kvs":[{"key":"YQ==","mod_revision":"2"}]}'
     """
@@ -191,7 +192,7 @@ def _text(number: int) -> str | None:
 
 
 def shown(x: Any) -> object:
-    """A part of an answer, ready to be encoded."""
+    """Convert part of a response to its JSON form, ready to be encoded."""
     kind = type(x)
     if kind is dict:
         return {k: str(v) if type(v) is int else shown(v) for k, v in x.items() if v or v == {}}

@@ -1,4 +1,4 @@
-"""A backup: the state machines of all groups in one file, and the disk of a new cluster from it."""
+"""Backups: write the state machines of all groups to one file, and restore a cluster from it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MARK = b"ballotproof backup 1\n"
 
 
 class Backup(Struct, frozen=True):
-    """Of each group the index of the last entry in it, and its snapshot."""
+    """A backup: for each group, the index of its last applied entry and its snapshot."""
 
     cluster: str
     groups: dict[int, tuple[int, bytes]]
@@ -32,9 +32,9 @@ def backup_of(cluster: str, machines: Iterable[Machine]) -> bytes:
 
 
 def read_backup(content: bytes) -> Backup:
-    """**Errors** ValueError."""
+    """Verify and decode a backup file. **Errors** ValueError."""
     if not content.startswith(MARK):
-        raise ValueError("this is no backup that `ballotproof cluster backup` wrote")
+        raise ValueError("this is not a backup that `ballotproof cluster backup` wrote")
     data = content[len(MARK) : -32]
     if hashlib.sha256(data).digest() != content[-32:]:
         raise ValueError("the backup is cut off or damaged: its checksum is wrong")
@@ -42,7 +42,7 @@ def read_backup(content: bytes) -> Backup:
 
 
 def restored(backup: Backup, founders: dict[NodeId, str]) -> list[tuple[int, Record]]:
-    """The first that each of these servers stores: all of the backup but members and sessions."""
+    """Return the first records for each founder's disk: the backup without members and sessions."""
     voters, records = tuple(sorted(founders)), list[tuple[int, Record]]()
     for group, (last, data) in backup.groups.items():
         index = last + 1

@@ -1,4 +1,4 @@
-"""How a load is spread better: where to split a range, and which range or leadership to move."""
+"""Load balancing: where to split a range, and which range or leadership to move."""
 
 from __future__ import annotations
 
@@ -12,14 +12,17 @@ from .spans import Span
 __all__ = ["Meter", "cut", "relief"]
 
 LEAST_LOAD = 100
-"""Fewer requests than this say too little."""
+"""A load of fewer requests than this is not significant."""
 SAMPLE, MOST_SAMPLES, LEAST_SAMPLES = 16, 8192, 20
-"""Requests that a pulse names; those that are kept; those that a split needs."""
+"""The number of samples in one pulse, the most that are kept, and the fewest for a split."""
 
 
 class Meter:
-    """Requests by the first key of their range, and a sample of the keys that they were for.
-    ``traffic`` and ``samples`` are of all servers; each sample stands for so many requests."""
+    """Counts requests by the first key of their range, and samples the keys that they access.
+
+    ``traffic`` and ``samples`` cover all servers. Each sample is weighted with the number of
+    requests that it represents.
+    """
 
     def __init__(self) -> None:
         self.traffic: Counter[bytes] = Counter()
@@ -37,7 +40,7 @@ class Meter:
             self._sample[place] = span
 
     def pulse(self, *, stopping: bool) -> Pulse:
-        """What this server was asked since the last one."""
+        """Report the requests that this server has received since the last pulse."""
         pulse = Pulse(dict(self.asked), stopping, self._sample)
         self._sample, self._seen = [], 0
         self.asked.clear()
@@ -55,8 +58,8 @@ class Meter:
 
 
 def cut(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
-    r"""The key that halves the load of a range best. Each side must get a fifth of it, so one hot
-    key is left alone; and no request may have keys on both sides.
+    r"""Choose the key that best halves a range's load. Each side must get a fifth of the load, so a
+    single hot key is left alone, and no request may have keys on both sides.
 
     >>> single = [((key, key + b"\0"), 1.0) for key in (b"a", b"b", b"c", b"d") * 5]
     >>> cut((b"", b"z"), single)
@@ -78,9 +81,11 @@ def cut(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
 def relief(
     loads: Mapping[int, int], places: Mapping[int, int], among: Sequence[int]
 ) -> tuple[int, int] | None:
-    """Which thing to take to the quietest place, given the load and the place of each. It comes
-    from a place with half as much load again, at least; is not tiny beside the others there; and
-    is clearly less than the difference, so nothing swings to and fro.
+    """Choose an item to move to the least loaded place, given each item's load and place.
+
+    The source must have at least 1.5 times the target's load. The item must not be tiny compared
+    with the others there, and must be clearly smaller than the difference, so that it does not
+    oscillate.
 
     >>> relief({0: 500, 1: 400, 2: 100}, {0: 7, 1: 7, 2: 8}, [7, 8])
     (1, 8)

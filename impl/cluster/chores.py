@@ -1,7 +1,7 @@
-"""What servers do unasked: end leases, change configurations, move ranges, compact, balance.
+"""Background tasks: expire leases, change configurations, move ranges, compact and balance.
 
-Each chore looks at the replicated state, and proposes what is missing. Any may be cut short, or be
-done by two servers that both believe they lead; the state machines make that harmless.
+Each task inspects the replicated state and proposes what is missing. A task may be interrupted, or
+run on two servers that both believe they are the leader; the state machines make that harmless.
 """
 
 from __future__ import annotations
@@ -27,19 +27,19 @@ WITHIN_MS = 600_000
 PIECE_BYTES = 512 << 10
 MOST_AT_ONCE = 1000
 CLOSE_ENTRIES = 32
-"""A learner that lacks no more than so many entries has caught up."""
+"""A learner that lacks at most this many entries has caught up."""
 COLD_PERIODS = 3
-"""Two ranges are merged when they were cold so many times in a row."""
+"""Two ranges are merged after they have been cold for this many periods in a row."""
 
 
 class Chores:
-    """``url`` is where clients reach this server."""
+    """Runs a server's background tasks. ``url`` is where clients reach this server."""
 
     def __init__(self, node: Node, url: str) -> None:
         self.node, self.url = node, url
         self.running: set[Hashable] = set()
         self.renewed: dict[int, tuple[int, int]] = {}
-        """Of each lease the index of its last renewal, and when this server first saw that."""
+        """For each lease: the index of its last renewal, and when this server first saw it."""
         self.term = 0
         self.balanced_at = node.now
         self.cold: dict[bytes, int] = {}
@@ -70,7 +70,7 @@ class Chores:
             node.meter.clear()
 
     def once(self, name: Hashable, chore: Callable[[], Awaitable[object]]) -> None:
-        """Begin it, unless it is under way. One that fails is begun again by the next look."""
+        """Start a task unless it is running. A failed one is restarted at the next heartbeat."""
 
         async def attempt() -> None:
             with suppress(Again):
@@ -101,7 +101,8 @@ class Chores:
         return self.renewed[name][1] + 1000 * lease.ttl - now
 
     def leases(self) -> None:
-        """Nobody could renew a lease while there was no leader, so a new term renews them all."""
+        """Expire overdue leases. A new term renews all, because none can be renewed without a
+        leader."""
         first, leases = self.node.first, self.node.state.leases
         if self.term != first.core.term:
             self.term = first.core.term
@@ -113,13 +114,13 @@ class Chores:
                 self.propose(first, Expire(name, lease.index))
 
     async def release(self, replica: Replica, lease: int) -> None:
-        await self.node.first.current()  # it may be a lease that this server has not heard of yet
+        await self.node.first.current()  # this server may not know of the lease yet
         if lease not in self.node.state.leases:
             await replica.write(Release(lease))
 
     # ------------------------------------------------------------------------------ members
     def change(self, replica: Replica) -> Change | None:
-        """The next step from this group's configuration to what the directory wants."""
+        """Return the next change that brings this group's configuration closer to the directory."""
         directory, core = self.node.directory, replica.core
         here = core.configuration
         for n, member in directory.members.items():
@@ -141,7 +142,8 @@ class Chores:
         if change == Remove(self.node.me):
             self.node.abdicate(replica)
         elif isinstance(change, Remove) and replica.group == 0:
-            # Last of all groups: who leads another one needs the first to learn that it is to go.
+            # The first group goes last: the leader of another group needs it to learn of its own
+            # removal.
             if await self.gone(change.node, list(self.node.replicas.values())[1:]):
                 replica.give(ChangeMembership((change,)))
         elif change is not None:
@@ -162,8 +164,8 @@ class Chores:
 
     # ------------------------------------------------------------------------------- ranges
     async def hand_over(self, move: Move) -> None:
-        """Every server has a replica of the source, so the keys are read here. If they are no
-        longer frozen, they were adopted and dropped by an earlier attempt."""
+        """Carry out a move. Every server has a replica of the source, so the keys are read locally.
+        If they are no longer frozen, an earlier attempt has adopted and dropped them."""
         source, target = self.node.replicas[move.source], self.node.replicas[move.target]
         await target.current()  # a new group elects its leader while the range is still served
         await source.write(Freeze(move))
@@ -189,8 +191,11 @@ class Chores:
                 await self.node.pause()
 
     def reshaping(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
-        """One change of the ranges, by their loads. Ranges are cold together at a quarter of what
-        makes one hot. More groups than voters would spread nothing."""
+        """Choose one merge, move or split by the loads of the ranges.
+
+        Two ranges are cold if their combined load is below a quarter of the split threshold. There
+        are never more groups than voters, because that would spread no load.
+        """
         node, directory = self.node, self.node.directory
         hot = node.tuning.split_requests * (node.now - self.balanced_at) / 1000
         self.cold = {
@@ -212,8 +217,8 @@ class Chores:
         return None
 
     def balance(self) -> None:
-        """The leader of the first group merges, moves or splits a range. Unless one is to move,
-        the server that leads most of the traffic gives a group away."""
+        """Rebalance once. The leader of the first group merges, moves or splits a range. Unless a
+        range is to move, the server that leads the most traffic gives away one leadership."""
         node, directory = self.node, self.node.directory
         loads = {n: node.meter.traffic[start] for n, start in enumerate(directory.starts)}
         owners, change = dict(enumerate(directory.owners)), self.reshaping(loads)

@@ -1,8 +1,8 @@
-"""What stands in the log of a group. Names of classes and fields are stored, and must stay.
+"""The commands in a group's log. Class and field names are stored, so they must not change.
 
-One entry is a :class:`Proposal`: all commands that one server was given in one turn. It is the
-next of that server's session, so the server proposes it again whenever it may have been lost, and
-it takes effect once.
+One entry is a :class:`Proposal`: all commands that one server received in one turn. It carries the
+next sequence number of that server's session, so the server can propose it again whenever it may
+have been lost, and it takes effect only once.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ __all__ = [
 
 
 class Proposal(Struct, frozen=True, array_like=True):
-    """``origin`` is drawn by a server when it starts; by that it knows its own."""
+    """A batch of commands. A server draws ``origin`` at startup, to recognise its own proposals."""
 
     origin: int
     operation: Operation
@@ -42,8 +42,8 @@ class Revoke(Message, frozen=True):
 
 
 class Expire(Message, frozen=True):
-    """Revoke it, unless it was renewed after the entry at ``index``: so a leader that is out of
-    date ends no lease that is kept alive."""
+    """Revoke a lease, unless it was renewed after the entry at ``index``. So a stale leader cannot
+    expire a lease that is being kept alive."""
 
     id: int
     index: int
@@ -63,7 +63,7 @@ class Freeze(Message, frozen=True):
 
 
 class Install(Message, frozen=True):
-    """The target takes some of the keys, and does not serve them yet."""
+    """The target stores some of the keys, but does not serve them yet."""
 
     epoch: int
     kvs: list[KeyValue]
@@ -77,7 +77,7 @@ class Adopt(Message, frozen=True):
 
 
 class Drop(Message, frozen=True):
-    """The source forgets the keys."""
+    """The source deletes its copy of the keys."""
 
     epoch: int
 

@@ -1,7 +1,7 @@
-"""Who the members are, and which group has which range; part of the first group's state.
+"""The directory of members and of the ranges that each group owns, in the first group's state.
 
-The directory says what is wanted. The leader of each group brings its own configuration there, one
-change at a time, and the leader of the first group carries out a move (:mod:`.chores`).
+The directory holds the desired state. The leader of each group reconciles its own configuration
+with it, one change at a time, and the leader of the first group carries out moves (:mod:`.chores`).
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ class Member(Struct):
 
 
 class Move(Struct, frozen=True):
-    """Moves are numbered by ``epoch``, and one is over before the next begins."""
+    """A move of a range between groups. Moves are numbered by ``epoch`` and never overlap."""
 
     epoch: int
     span: Span
@@ -44,10 +44,14 @@ class Move(Struct, frozen=True):
 
 
 class Found(Message, frozen=True):
+    """Found the cluster with its initial members."""
+
     peers: dict[NodeId, str]
 
 
 class Announce(Message, frozen=True):
+    """A member announces its client URL and the identity of its disk."""
+
     node: NodeId
     url: str
     disk: int
@@ -72,43 +76,46 @@ class RemoveMember(Message, frozen=True):
 
 
 class Forget(Message, frozen=True):
-    """A member that was leaving is in no group any more."""
+    """Delete a leaving member, which no group's configuration contains any more."""
 
     node: NodeId
 
 
 class Split(Message, frozen=True):
-    """A range begins at this key."""
+    """Split a range, so that a new one begins at this key."""
 
     key: Key = b""
 
 
 class Merge(Message, frozen=True):
-    """No range begins at this key."""
+    """Merge the range that begins at this key with the previous one."""
 
     key: Key = b""
 
 
 class Cut(Message, frozen=True):
-    """A split that no operator has asked for, and that servers may undo."""
+    """An automatic split, which no operator requested and which servers may undo."""
 
     key: Key
 
 
 class Join(Message, frozen=True):
-    """The next step of undoing a cut: a move to the group below, or else the merge."""
+    """The next step in undoing a Cut: a move to the previous range's group, or else the merge."""
 
     key: Key
 
 
 class Begin(Message, frozen=True):
-    """Move the range that has this key. The group after the last is a new one."""
+    """Begin moving the range that contains this key. The number after the last group creates
+    one."""
 
     key: Key = b""
     group: Int = 0
 
 
 class Finish(Message, frozen=True):
+    """Finish the move with this epoch."""
+
     epoch: int
 
 
@@ -119,10 +126,13 @@ Change = (
 
 
 class Directory(Struct):
-    """Range n begins at ``starts[n]`` and belongs to group ``owners[n]``. ``groups`` has the first
-    voters of each group but the first. ``named`` counts the members that there ever were.
-    ``automatic`` are the starts that come from a cut. ``arrivals`` has the epoch of the last move
-    into each group."""
+    """The members and ranges of the cluster.
+
+    Range n begins at ``starts[n]`` and belongs to group ``owners[n]``. ``groups`` holds the initial
+    voters of each group except the first. ``named`` counts all members ever added. ``automatic``
+    lists the starts created by a Cut. ``arrivals`` holds the epoch of the last move into each
+    group.
+    """
 
     members: dict[NodeId, Member] = {}
     named: int = 0
@@ -141,7 +151,7 @@ class Directory(Struct):
         return self.starts[n], self.starts[n + 1] if n + 1 < len(self.starts) else END
 
     def route(self, span: Span) -> list[tuple[Span, int]]:
-        """The part of the span in each range, with its group; one at least."""
+        """Split a span by ranges, and return each part with its group. There is at least one."""
         (start, end), found = span, list[tuple[Span, int]]()
         n = self.place(start)
         while n + 1 < len(self.starts) and self.starts[n + 1] < end:
@@ -151,7 +161,7 @@ class Directory(Struct):
         return [*found, ((start, end), self.owners[n])]
 
     def voters(self) -> list[NodeId]:
-        """Those that have run, and are to have a vote."""
+        """List the members that have started and are meant to vote."""
         return sorted(n for n, m in self.members.items() if m.url and not (m.learner or m.leaving))
 
     def removed(self, node: NodeId) -> bool:
@@ -163,7 +173,7 @@ class Directory(Struct):
         return self.members[node]
 
     def change(self, x: Change) -> Answer:
-        """**Errors** Failure; Again while a move is under way."""
+        """Apply a directory command. **Errors** Failure; Again while a move is in progress."""
         if self.move is not None and isinstance(x, Split | Merge | Cut | Join | Begin):
             raise Again
         match x:
@@ -221,7 +231,7 @@ class Directory(Struct):
         return {}
 
     def boundary(self, key: bytes) -> int:
-        """The range that begins at this key, behind another one."""
+        """Return the index of the range that begins at this key, which must not be the first."""
         if key not in self.starts[1:]:
             raise Failure(Code.PRECONDITION, "no two ranges meet at this key")
         return self.place(key)

@@ -1,4 +1,4 @@
-"""Why a request fails. Clients compare these texts, so those that etcd has are etcd's.
+"""The errors that requests return. Clients compare the texts, so we use etcd's where it has one.
 
 **Source** etcd-io/etcd, ``api/v3rpc/rpctypes/error.go``.
 """
@@ -29,8 +29,8 @@ HTTP = {3: 400, 5: 404, 7: 403, 8: 429, 9: 400, 11: 400, 12: 501, 13: 500, 14: 5
 
 
 class Failure(Exception):
-    """The answer to a request. Nothing was changed, unless the code is UNAVAILABLE: then nobody
-    knows."""
+    """An error response. Nothing was changed, unless the code is UNAVAILABLE: then the outcome is
+    unknown."""
 
     def __init__(self, code: Code, text: str) -> None:
         super().__init__(text)
@@ -42,11 +42,11 @@ class Failure(Exception):
 
 
 class Again(Exception):
-    """The request was routed or permitted by what is out of date. Nothing was changed."""
+    """A request was routed or authorised with stale information. Nothing was changed."""
 
 
 class Why(Enum):
-    """``raise Why.EMPTY_KEY()``."""
+    """The errors that etcd defines. Call a member to create one: ``raise Why.EMPTY_KEY()``."""
 
     EMPTY_KEY = Code.INVALID, "key is not provided"
     NO_KEY = Code.INVALID, "key not found"

@@ -1,6 +1,6 @@
-"""The keys of one group, each with its versions back to the last compaction.
+"""The multi-version key store (MVCC) of one group, with versions back to the last compaction.
 
-All that one request changes has the same revision, the next. An empty store is at 1.
+All changes of one request get the same, next revision. An empty store is at revision 1.
 """
 
 from __future__ import annotations
@@ -22,13 +22,17 @@ _revision = attrgetter("mod_revision")
 
 
 def size_of(kv: KeyValue) -> int:
-    """What a version counts for the quota: its bytes, and about what Python needs to hold them.
-    A deletion is free: the latest outlasts every compaction, and must not keep a store full."""
+    """Return a version's size for the quota: its bytes, plus roughly Python's overhead.
+
+    A tombstone is free, because the latest one survives every compaction and must not keep a store
+    full.
+    """
     return len(kv.key) + len(kv.value) + VERSION_BYTES if kv.version else 0
 
 
 class SavedKeys(Struct, frozen=True):
-    """``changes`` names the key of each change that a watch can still be told, in order."""
+    """A snapshot of the store. ``changes`` lists the key of each change that can still be
+    watched."""
 
     revision: int = 1
     compacted: int = -1
@@ -37,15 +41,18 @@ class SavedKeys(Struct, frozen=True):
 
 
 class Keys:
-    """**Cost** One key O(1); a span O(log n) and its length. New keys are sorted in when a span is
-    next asked for."""
+    """The versions of all keys of one group.
+
+    **Cost** O(1) for one key; O(log n) plus its length for a span. New keys are sorted in when a
+    span is next read.
+    """
 
     def __init__(self, saved: SavedKeys) -> None:
         self.revision, self.compacted = saved.revision, saved.compacted
         self.versions = {x[0].key: list(x) for x in saved.versions}
         self.size = sum(size_of(kv) for x in saved.versions for kv in x)
         self.scanned = 0
-        """How many keys were looked at for spans; a measure of work, and no part of the state."""
+        """The number of keys scanned for spans. It measures work, and is not part of the state."""
         self._sorted: list[bytes] = []
         self._new = list(self.versions)
         left = {key: reversed(self.versions[key]) for key in saved.changes}
@@ -60,7 +67,7 @@ class Keys:
 
     # ------------------------------------------------------------------------------ reading
     def get(self, key: bytes, revision: int = 0) -> KeyValue | None:
-        """As it was at this revision; at 0, as it is."""
+        """Return a key as it was at this revision; revision 0 means the current one."""
         versions = self.versions.get(key)
         if versions is None:
             return None
@@ -74,7 +81,8 @@ class Keys:
         return [kv for key in self._names(span) if (kv := self.get(key, revision)) is not None]
 
     def since(self, revision: int, most: int) -> list[KeyValue]:
-        """The changes from this revision on: ``most``, and the rest of the last one's revision."""
+        """Return ``most`` changes from this revision on, plus the rest of the last one's
+        revision."""
         changes = self.changes
         first = bisect_left(changes, revision, key=_revision)
         if first + most >= len(changes):
@@ -100,13 +108,13 @@ class Keys:
 
     # ----------------------------------------------------------------------------- changing
     def change(self, kv: KeyValue) -> None:
-        """A new version, of the latest revision or the next."""
+        """Add a version at the latest or the next revision, and record it for watches."""
         self.add(kv)
         self.changes.append(kv)
         self.revision = kv.mod_revision
 
     def put(self, key: bytes, value: bytes) -> int:
-        """The most frequent :meth:`change`: a value without a lease, at the next revision."""
+        """A fast path for :meth:`record_change`: a value without a lease, at the next revision."""
         self.revision = revision = self.revision + 1
         versions = self.versions.get(key)
         if versions is not None and (old := versions[-1]).version:
@@ -121,7 +129,7 @@ class Keys:
         return revision
 
     def add(self, kv: KeyValue) -> None:
-        """A version that no watch is told of."""
+        """Add a version without recording it for watches."""
         versions = self.versions.get(kv.key)
         if versions is None:
             self.versions[kv.key] = [kv]
@@ -133,7 +141,7 @@ class Keys:
         self.size += size_of(kv)
 
     def compact(self, revision: int) -> None:
-        """Forget what is needed only for earlier revisions. **Errors** Failure."""
+        """Discard the versions that only earlier revisions need. **Errors** Failure."""
         if revision <= self.compacted:
             raise Why.COMPACTED()
         if revision > self.revision:
@@ -154,7 +162,7 @@ class Keys:
             self._tidy()
 
     def drop(self, span: Span) -> None:
-        """Forget these keys, with their past."""
+        """Delete these keys with their history."""
         for key in self._names(span):
             versions = self.versions.pop(key)
             self._detach(versions[-1])

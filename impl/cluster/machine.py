@@ -1,8 +1,8 @@
-"""The state machine of one group: the same on every server after the same entries.
+"""The replicated state machine of one group, which is deterministic in the log entries.
 
-Each group has keys. The first also has what there is once in a cluster: leases, users, directory.
-A group answers only for the keys that it holds, whatever a server's directory says; so no key is
-ever served by two groups (``spec/sharding/handover.py``).
+Each group has keys. The first also holds the cluster-wide state: leases, users and the directory. A
+group answers only for the keys that it holds, whatever a server's directory says, so no key is ever
+served by two groups (``spec/sharding/handover.py``).
 """
 
 from __future__ import annotations
@@ -44,8 +44,8 @@ Run = Callable[["Machine", Command], Answer]
 
 
 class Held(Struct, frozen=True):
-    """Keys that a group serves. They came as they were at revision ``floor`` of another group,
-    when this one was at ``arrived``; what was before is not known here."""
+    """A range that a group serves. It arrived as of revision ``floor`` of another group, when this
+    group was at revision ``arrived``. Its earlier history is not known here."""
 
     span: Span
     floor: int = 0
@@ -53,7 +53,7 @@ class Held(Struct, frozen=True):
 
 
 class Frozen(Struct, frozen=True):
-    """A range on its way out, unchanged since ``revision``."""
+    """A range that is being moved away, and has not changed since ``revision``."""
 
     move: Move
     floor: int
@@ -61,16 +61,19 @@ class Frozen(Struct, frozen=True):
 
 
 class Lease(Struct, frozen=True):
-    """``index`` is of the entry that granted or last renewed it."""
+    """A lease. ``index`` is the log index of the entry that granted or last renewed it."""
 
     ttl: int
     index: int
 
 
 class State(Struct):
-    """All but the keys. ``epoch`` is of the last move that this group had a part in. ``numbers``
-    has the last command of each client of ``impl.host.live``, if the log was begun there.
-    ``backup`` is a checksum of the backup that the cluster was restored from."""
+    """A group's state, apart from the keys.
+
+    ``epoch`` is that of the last move that involved this group. ``numbers`` holds the last command
+    number of each client of ``impl.host.live``, if the log was started there. ``backup`` is a
+    checksum of the backup from which the cluster was restored.
+    """
 
     held: list[Held] = []
     epoch: int = 0
@@ -89,11 +92,11 @@ _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[State, SavedKeys]).decode
 
 EARLIER = 0x95
-"""How a command of ``impl.host.live`` begins: an array of five, in MessagePack."""
+"""The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
 
 def disks_in(entries: Iterable[Entry]) -> dict[NodeId, int]:
-    """The first disk that each server has announced in these entries, committed or not."""
+    """Return the first disk that each server announced in these entries, committed or not."""
     disks: dict[NodeId, int] = {}
     tag = Announce.__name__.encode()
     for data in (x.payload for x in entries):
@@ -107,8 +110,8 @@ def disks_in(entries: Iterable[Entry]) -> dict[NodeId, int]:
 
 
 def _joined(held: list[Held], compacted: int) -> list[Held]:
-    """Neighbours that came before a compaction differ no more. Without this, ranges that move by
-    themselves would leave ever more pieces."""
+    """Merge adjacent ranges that arrived before a compaction, since their histories no longer
+    differ. Otherwise automatic moves would leave ever more fragments."""
     found: list[Held] = []
     for x in sorted(held, key=lambda x: x.span):
         last = found[-1] if found else None
@@ -120,7 +123,7 @@ def _joined(held: list[Held], compacted: int) -> list[Held]:
 
 
 class Machine:
-    """``index`` is of the last entry that was applied."""
+    """The state machine of one group. ``index`` is that of the last applied entry."""
 
     def __init__(self, group: int, index: int = 0, snapshot: bytes | None = None) -> None:
         self.group, self.index = group, index
@@ -133,7 +136,7 @@ class Machine:
         return msgpack.encode((self.state, self.keys.saved()))
 
     def floor(self, span: Span) -> int:
-        """The earliest revision that is known of these keys. **Errors** Again unless all are
+        """Return the earliest revision known for these keys. **Errors** Again unless all are
         held."""
         held = self.state.held
         for x in held:
@@ -144,18 +147,18 @@ class Machine:
         return max(x.floor for x in held if common(x.span, span))
 
     def perform(self, request: Request) -> Answer:
-        """**Errors** Failure, Again."""
+        """Execute a key-value request. **Errors** Failure, Again."""
         return perform(self.keys, request, self.floor(extent(request)), self._granted)
 
     def _granted(self, lease: int) -> bool:
-        """Other groups than the first rely on the server that proposed the command."""
+        """Whether a lease exists. Groups other than the first trust the proposing server."""
         return self.group != 0 or lease in self.state.leases
 
     def apply(
         self, data: bytes, run: Run
     ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
-        """The entry at ``index``, and what came of each command in it. ``run`` is
-        :meth:`command`, or something that watches it."""
+        """Apply the entry at ``index``, and return the result of each command in it. ``run`` is
+        :meth:`execute_command`, or a wrapper that observes it."""
         state = self.state
         if data[0] == EARLIER:
             client, number, _, key, value = _earlier(data)
@@ -170,8 +173,10 @@ class Machine:
         return proposal, outcome, results
 
     def _batch(self, run: Run, results: list[Result], data: bytes) -> tuple[list[Result], bytes]:
-        """A command may say by which revision of the users and roles it was permitted. Sessions
-        keep no answers: who has proposed a command computes its answer from its own copy."""
+        """Apply a batch of commands, each of which may name the access revision that authorised it.
+
+        Sessions cache no responses, because the proposer computes them from its own replica.
+        """
         for permitted, command in _commands(data):
             try:
                 if permitted is not None and permitted != self.state.access.revision:
@@ -182,7 +187,7 @@ class Machine:
         return results, b""
 
     def command(self, command: Command) -> Answer:
-        """**Errors** Failure, Again; then nothing is changed."""
+        """Execute one command. **Errors** Failure, Again; in both cases nothing is changed."""
         state, keys = self.state, self.keys
         if type(command) is Put and not (
             command.lease or command.prev_kv or command.ignore_value or command.ignore_lease
@@ -233,7 +238,8 @@ class Machine:
                 self.keys.change(KeyValue(key, mod_revision=revision))
 
     def _hand_over(self, command: Freeze | Install | Adopt | Drop) -> None:
-        """Each step may come twice, or late from a leader that was deposed; the epoch tells."""
+        """Apply a step of a move. The epoch exposes duplicates, and late steps of a deposed
+        leader."""
         state, keys = self.state, self.keys
         match command:
             case Freeze(move) if move.epoch > state.epoch:
@@ -247,7 +253,7 @@ class Machine:
                     if kv.key not in keys.versions:
                         keys.add(kv)
             case Adopt(move, revision) if move.epoch > state.epoch:
-                keys.revision = max(keys.revision, revision)  # those of a key never go back
+                keys.revision = max(keys.revision, revision)  # a key's revisions never decrease
                 state.epoch = move.epoch
                 state.held.append(Held(move.span, revision, keys.revision))
             case Drop(epoch) if state.frozen is not None and state.frozen.move.epoch == epoch:

@@ -1,5 +1,5 @@
-"""What the servers of a cluster tell each other: Raft's messages, each for a group, and what a
-server asks of a leader on behalf of its clients. Any may be lost, repeated or late."""
+"""The messages between servers: Raft's messages for each group, and a server's requests to a leader
+on behalf of its clients. Any of them may be lost, duplicated or delayed."""
 
 from __future__ import annotations
 
@@ -12,25 +12,32 @@ __all__ = ["AskIndex", "Forward", "Letter", "Note", "Pulse", "TellIndex"]
 
 
 class Forward(Struct, frozen=True, tag=True):
-    """Propose this. There is no answer: who asks sees it in its own log, or asks again."""
+    """Forward a proposal to the leader. There is no reply: the sender sees it in its log, or
+    retries."""
 
     proposal: bytes
 
 
 class AskIndex(Struct, frozen=True, tag=True):
-    """Up to where must I have applied the log to read (thesis, 6.4)?"""
+    """Ask the leader for a read index, up to which the log must be applied (thesis, 6.4)."""
 
     name: int
 
 
 class TellIndex(Struct, frozen=True, tag=True):
+    """The leader's reply to :class:`AskIndex`."""
+
     name: int
     index: int
 
 
 class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
-    """A sign of life, with how many requests the sender has had since the last one, by the first
-    key of their range. ``stopping``: hand it no leadership. ``sample``: the keys of a few."""
+    """A heartbeat between servers.
+
+    ``traffic`` counts the sender's requests since its last pulse, by the first key of their range,
+    and ``sample`` holds the keys of a few. A sender that is ``stopping`` must not be given a
+    leadership.
+    """
 
     traffic: dict[bytes, int]
     stopping: bool = False
@@ -39,4 +46,4 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
 
 Note = Message | Forward | AskIndex | TellIndex | Pulse
 Letter = tuple[int, Note]
-"""With the number of its group."""
+"""A message with the number of its group."""

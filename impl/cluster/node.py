@@ -1,14 +1,15 @@
 """One server without its I/O: the replicas of all groups, and the tasks that wait for them.
 
-**The contract of a host** It puts what other servers have sent into ``inbox``, and hands requests
-to the gateway. Soon after either, while the node is ``busy``, and at ``due``, it takes a turn:
+**The contract of a host** The host puts messages from other servers into ``inbox``, and passes
+requests to the gateway. Soon after either, while the node is ``busy``, and at the time ``due``, it
+runs a turn:
 
-1. ``output = node.turn(now)``; it sends ``output.early``;
-2. it stores ``output.records`` as one, and syncs;
-3. it sends ``output.late``, and calls ``node.stored()``.
+1. It calls ``output = node.turn(now)`` and sends ``output.early``.
+2. It stores ``output.records`` atomically, and syncs.
+3. It sends ``output.late``, and calls ``node.stored()``.
 
-So all that has come during one sync shares the next (group commit). ``now`` is in milliseconds, of
-a clock that does not go back, read after everything in this turn has arrived.
+So everything that arrives during one sync shares the next one (group commit). ``now`` is in
+milliseconds of a monotonic clock, read after all inputs of this turn have arrived.
 """
 
 from __future__ import annotations
@@ -51,7 +52,8 @@ class Output(Struct, frozen=True):
 
 
 class Node:
-    """``chance`` must differ from start to start, and be unpredictable where secrets matter."""
+    """One server. ``chance`` must differ on each start, and be unpredictable where secrets
+    matter."""
 
     def __init__(
         self,
@@ -70,7 +72,7 @@ class Node:
         self.tasks: dict[Waiter, None] = {}
         self.watches: list[Watch] = []
         self.chores: Callable[[], None] = lambda: None
-        """Called once a heartbeat."""
+        """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
         self.meter = Meter()
@@ -87,7 +89,7 @@ class Node:
 
     @property
     def state(self) -> State:
-        """Of the first group, as far as this server has applied its log."""
+        """The first group's state, as far as this server has applied its log."""
         return self.first.machine.state
 
     @property
@@ -96,11 +98,11 @@ class Node:
 
     @property
     def peers(self) -> dict[NodeId, str]:
-        """Where the members listen."""
+        """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
 
     def alive(self, node: NodeId) -> bool:
-        """A guess, for what is worth trying. Nothing that must be safe asks."""
+        """Guess whether a server is alive. This is only a hint; safety never depends on it."""
         detector = self.detectors.get(node)
         return node == self.me or (detector is not None and not detector.suspects(self.now))
 
@@ -120,7 +122,8 @@ class Node:
         return min(times)
 
     def turn(self, now: int) -> Output:
-        """**Errors** ProtocolError; the server must stop."""
+        """Process all pending inputs. **Errors** ProtocolError, after which the server must
+        stop."""
         self.now = now
         inbox, self.inbox = self.inbox, []
         for sender, letters in inbox:
@@ -152,8 +155,11 @@ class Node:
             replica.apply()
 
     def _compact(self) -> None:
-        """A server stands still while it writes a snapshot, and all are due at the same entry. So
-        for a large one they take turns, and each first hands over what it leads."""
+        """Take the snapshots that are due.
+
+        A server pauses while it writes one, and all servers are due at the same entry. So for a
+        large snapshot they take turns, and each first transfers its leaderships.
+        """
         replicas, timeout = self.replicas.values(), self.tuning.election_ms
         due = list(filter(_overgrown, replicas))
         if due and sum(r.machine.keys.size for r in due) > LARGE_BYTES:
@@ -197,18 +203,19 @@ class Node:
         Task(steps, done, self.now + within_ms, self.tasks).resume()
 
     def pause(self) -> Awaitable[None]:
-        """Before another look at something that takes a commit or two."""
+        """Sleep briefly, before polling again for something that takes a commit or two."""
         until = self.now + self.tuning.heartbeat_ms // 10 + 1
         return parked(lambda task: self._sleeping.append((until, task)))
 
     def close(self) -> None:
-        """Tell all who wait that they wait in vain."""
+        """End all waiting tasks with the error that the server has stopped."""
         for task in list(self.tasks):
             task.end(Why.STOPPED())
 
     # --------------------------------------------------------------------------- leadership
     def successors(self, replica: Replica) -> list[NodeId]:
-        """Who could take over a group that this server leads, the furthest first."""
+        """List the servers that could take over a group that this one leads, most up to date
+        first."""
         core, members = replica.core, self.directory.members
         fit = [
             n
@@ -219,7 +226,7 @@ class Node:
         return sorted(fit, key=lambda n: -core.progress_of(n).match)
 
     def abdicate(self, replica: Replica) -> bool:
-        """Hand a group over; whether there is something to wait for."""
+        """Start transferring a group's leadership. Return whether there is anything to wait for."""
         heirs = self.successors(replica) if replica.leads else []
         if heirs and replica.core.transfer is None:
             replica.give(Transfer(heirs[0]))
@@ -236,9 +243,12 @@ class Node:
         box.setdefault(to, []).append((group, note))
 
     def drawn(self, replica: Replica, timer: SetTimer[Timer]) -> int:
-        """Raft lets chance decide who stands first. Where the leader seems dead, those who seem
-        alive stand in the order of their numbers instead, which is sooner and splits no votes. The
-        first waits until the others have surely missed the leader too."""
+        """Choose a timer's duration.
+
+        Raft randomises election timeouts. If the leader seems dead, the live servers instead
+        campaign in the order of their numbers, which is faster and avoids split votes. The first
+        waits until the others have surely missed the leader too.
+        """
         if timer.least == timer.most:
             return timer.least
         core = replica.core
@@ -250,7 +260,7 @@ class Node:
         return self.chance.randint(timer.least, timer.most)
 
     def applied(self, replica: Replica, before: int) -> None:
-        """Its machine has changed, and was at revision ``before``."""
+        """React to a change of a replica's state machine, which was at revision ``before``."""
         groups = replica.machine.state.directory.groups
         if len(groups) >= len(self.replicas):
             for group in sorted(groups.keys() - self.replicas.keys()):

@@ -1,8 +1,9 @@
-"""One group on one server: Raft's core, the state machine, and the requests that wait for them.
+"""One group on one server: the Raft core, the state machine, and the requests that wait for them.
 
-Any server takes any request. It sends its writes to the leader as one proposal a turn, and answers
-when it applies that itself. For reads it asks the leader for an index, once a turn, and answers
-when it has applied the log so far. It asks again when the leader changes or nothing comes.
+Any server accepts any request. It forwards its writes to the leader as one proposal per turn, and
+responds when it applies that proposal itself. For reads it asks the leader for a read index once
+per turn, and responds when it has applied the log up to there. It retries when the leader changes
+or does not reply.
 """
 
 from __future__ import annotations
@@ -36,21 +37,20 @@ __all__ = ["Home", "Replica"]
 
 BATCH_BYTES = 256 << 10
 MOST_FLIGHTS = 8
-"""Proposals of one server that may be under way. What comes meanwhile makes the next one larger."""
+"""The most proposals that one server has in flight. Later commands enlarge the next proposal."""
 HOLD_MS, WORTH = 2, 128
-"""While a proposal is under way, fewer commands than are worth one of their own wait for its
-commit, but no longer than this."""
+"""While a proposal is in flight, fewer than WORTH commands wait up to HOLD_MS for its commit."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
-"""Entries of so many bytes are worth a snapshot; and what an entry weighs beside its bytes."""
+"""The log size that triggers a snapshot, and the overhead counted for each entry."""
 
 NOTICE_MS = 5
-"""A message that only tells of a commit waits so long for the next entry, which tells it too."""
+"""How long a pure commit notification waits for the next entry, which would carry it anyway."""
 
 _encode = msgpack.Encoder().encode
 
 
 class Home(Protocol):
-    """What a replica needs of its server."""
+    """The services that a replica needs from its server."""
 
     me: NodeId
     now: int
@@ -65,7 +65,8 @@ class Home(Protocol):
 
 @dataclass(slots=True)
 class Flight:
-    """What the leader was asked, last in ``term``, and is asked ``again`` at that time."""
+    """A request to the leader. It was last sent in ``term``, and is resent at the time
+    ``again``."""
 
     note: Forward | AskIndex
     tasks: list[Waiter]
@@ -74,7 +75,7 @@ class Flight:
 
 
 class Replica:
-    """``origin`` is a number that no other replica ever had, also not this one before a restart."""
+    """A group's replica. ``origin`` is unique among all replicas, even across restarts."""
 
     def __init__(
         self, home: Home, group: int, voters: tuple[NodeId, ...], disk: Durable, origin: int
@@ -86,7 +87,7 @@ class Replica:
         self.log_bytes = 0
         self.notices: dict[NodeId, tuple[int, AppendEntries]] = {}
         self.eager: dict[NodeId, int] = {}
-        """Until when a server counts as having clients that wait for commits."""
+        """For each server: until when it is assumed to have clients waiting for commits."""
         # writes; flight 0 opens the session
         self.session: int | None = None
         self.sequence = 0
@@ -112,7 +113,7 @@ class Replica:
 
     @property
     def busy(self) -> bool:
-        """Whether a turn would do something now."""
+        """Whether a turn would have work to do now."""
         if not self.queue or self.session is None:
             return bool(self.readers)
         room = MOST_FLIGHTS if self.held_until is None else 1
@@ -120,20 +121,20 @@ class Replica:
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
-        """Have it committed and applied. **Errors** Failure and Again, of the state machine."""
+        """Commit and apply a command. **Errors** Failure and Again, from the state machine."""
         data = _encode((permitted, command))
         return parked(lambda task: self.queue.append((data, task)))
 
     def enqueue(self, command: Command, permitted: int | None, waiter: Waiter) -> None:
-        """Likewise, for who is no coroutine."""
+        """Like :meth:`write`, for a caller that is not a coroutine."""
         self.queue.append((_encode((permitted, command)), waiter))
 
     def current(self) -> Awaitable[None]:
-        """Wait until the state machine has all that was committed before this call."""
+        """Wait until the state machine has applied everything committed before this call."""
         return parked(self.readers.append)
 
     def ask(self) -> None:
-        """Send the leader what has come in this turn, and what it may not have."""
+        """Send the leader this turn's writes and reads, and resend what may have been lost."""
         if self.session is None and not self.flights:
             self.flights[0] = Flight(Forward(_encode(Proposal(self.origin, sessions.Open()))), [])
         if not self._holds():
@@ -178,7 +179,7 @@ class Replica:
             self.flights[self.sequence] = Flight(note, tasks)
 
     def sweep(self) -> None:
-        """Forget what nobody waits for any more."""
+        """Drop the requests that no task waits for any more."""
         for flights in (self.flights, self.questions):
             for name in [n for n, x in flights.items() if n and all(t.over for t in x.tasks)]:
                 del flights[name]
@@ -263,9 +264,12 @@ class Replica:
         self.home.post(to, self.group, note, early=self._early(note))
 
     def _early(self, note: Note) -> bool:
-        """A leader may send entries while it stores them (thesis, 10.2.1). No answer is looked at
-        before the sync, so it never counts an entry of its own that is not on its disk; but a
-        single voter needs no answer, and must not tell its learners too soon."""
+        """Whether a message may leave before the sync.
+
+        A leader may send entries while it stores them (thesis, 10.2.1). Replies are not read before
+        the sync, so it never counts an entry of its own that is not on disk. But a single voter
+        needs no reply, and must not report a commit to its learners too early.
+        """
         if isinstance(note, TellIndex):
             core, stable = self.core, self.stable
             return core.term == stable.term and core.commit <= stable.log.last_index
@@ -296,7 +300,7 @@ class Replica:
 
     # ------------------------------------------------------------------------ state machine
     def apply(self) -> None:
-        """What is committed, as far as the log on this server's disk goes."""
+        """Apply the committed entries that are also on this server's disk."""
         committed = self.committed
         while committed:
             x = committed[0]
@@ -341,14 +345,15 @@ class Replica:
         elif isinstance(operation, sessions.Perform) and operation.sequence in self.flights:
             if isinstance(outcome, sessions.Closed):
                 self.session = None
-            # Without results it may have been done in what a snapshot has let this server skip.
+            # Without results, the batch may have been executed in entries that this server skipped
+            # by installing a snapshot.
             for n, task in enumerate(self.flights.pop(operation.sequence).tasks):
                 task.resume(results[n] if results else Why.TIMEOUT())
 
     @property
     def overgrown(self) -> bool:
-        """Whether a snapshot is due: not before the log since the last one weighs as much as that.
-        Who has joined does not know the members of the time before the first change, and waits."""
+        """Whether a snapshot is due. The log since the last one must be at least as large as that
+        snapshot. A server that joined waits until it knows the configuration at that index."""
         last, index = self.core.snapshot, self.machine.index
         since, size = (index, 0) if last is None else (index - last.index, len(last.data))
         return (

@@ -1,4 +1,4 @@
-"""What an operator may tune. **Units** are in the names; a tick of Raft is a millisecond."""
+"""The settings that an operator can tune. **Units** are in the names; a Raft tick is 1 ms."""
 
 from __future__ import annotations
 
@@ -34,8 +34,8 @@ class Tuning(Struct, frozen=True, forbid_unknown_fields=True):
 
     @property
     def config(self) -> Config:
-        """An entry holds many commands and a frame many messages, so a message has one entry, as
-        in the specification. A lease leaves a fifth of the time for clocks that run apart."""
+        """The Raft configuration. An entry batches many commands and a frame many messages, so a
+        message carries one entry, as in the specification. Leases allow 20 % for clock drift."""
         return Config(
             heartbeat_ticks=self.heartbeat_ms,
             election_ticks=self.election_ms,

@@ -1,4 +1,4 @@
-"""Intervals of keys: from a start up to, and without, an end. Keys are ordered as bytes."""
+"""Half-open intervals of keys, which are ordered as bytes."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ __all__ = ["ALL", "END", "KEY_BYTES", "Span", "common", "covered", "span_of", "w
 
 KEY_BYTES = 4096
 END = b"\xff" * (KEY_BYTES + 2)
-"""Behind every key."""
+"""A bound above every key."""
 
 Span = tuple[bytes, bytes]
 ALL: Span = (b"", END)
 
 
 def span_of(key: bytes, range_end: bytes = b"") -> Span:
-    """As etcd says it: without an end one key, with the end ``\\0`` all keys from this one on."""
+    r"""Convert etcd's range: no end means one key, and the end ``\0`` all keys from ``key`` on."""
     if not range_end:
         return key, key + b"\0"
     return key, END if range_end == b"\0" else max(key, range_end)
@@ -27,7 +27,8 @@ def common(a: Span, b: Span) -> Span | None:
 
 
 def without(a: Span, b: Span) -> list[Span]:
-    """
+    """Return the parts of ``a`` that are outside ``b``.
+
     >>> without((b"a", b"z"), (b"c", b"d"))
     [(b'a', b'c'), (b'd', b'z')]
     """
@@ -35,7 +36,7 @@ def without(a: Span, b: Span) -> list[Span]:
 
 
 def covered(span: Span, by: Iterable[Span]) -> bool:
-    """Whether these leave no gap in the span. An empty span counts as its start."""
+    """Whether the spans ``by`` leave no gap in a span. An empty span counts as its start key."""
     reached = span[0]
     for start, end in sorted(by):
         if start <= reached < end:

@@ -1,4 +1,4 @@
-"""What a server keeps on its disk: the records of all its groups in one log, for one sync."""
+"""A server's durable state. The records of all groups share one log, so one sync covers all."""
 
 from __future__ import annotations
 
@@ -11,8 +11,11 @@ __all__ = ["Stored", "Turn", "written"]
 
 
 class Stored(Struct, frozen=True, array_like=True):
-    """``founders`` are the first members and their addresses; none for a server that joined.
-    ``disk`` is drawn when the store is made, and tells it from an earlier one of this server."""
+    """The contents of a server's disk.
+
+    ``founders`` are the initial members with their addresses, and empty on a server that joined
+    later. ``disk`` is a random number that distinguishes this store from the server's earlier ones.
+    """
 
     founders: dict[NodeId, str] = {}
     groups: dict[int, raft.Durable] = {}
@@ -20,7 +23,7 @@ class Stored(Struct, frozen=True, array_like=True):
 
 
 class Turn(Struct, frozen=True, array_like=True):
-    """What one turn stores, as a whole or not at all. The first has ``founders`` and ``disk``."""
+    """What one turn stores, atomically. Only the first record has ``founders`` and ``disk``."""
 
     records: list[tuple[int, raft.Record]]
     founders: dict[NodeId, str] = {}

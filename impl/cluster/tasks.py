@@ -1,5 +1,5 @@
-"""Coroutines without an event loop: a task runs until it waits, and whoever has what it waits for
-resumes it. So a request reads from top to bottom, and a simulation runs it as a server does."""
+"""Coroutines without an event loop. A task runs until it waits, and the code that produces the
+awaited value resumes it. So a handler reads sequentially, and runs the same in a simulation."""
 
 from __future__ import annotations
 
@@ -14,12 +14,13 @@ __all__ = ["Task", "Waiter", "parked"]
 
 @types.coroutine
 def parked(keep: Callable[[Task], object]) -> Generator[Any, Any, Any]:
-    """Give the running task to ``keep``; what it is resumed with later."""
+    """Suspend the running task and pass it to ``keep``. Return the value it is resumed with."""
     return (yield keep)
 
 
 class Waiter(Protocol):
-    """It is resumed with what it waits for, or ended with a Failure, as at its ``deadline``."""
+    """Something that waits. It is resumed with a value, or ended with a Failure at its
+    ``deadline``."""
 
     deadline: int
     over: bool
@@ -29,7 +30,7 @@ class Waiter(Protocol):
 
 
 class Task:
-    """``done`` is told the result, or a Failure, once. The task is in ``running`` until then."""
+    """A running coroutine. It stays in ``running`` until ``done`` gets its result or a Failure."""
 
     __slots__ = ("deadline", "done", "over", "running", "steps")
 
@@ -45,7 +46,7 @@ class Task:
         running[self] = None
 
     def resume(self, value: object = None) -> None:
-        """An exception is raised where the task waits."""
+        """Resume the task with a value. An exception is raised at the point where it waits."""
         if self.over:
             return
         steps = self.steps

@@ -1,8 +1,9 @@
-"""What a server notes of its steps, so that its run can be held against the specifications
-(:mod:`ballotproof.impl.refine.cluster`). A trace has keys in it, and of values only checksums.
+"""A server's execution trace, for validation against the specifications
+(:mod:`ballotproof.impl.refine.cluster`). A trace contains keys, but only checksums of values.
 
-A host writes the :class:`Page` of each turn before anything of the turn is sent or stored. The
-first page after a restart says how many turns are on the disk, and so whether the one before is.
+A host writes each turn's :class:`Page` before it sends or stores anything of that turn. The first
+page after a restart gives the number of turns on disk, which shows whether the previous turn was
+stored.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ __all__ = [
 
 
 class Known(Struct, frozen=True, array_like=True):
-    """What a core knows of itself."""
+    """The part of a Raft core's state that a trace records."""
 
     term: int = 0
     voted_for: NodeId | None = None
@@ -52,10 +53,13 @@ class Noted(Struct, frozen=True, omit_defaults=True, tag=True):
 
 
 class Step(Noted, frozen=True):
-    """One input of a core. ``entries`` are those that it stored. ``early``: something left before
-    the sync. A read that it ``took`` has a name here, the server that asks, and a name there; those
-    that are ``ready`` have the first, and an index. A start has the group's ``founders``, all
-    ``entries`` that it found, and the ``ticks`` of a lease and of an election timeout."""
+    """One input of a Raft core, with its effects.
+
+    ``entries`` are those that it stored. ``early`` is true if a message left before the sync.
+    ``took`` describes an accepted read: its local name, the asking server, and its name there.
+    ``ready`` lists completed reads by local name and index. A start has the group's ``founders``,
+    all ``entries`` found on disk, and the ``ticks`` of a lease and of an election timeout.
+    """
 
     now: int
     after: Known
@@ -71,40 +75,42 @@ class Step(Noted, frozen=True):
 
 
 class Asked(Noted, frozen=True):
-    """A question for a read index: the ``moment``-th since the start, of all groups."""
+    """A request for a read index. ``moment`` numbers these requests across all groups."""
 
     name: int
     moment: int
 
 
 class Told(Noted, frozen=True):
+    """The reply to a request for a read index."""
+
     name: int
     index: int
 
 
 class Served(Noted, frozen=True):
-    """A linearizable read ``came`` at that moment, and gets the keys as they are at ``index``."""
+    """A linearizable read that ``came`` at that moment was served from the state at ``index``."""
 
     came: int
     index: int
 
 
 class Fed(Noted, frozen=True):
-    """The state machine gets an entry."""
+    """The state machine was given an entry."""
 
     index: int
     entry: Entry
 
 
 class Loaded(Noted, frozen=True):
-    """The state machine is that of a snapshot."""
+    """The state machine was loaded from a snapshot."""
 
     index: int
 
 
 class Ran(Noted, frozen=True):
-    """The commands of an entry were executed so many ``times``. An entry without a ``number`` opens
-    its session, for which others may have ``ended``."""
+    """An entry's commands were executed ``times`` times. An entry without a ``number`` opens its
+    session, which may have evicted the sessions in ``ended``."""
 
     index: int
     session: int
@@ -118,8 +124,8 @@ Event = Step | Asked | Told | Served | Fed | Loaded | Ran
 
 
 class Deed(Struct, frozen=True, omit_defaults=True):
-    """What the ``number``-th command of an entry did to keys. ``values`` are those that it wrote,
-    or all in the range that it adopted; None is a deletion."""
+    """What command ``number`` of an entry did to the keys. ``values`` are those that it wrote, or
+    all values in the range that it adopted. None is a deletion."""
 
     group: int
     index: int
@@ -131,7 +137,8 @@ class Deed(Struct, frozen=True, omit_defaults=True):
 
 
 class Page(Struct, frozen=True, omit_defaults=True):
-    """``stored`` counts the records on the disk before this turn; ``stores``: it adds one."""
+    """One turn's trace. ``stored`` counts the records on disk before it; ``stores`` if it adds
+    one."""
 
     node: NodeId
     stored: int
@@ -174,10 +181,10 @@ class Tracer:
         self.deeds: list[Deed] = []
         self.moment = 0
         self.number = 0
-        """How many commands of the present entry were executed."""
+        """The number of commands of the current entry that have been executed."""
 
     def page(self, node: NodeId, stored: int, *, stores: bool) -> Page | None:
-        """All since the last one, if there is anything."""
+        """Return the events since the last page, or None if there are none."""
         if not (self.steps or self.deeds):
             return None
         page = Page(node, stored, stores, self.steps, self.deeds)
@@ -239,7 +246,8 @@ class Tracer:
     def apply(
         self, machine: Machine, data: bytes
     ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
-        """Apply an entry, and count what is executed rather than believe its outcome."""
+        """Apply an entry, and count the actual executions rather than trust the reported
+        outcome."""
         self.number, before = 0, machine.state.table
         done = machine.apply(data, self.command)
         if done is not None:
@@ -254,7 +262,7 @@ class Tracer:
         return done
 
     def command(self, machine: Machine, command: Command) -> Answer:
-        """Apply it, and note what has changed."""
+        """Execute a command and record what it changed."""
         keys, state = machine.keys, machine.state
         revision, frozen, held = keys.revision, state.frozen, len(state.held)
         self.number += 1

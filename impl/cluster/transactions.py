@@ -1,7 +1,7 @@
-"""What reading, writing and transactions mean, as in etcd.
+"""The semantics of reads, writes and transactions, as in etcd.
 
-A transaction decides all its comparisons, nested ones too, on the state before it. It then finds
-whatever would make it fail, and only then changes anything.
+A transaction evaluates all its comparisons, including nested ones, on the state before it. It then
+checks everything that could make it fail, and only then makes changes.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def inner(x: Operation) -> Request:
 
 
 def leaves(request: Request) -> Iterator[Range | Put | Delete | Compare]:
-    """All that it may do, in either branch."""
+    """Yield every comparison and operation that a request may perform, in either branch."""
     if isinstance(request, Txn):
         yield from request.compare
         for x in request.success + request.failure:
@@ -52,7 +52,7 @@ def leaves(request: Request) -> Iterator[Range | Put | Delete | Compare]:
 
 
 def extent(request: Request | Compare) -> Span:
-    """The least span with all keys that it may touch."""
+    """Return the smallest span that contains all keys that a request may touch."""
     if isinstance(request, Put):
         return request.key, request.key + b"\0"
     if not isinstance(request, Txn):
@@ -62,7 +62,7 @@ def extent(request: Request | Compare) -> Span:
 
 
 def validate(request: Request) -> None:
-    """**Errors** Failure if no state would take it."""
+    """Check a request by itself. **Errors** Failure if it is invalid in every state."""
     _well_formed(request, MOST_OPERATIONS)
     if isinstance(request, Txn):
         if sum(1 for _ in leaves(request)) > 3 * MOST_OPERATIONS:  # as many as without nesting
@@ -90,7 +90,7 @@ def _well_formed(request: Request | Compare, room: int) -> None:
 
 
 def _written(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
-    """What a branch may put and delete. **Errors** Failure if it may change a key twice."""
+    """Return what a branch may put and delete. **Errors** Failure if it may change a key twice."""
     puts: set[bytes] = set()
     deletes: list[Span] = []
     for request in map(inner, branch):
@@ -109,13 +109,14 @@ def _written(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
 
 # -------------------------------------------------------------------------------- on a state
 def perform(keys: Keys, request: Request, floor: int, granted: Callable[[int], bool]) -> Answer:
-    """``floor`` is the earliest revision that is known of these keys; ``granted`` says whether
-    there is such a lease.
+    """Execute a request. ``floor`` is the earliest revision known for these keys, and ``granted``
+    tells whether a lease exists.
 
-    **Errors** Failure; then nothing is changed.
+    **Errors** Failure, in which case nothing is changed.
     """
     if isinstance(request, Put):
-        if request.lease and not granted(request.lease):  # in a transaction etcd says it second
+        # In a transaction, etcd reports this error second.
+        if request.lease and not granted(request.lease):
             raise Why.NO_LEASE()
         _possible(keys, request, granted)
         return _put(keys, request, keys.revision + 1)
@@ -146,7 +147,8 @@ def _chosen(keys: Keys, request: Request, path: list[bool]) -> Iterator[Request]
 
 
 def _holds(keys: Keys, compare: Compare) -> bool:
-    """Of every key in the span. A key that is not there has zeros, and no value to compare."""
+    """Whether a comparison holds for every key in its span. A missing key has zeros, and no
+    value."""
     found, field = keys.within(extent(compare)), COMPARED[compare.target]
     if not found and field == "value":
         return False
@@ -162,7 +164,8 @@ def _possible(keys: Keys, put: Put, granted: Callable[[int], bool]) -> None:
 
 
 def _limit_rereading(keys: Keys, chosen: list[Request]) -> None:
-    """Reads that overlap could make an answer hundreds of times as large as the store."""
+    """Reject heavily overlapping reads, whose response could be hundreds of times the store's
+    size."""
     reads = [x for x in chosen if isinstance(x, Range) and not x.count_only]
     if len(reads) < 2:
         return
@@ -213,7 +216,7 @@ def _put(keys: Keys, put: Put, revision: int) -> Answer:
 
 
 def selected(asked: Range, found: list[KeyValue], revision: int) -> Answer:
-    """The answer to a read that has found these, in the order of their keys."""
+    """Build the response to a read from the versions that it found, which are in key order."""
     count = len(found)
     if asked.count_only:
         found = []

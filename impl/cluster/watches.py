@@ -1,7 +1,7 @@
-"""Watches: each is told every change of its keys once, in order, or that it cannot be.
+"""Watches. Each receives every change of its keys once and in order, or is cancelled.
 
-A watch is a cursor in the changes that the state machine keeps anyway. So nothing is queued for a
-client that reads slowly: it falls behind, and is cancelled if compaction overtakes it. When a range
+A watch is a cursor into the change history that the state machine keeps anyway. So nothing is
+queued for a slow client: it falls behind, and is cancelled if compaction overtakes it. When a range
 moves, the cursor follows it to the other group.
 """
 
@@ -23,7 +23,7 @@ from .spans import END, Span, common, without
 __all__ = ["Create", "Cursor", "Stream", "Watch", "notify"]
 
 MOST_EVENTS, MOST_BYTES = 1000, 256 << 10
-"""Of one message, which also has the rest of its last revision."""
+"""The limits of one message, which may be exceeded to complete its last revision."""
 PROGRESS_MS = 5000
 
 
@@ -38,7 +38,7 @@ class Create(Message, frozen=True):
 
 
 class Stream(Protocol):
-    """An answer in many parts."""
+    """A response that is sent in many parts."""
 
     @property
     def closed(self) -> bool: ...
@@ -50,7 +50,8 @@ class Stream(Protocol):
 
 @dataclass(slots=True)
 class Cursor:
-    """What comes ``next`` of these keys, in this group once it has reached ``epoch``."""
+    """The ``next`` revision to report for these keys, in this group once it has reached
+    ``epoch``."""
 
     span: Span
     group: int
@@ -60,8 +61,8 @@ class Cursor:
 
 @dataclass(slots=True, eq=False)
 class Watch:
-    """``permit`` raises a Failure when the client may no longer read these keys. A watch without
-    cursors is over."""
+    """One watch. ``permit`` raises a Failure when the client may no longer read its keys. A watch
+    without cursors has ended."""
 
     asked: Create
     cursors: list[Cursor]
@@ -78,7 +79,7 @@ class Watch:
         self.tell(0, canceled=True, **why)
 
     def feed(self, machine: Machine) -> None:
-        """Tell what is new in this group."""
+        """Send the changes of this group that the watch has not yet seen."""
         keys, state = machine.keys, machine.state
         while not self.stream.full:
             here = [c for c in self.cursors if c.group == machine.group and c.epoch <= state.epoch]
@@ -108,7 +109,7 @@ class Watch:
                 return
 
     def _earliest(self, machine: Machine, cursor: Cursor) -> int:
-        """From which revision on this group can tell all that happened to these keys."""
+        """Return the revision from which this group has the complete history of these keys."""
         spans, floor, frozen = [cursor.span], 0, machine.state.frozen
         if frozen is not None and common(cursor.span, frozen.move.span):
             spans, floor = without(cursor.span, frozen.move.span), frozen.floor
@@ -118,11 +119,12 @@ class Watch:
             return max(cursor.next, machine.keys.revision) + 1
         for x in machine.state.held:
             if x.floor < cursor.next <= x.arrived and not without(cursor.span, x.span):
-                cursor.next = x.arrived + 1  # revisions of this group before it had these keys
+                cursor.next = x.arrived + 1  # skip revisions from before this group held the keys
         return max(floor + 1, machine.keys.compacted)
 
     def _events(self, machine: Machine, changes: list[KeyValue]) -> int:
-        """Tell them. If they are too large, only some: then the revision up to which, else 0."""
+        """Send changes as events. If they are too large, send only some and return the last
+        revision sent; otherwise return 0."""
         events: list[Answer] = []
         size = revision = cut = 0
         for kv in changes:
@@ -139,7 +141,8 @@ class Watch:
         return cut
 
     def _permitted(self) -> bool:
-        """Else it is cancelled. With the token the whole stream ends, which no client overlooks."""
+        """Check the permission, and cancel the watch without it. An invalid token ends the whole
+        stream, which no client can overlook."""
         try:
             self.permit()
         except Failure as failure:
@@ -150,7 +153,7 @@ class Watch:
         return True
 
     def _follow(self, machine: Machine, cursor: Cursor) -> None:
-        """All that this group has was told. What it has frozen goes on in another."""
+        """Move a cursor to the target group of a frozen range, once all changes here were sent."""
         frozen = machine.state.frozen
         leaving = None if frozen is None else common(cursor.span, frozen.move.span)
         if frozen is not None and leaving is not None:
@@ -162,7 +165,7 @@ class Watch:
                 self.cursors.append(Cursor(span, cursor.group, here, cursor.epoch))
 
     def catch_up(self, replicas: Mapping[int, Replica], now: int) -> None:
-        """Go on after a pause, and say now and then up to where all was told."""
+        """Resume a watch that was paused, and periodically send a progress notification."""
         for cursor in tuple(self.cursors):
             if cursor.group in replicas:
                 machine = replicas[cursor.group].machine
@@ -178,8 +181,8 @@ class Watch:
 
 
 def notify(watches: Iterable[Watch], machine: Machine, first: int) -> None:
-    """The machine has changed, from revision ``first`` on. **Cost** One bisection for a watch that
-    is up to date and not concerned."""
+    """Notify watches of the changes from revision ``first`` on. **Cost** One binary search for a
+    watch that is up to date and unaffected."""
     keys, group, epoch = machine.keys, machine.group, machine.state.epoch
     changed = [*sorted(kv.key for kv in keys.since(first, len(keys.changes))), END]
     known = keys.compacted < first

@@ -1,1 +1,1 @@
-"""The Paxos family as programs."""
+"""Executable implementations of the Paxos family."""

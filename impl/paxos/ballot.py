@@ -1,4 +1,4 @@
-"""Ballots of a program, of which no two servers share one."""
+"""Ballot numbers, which are unique to the server that leads them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ __all__ = ["Ballot"]
 
 
 class Ballot(Struct, frozen=True, order=True):
-    """The rounds of one server come between those of the others."""
+    """A ballot: ordered by round and then by leader, so the servers' ballots interleave."""
 
     round: int
     leader: NodeId

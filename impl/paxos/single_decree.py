@@ -1,13 +1,13 @@
-"""Single-decree Paxos as a program: servers that are proposer, acceptor and learner at once agree
-on one value.
+"""A single-decree Paxos implementation: servers agree on one value, and each is proposer, acceptor
+and learner.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), sections 2.2 to 2.4, whose rules are cited by
 their names there. The specification is ``spec/paxos/single_decree.py``.
 
-A server that is asked to propose a value runs ballots until it learns which value is chosen, be it
-its own or another. Ballots are pairs of a round and a server, so that no two servers share one; the
-round goes to disk before it is used, so that no server uses one twice. A server whose ballot has
-come to nothing waits, for a longer time after each, and tries a higher one.
+A server that is asked to propose a value runs ballots until it learns which value is chosen, its
+own or another. A ballot is a pair of a round and a server, so no two servers share one. The round
+is persisted before it is used, so no server uses one twice. After a failed ballot a server backs
+off exponentially and tries a higher one.
 """
 
 from __future__ import annotations
@@ -40,13 +40,13 @@ __all__ = [
 ]
 
 Value = bytes
-"""What is agreed upon; the protocol does not look into it."""
+"""The value to agree on, which is opaque to the protocol."""
 
 RETRY_TICKS = 20
-"""How long a proposer waits for its ballot, the first time: some round trips."""
+"""The timeout for a proposer's first ballot: a few round trips."""
 
 MOST_DOUBLINGS = 6
-"""It waits twice as long each time, but not longer than after so many."""
+"""The timeout doubles with each attempt, at most this many times."""
 
 
 # ---------------------------------------------------------------------------------- messages
@@ -65,7 +65,7 @@ class Prepare:
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """Phase 1b: the sender votes in no lower ballot any more, and last voted so."""
+    """Phase 1b: the sender promises to vote in no lower ballot, and reports its last vote."""
 
     ballot: Ballot
     vote: Vote | None
@@ -81,7 +81,7 @@ class Accept:
 
 @dataclass(frozen=True, slots=True)
 class Accepted:
-    """Phase 2b: the sender has voted. Goes to all, because all are learners."""
+    """Phase 2b: the sender has voted. It goes to all servers, because all are learners."""
 
     ballot: Ballot
     value: Value
@@ -89,7 +89,7 @@ class Accepted:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """The sender has promised itself to a higher ballot. Section 2.3: for progress alone."""
+    """The sender has promised a higher ballot. This only helps progress (section 2.3)."""
 
     ballot: Ballot
     promised: Ballot
@@ -97,7 +97,7 @@ class Refused:
 
 @dataclass(frozen=True, slots=True)
 class Learned:
-    """A value is chosen: tells a server that asks too late."""
+    """A value has been chosen. This informs servers that missed the votes."""
 
     value: Value
 
@@ -120,7 +120,7 @@ class Retry:
 # ------------------------------------------------------------------------------------- state
 @dataclass(frozen=True, slots=True)
 class Durable:
-    """What a server must remember: the last round it used, its promise, its vote."""
+    """The state that a server must persist: its last round, its promise and its vote."""
 
     round: int = 0
     promised: Ballot | None = None
@@ -129,7 +129,7 @@ class Durable:
 
 @dataclass(frozen=True, slots=True)
 class Preparing:
-    """A proposer that waits for promises: from whom, and the highest vote they report."""
+    """A proposer that waits for promises: those received, and the highest vote reported."""
 
     ballot: Ballot
     promised_by: frozenset[NodeId] = frozenset()
@@ -146,11 +146,11 @@ class Proposing:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """One server.
+    """The state of one server.
 
-    ``wanted`` is the value that its client asked for; ``attempts`` are the ballots it has led in
-    vain, and ``seen`` is the highest round that was in their way; ``votes`` is the latest vote that
-    is known of each acceptor.
+    ``wanted`` is the value that its client proposed. ``attempts`` counts its failed ballots, and
+    ``seen`` is the highest round that blocked them. ``votes`` holds the latest known vote of each
+    acceptor.
     """
 
     me: NodeId
@@ -174,14 +174,14 @@ Effects = tuple[Effect, ...]
 
 
 def recovered(me: NodeId, members: tuple[NodeId, ...], durable: Durable) -> Server:
-    """A server that starts, or starts again, with what is on its disk."""
+    """Start or restart a server from its disk."""
     return Server(me, members, durable)
 
 
 # ------------------------------------------------------------------------------------- steps
 def step(s: Server, given: Input) -> tuple[Server, Effects]:
-    """Handle one input. What it asks for is in order: what is persisted stands before every message
-    that speaks of it."""
+    """Handle one input. The effects are ordered: a record precedes every message that depends on
+    it."""
     match given:
         case Propose(value):
             return propose(s, value)
@@ -217,7 +217,7 @@ def broadcast(s: Server, message: Message) -> Effects:
 
 # --------------------------------------------------------------------------------- proposers
 def propose(s: Server, value: Value) -> tuple[Server, Effects]:
-    """A client's wish: the first one counts, for only one value will ever be chosen."""
+    """Handle a client's proposal. Only the first counts, because only one value is ever chosen."""
     if s.chosen is not None:
         return s, (Deliver(s.chosen),)
     if s.wanted is not None:
@@ -226,14 +226,14 @@ def propose(s: Server, value: Value) -> tuple[Server, Effects]:
 
 
 def retry(s: Server) -> tuple[Server, Effects]:
-    """The ballot took too long."""
+    """Start a new ballot, because the last one timed out."""
     if s.chosen is not None or s.wanted is None:
         return s, ()  # an old timer
     return start_ballot(replace(s, attempts=s.attempts + 1))
 
 
 def start_ballot(s: Server) -> tuple[Server, Effects]:
-    """Phase 1a, in a ballot higher than all that this server has used or promised."""
+    """Phase 1a: start a ballot higher than any that this server has used or promised."""
     promised = s.durable.promised
     above = max(s.durable.round, s.seen, 0 if promised is None else promised.round)
     durable = replace(s.durable, round=above + 1)
@@ -245,8 +245,8 @@ def start_ballot(s: Server) -> tuple[Server, Effects]:
 
 
 def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
-    """Phase 2a, once a quorum has promised: the value of the highest vote reported, and the
-    client's if there is none (P2c). Only members make quorums, whoever else answers."""
+    """Phase 2a: once a quorum has promised, propose the value of the highest reported vote, or the
+    client's if there is none (P2c). Only members count towards a quorum."""
     if sender not in s.members:
         return s, ()
     match s.leading:
@@ -261,13 +261,13 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
             s = replace(s, leading=Proposing(ballot, value))
             return s, broadcast(s, Accept(ballot, value))
         case Preparing() | Proposing() | None:
-            return s, ()  # of an older ballot, or one more than was needed
+            return s, ()  # for an older ballot, or beyond the quorum
         case _:
             assert_never(s.leading)
 
 
 def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
-    """Section 2.3: the ballot is lost. The next one is to be above that which was in the way."""
+    """Give up a refused ballot (section 2.3). The next must be above the one that blocked it."""
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
     return replace(s, leading=None, seen=max(s.seen, m.promised.round)), ()
@@ -275,11 +275,11 @@ def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
 
 # --------------------------------------------------------------------------------- acceptors
 def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
-    """Phase 1b. P1a: a promise is on disk before it is given.
+    """Phase 1b. A promise is persisted before it is sent (P1a).
 
-    A prepare request that was answered before is answered again, for the answer may be lost. The
-    vote that it reports may be a later one, cast in this very ballot, and its leader has then heard
-    from a quorum already.
+    A repeated prepare request is answered again, because the answer may have been lost. The
+    reported vote may then be a later one, cast in this very ballot, whose leader has already heard
+    from a quorum.
     """
     promised = s.durable.promised
     if promised is not None and m.ballot < promised:
@@ -292,7 +292,7 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
 
 
 def again(s: Server, sender: NodeId, m: Prepare) -> Effects:
-    """The promise once more, unless a vote was cast in the ballot since: then phase 1 is over."""
+    """Repeat a promise, unless a vote was since cast in the ballot, which ends its phase 1."""
     vote = s.durable.vote
     if vote is not None and vote.ballot == m.ballot:
         return ()
@@ -300,7 +300,8 @@ def again(s: Server, sender: NodeId, m: Prepare) -> Effects:
 
 
 def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
-    """Phase 2b. Vote unless promised to a higher ballot; the vote is on disk before it is told."""
+    """Phase 2b. Vote unless a higher ballot was promised. The vote is persisted before it is
+    sent."""
     promised = s.durable.promised
     if promised is not None and m.ballot < promised:
         return s, (Send(sender, Refused(m.ballot, promised)),)
@@ -314,9 +315,11 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
 
 # ---------------------------------------------------------------------------------- learners
 def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects]:
-    """Section 2.3: a value is chosen when a quorum has voted for it in one ballot. Only the latest
-    vote of each acceptor is kept; an acceptor's votes go up, and so do those that make a quorum.
-    Only members are acceptors, whoever else has voted."""
+    """Count a vote (section 2.3). A value is chosen when a quorum has voted for it in one ballot.
+
+    Only each acceptor's latest vote is kept: its ballots only increase, and so do the ballots that
+    reach a quorum. Only members count as acceptors.
+    """
     if s.chosen is not None or sender not in s.members:
         return s, ()
     vote = Vote(m.ballot, m.value)

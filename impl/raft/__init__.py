@@ -1,1 +1,1 @@
-"""Raft as a program."""
+"""An executable implementation of Raft."""

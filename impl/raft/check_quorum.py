@@ -1,8 +1,10 @@
-"""Loyalty on both sides (thesis, 4.2.3 and 6.2): who hears from a leader elects no other, and a
-leader that does not hear from a quorum leads no longer.
+"""Leader stickiness and CheckQuorum (thesis, 4.2.3 and 6.2).
 
-One without the other does harm. Loyalty alone keeps a leader in office that cannot reach a quorum;
-to step down alone lets a server that was cut off depose a leader that everybody else hears.
+A server that hears from a leader is *loyal*: it helps to elect no other. A leader that does not
+hear from a quorum steps down.
+
+Each rule is harmful without the other. Stickiness alone keeps a leader in office that cannot reach
+a quorum. Stepping down alone lets a partitioned server depose a leader that all others still hear.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ __all__ = ["contact", "heard", "loyal", "quorum_timeout", "quorum_timer"]
 
 # ------------------------------------------------------------------------------- followers
 def contact(s: Server, leader: NodeId) -> tuple[Server, Effects]:
-    """The leader of the term was heard: follow it, and begin to wait again (5.2)."""
+    """Handle contact from the term's leader: follow it, and reset the election timer (5.2)."""
     recent = s.config.check_quorum
     if s.role is not Role.FOLLOWER or s.leader != leader or s.recent != recent:
         votes = frozenset[NodeId]() if s.role is Role.PRE_CANDIDATE else s.votes  # the poll is over
@@ -35,15 +37,18 @@ def contact(s: Server, leader: NodeId) -> tuple[Server, Effects]:
 
 
 def loyal(s: Server) -> bool:
-    """4.2.3: whether a leader was heard within the least election time, or this server leads. A
-    higher term is no argument: whoever was cut off has one. Nor is it one to have learned of a
-    higher term since: the old leader may still answer reads by its lease (6.4.1)."""
+    """Whether this server leads, or heard a leader within the minimum election timeout (4.2.3).
+
+    A higher term in a request does not override this, because any partitioned server has one. Nor
+    does having learned of a higher term since, because the old leader may still serve reads under
+    its lease (6.4.1).
+    """
     return s.config.check_quorum and (s.recent or s.role is Role.LEADER)
 
 
 # --------------------------------------------------------------------------------- leaders
 def quorum_timer(s: Server) -> Effects:
-    """6.2: look again after an election time."""
+    """Set the timer for the next quorum check, one election timeout from now (6.2)."""
     if not s.config.check_quorum:
         return ()
     ticks = s.config.election_ticks
@@ -51,7 +56,7 @@ def quorum_timer(s: Server) -> Effects:
 
 
 def quorum_timeout(s: Server) -> tuple[Server, Effects]:
-    """6.2: step down unless a quorum was heard since the last time."""
+    """Step down unless a quorum has been heard since the last check (6.2)."""
     if s.role is not Role.LEADER:
         return s, ()  # an old timer
     active = {n for n, p in s.progress if p.active or n == s.me}
@@ -62,13 +67,13 @@ def quorum_timeout(s: Server) -> tuple[Server, Effects]:
 
 
 def heard(s: Server, node: NodeId, round_: int, counts: bool) -> Server | None:
-    """A member has answered a message of this round in the leader's term. None if the answer says
-    nothing any more: it comes from no member, or from before the loss of a disk."""
+    """Record that a member replied to a message of this round in the leader's term. Return None if
+    the reply must be ignored: it is from a non-member, or predates the loss of a disk."""
     p = progress_at(s, node)
     if p is None or (counts and not p.counts):
         return None
     if p.counts and not counts:
-        p = Progress(next=s.log.last_index + 1, counts=False)  # what it had is gone
+        p = Progress(next=s.log.last_index + 1, counts=False)  # it has lost its log
     elif round_ <= p.round and (p.active or not s.config.check_quorum):
         return s
     new = replace(p, active=s.config.check_quorum, round=max(round_, p.round))

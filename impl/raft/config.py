@@ -1,4 +1,4 @@
-"""How a Raft server behaves where the protocol leaves it free, and which extensions it uses."""
+"""The parameters that Raft leaves open, and the extensions that a server uses."""
 
 from __future__ import annotations
 
@@ -8,43 +8,43 @@ __all__ = ["FIGURE_2", "Config"]
 
 
 class Config(Struct, frozen=True):
-    """The same on all servers. As it is by default, everything is on but lease reads.
+    """A server's settings, the same on all servers. By default all but lease reads are enabled.
 
     **Units** ``*_ticks`` in ticks of the hosts' clocks, ``*_bytes`` in bytes.
 
-    **Clock bound** With ``lease_ticks`` above 0, reads trust clocks: while the fastest clock of the
-    cluster counts ``election_ticks`` ticks, the slowest must count at least ``lease_ticks``. That
-    is all that is assumed; clocks need not show the same time.
+    **Clock bound** With ``lease_ticks`` above 0, reads depend on clocks: while the fastest clock in
+    the cluster counts ``election_ticks`` ticks, the slowest must count at least ``lease_ticks``.
+    That is the only assumption; clocks need not be synchronised.
 
     **Errors** ValueError if the values contradict each other.
     """
 
     heartbeat_ticks: int = 10
-    """How often a leader is heard (5.2)."""
+    """The interval between a leader's heartbeats (5.2)."""
     election_ticks: int = 100
-    """The least time without a leader before an election (5.2); the most is twice that."""
+    """The minimum election timeout (5.2); the maximum is twice that."""
     most_entries: int = 64
     """How many entries one message may carry."""
     most_bytes: int = 1 << 20
     """How many bytes of commands one message may carry, unless a single one is larger."""
     window: int = 16
-    """How many messages with entries may be under way to a server before it answers. With 0 there
-    is no count: what a server lacks is sent at every occasion, as in Figure 2."""
+    """How many unacknowledged messages with entries may be in flight to one server. With 0 there is
+    no flow control: missing entries are sent at every opportunity, as in Figure 2."""
     backtrack: bool = True
-    """A refusal tells where the logs may part (5.3), so that a leader need not go back entry by
-    entry."""
+    """A rejection hints where the logs may diverge (5.3), so that the leader need not go back one
+    entry at a time."""
     pre_vote: bool = True
-    """Ask before standing for election (thesis, 9.6)."""
+    """Poll the voters before starting an election (thesis, 9.6)."""
     check_quorum: bool = True
-    """A leader that hears from no quorum steps down, and who hears from a leader takes part in no
-    election (thesis, 6.2 and 4.2.3)."""
+    """A leader that hears from no quorum steps down, and a server that hears from a leader takes
+    part in no election (thesis, 6.2 and 4.2.3)."""
     lease_ticks: int = 0
-    """How long a leader may answer reads after a quorum has heard from it (thesis, 6.4.1); with 0
+    """How long a leader may answer reads after a quorum has heard from it (thesis, 6.4.1). With 0
     it asks a quorum each time (6.4). Needs ``check_quorum``."""
     chunk_bytes: int = 1 << 16
     """How much of a snapshot one message carries (7)."""
     keep_entries: int = 1024
-    """How many entries stay in the log behind a snapshot, for those who lag a little."""
+    """How many entries covered by a snapshot stay in the log, for slightly lagging followers."""
     most_uncommitted: int = 0
     """How many entries may wait to be committed before a leader refuses more; 0: no limit."""
 
@@ -76,4 +76,4 @@ FIGURE_2 = Config(
     check_quorum=False,
     keep_entries=0,
 )
-"""The paper's Figure 2 and nothing else, entries sent one by one."""
+"""Only the algorithm of the paper's Figure 2, with one entry per message."""

@@ -1,4 +1,5 @@
-"""Who belongs to the cluster, and which of its members are a quorum (6; thesis, chapter 4)."""
+"""Cluster configurations: the members, and which sets of them are quorums (6; thesis, chapter
+4)."""
 
 from __future__ import annotations
 
@@ -12,16 +13,17 @@ __all__ = ["Configuration", "majority"]
 
 
 def majority(of: Collection[NodeId]) -> int:
-    """How many servers are more than half of these."""
+    """Return the size of the smallest majority of these servers."""
     return len(of) // 2 + 1
 
 
 class Configuration(Struct, frozen=True, tag=True):
-    """Voters and learners. Each tuple is in order and without repetitions.
+    """The voters and learners. Each tuple is sorted and has no duplicates.
 
-    While ``outgoing`` is not empty the configuration is joint: both it and ``voters`` have to
-    agree. ``leaving`` are those of ``outgoing`` who become learners when it is left.
-    ``automatic`` says that the leader leaves it by itself, as soon as it is committed.
+    While ``outgoing`` is not empty the configuration is joint, and needs a majority of both
+    ``outgoing`` and ``voters``. ``leaving`` lists the outgoing voters that become learners
+    afterwards. If ``automatic``, the leader leaves the joint configuration as soon as it is
+    committed.
     """
 
     voters: tuple[NodeId, ...]
@@ -36,23 +38,24 @@ class Configuration(Struct, frozen=True, tag=True):
 
     @property
     def members(self) -> tuple[NodeId, ...]:
-        """All to whom the log is sent, in order."""
+        """All servers that receive the log, sorted."""
         if not (self.learners or self.outgoing):
             return self.voters
         return tuple(sorted({*self.voters, *self.learners, *self.outgoing}))
 
     def votes(self, node: NodeId) -> bool:
-        """Whether this server's voice counts, for elections and for commits."""
+        """Whether this server counts in elections and commits."""
         return node in self.voters or node in self.outgoing
 
     def quorum(self, of: Collection[NodeId]) -> bool:
-        """Whether these servers are enough, with a majority of each half if it is joint."""
+        """Whether these servers are a quorum. A joint configuration needs a majority of each
+        half."""
         return sum(n in of for n in self.voters) >= majority(self.voters) and (
             not self.outgoing or sum(n in of for n in self.outgoing) >= majority(self.outgoing)
         )
 
     def reached(self, by: Callable[[NodeId], int]) -> int:
-        """The highest number that a quorum has reached."""
+        """Return the highest number that a quorum has reached, where ``by`` gives each server's."""
         numbers = sorted(map(by, self.voters))
         highest = numbers[len(numbers) - majority(numbers)]
         if self.outgoing:
@@ -61,5 +64,5 @@ class Configuration(Struct, frozen=True, tag=True):
         return highest
 
     def left(self) -> Configuration:
-        """What remains of a joint configuration when it is left."""
+        """Return the configuration that results from leaving this joint one."""
         return Configuration(self.voters, tuple(sorted({*self.learners, *self.leaving})))

@@ -1,4 +1,4 @@
-"""Elections (5.2, 5.4.1)."""
+"""Leader election (5.2, 5.4.1)."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __all__ = ["campaign", "may_stand", "on_request_vote", "on_vote_reply", "up_to_d
 
 
 def campaign(s: Server, handed_over: bool = False) -> tuple[Server, Effects]:
-    """5.2: stand for election in the next term, with the own vote."""
+    """Start an election in the next term, and vote for this server (5.2)."""
     s = replace(
         s,
         term=s.term + 1,
@@ -35,9 +35,9 @@ def campaign(s: Server, handed_over: bool = False) -> tuple[Server, Effects]:
 
 
 def may_stand(s: Server) -> bool:
-    """Whether this server has a vote; or had one in a configuration before, as long as the latest
-    is not known to be committed. Its log may be the only one that can win then, although it would
-    not count its own vote (thesis, 4.2.2)."""
+    """Whether this server may be a candidate: it is a voter, or was one before a configuration that
+    is not known to be committed. In that case its log may be the only one that can win, although it
+    does not count its own vote (thesis, 4.2.2)."""
     if not s.counts:
         return False
     for placed in reversed(s.configurations):
@@ -49,18 +49,18 @@ def may_stand(s: Server) -> bool:
 
 
 def voters(s: Server) -> tuple[NodeId, ...]:
-    """Whom to ask."""
+    """Return the other voters, which a candidate asks for votes."""
     return tuple(n for n in s.others if s.configuration.votes(n))
 
 
 def on_request_vote(s: Server, sender: NodeId, m: RequestVote) -> tuple[Server, Effects]:
-    """RequestVote RPC: one vote in a term, and only for a log that is at least as up to date.
+    """RequestVote RPC: grant one vote per term, and only for a log that is at least as up to date.
 
-    Whether the two are members, as far as they know, does not matter (thesis, 4.1): a voter that
-    has not heard of its promotion may be needed. Who counts the votes knows who has one.
+    It does not matter whether the two servers consider each other members (thesis, 4.1): a voter
+    that has not heard of its promotion may be needed. The candidate knows whose votes count.
 
-    An order ends loyalty to the leaders of earlier terms only: in the candidate's own term somebody
-    else may have won meanwhile, and have a lease (6.4.1).
+    A leadership transfer overrides stickiness only towards leaders of earlier terms. In the
+    candidate's own term another server may already have won, and hold a lease (6.4.1).
     """
     if m.term >= s.term and loyal(s) and not (m.handed_over and m.term > s.term):
         return s, ()
@@ -79,7 +79,7 @@ def on_request_vote(s: Server, sender: NodeId, m: RequestVote) -> tuple[Server, 
 
 
 def up_to_date(s: Server, last_index: Index, last_term: Term) -> bool:
-    """5.4.1: a log that ends so has all that may be committed, as far as this server can tell."""
+    """Whether a log with this last entry is at least as up to date as this server's (5.4.1)."""
     return (last_term, last_index) >= (s.log.last_term, s.log.last_index)
 
 
@@ -91,9 +91,12 @@ def on_vote_reply(s: Server, sender: NodeId, m: VoteReply) -> tuple[Server, Effe
 
 
 def count(s: Server) -> tuple[Server, Effects]:
-    """With the votes of a quorum, lead. What the others have is not known yet: try where the own
-    log ends, and count on nothing. An entry of the own term comes first, because only with it can
-    those before it be committed (5.4.2, 8)."""
+    """Become the leader if a quorum has voted.
+
+    The followers' logs are still unknown, so probing starts at the end of this log, with no match
+    assumed. A no-op of the new term comes first, because earlier entries can only be committed
+    through it (5.4.2, 8).
+    """
     if not s.configuration.quorum(s.votes):
         return s, ()
     begin = Progress(next=s.log.last_index + 1)

@@ -1,4 +1,4 @@
-"""The log of a server: entries, counted from 1, of which the first may have been compacted away."""
+"""A server's log: entries counted from 1, of which a prefix may have been compacted."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ from .configuration import Configuration
 __all__ = ["Command", "Entry", "Index", "Log", "Payload", "Term", "parting"]
 
 Term = int
-"""Terms count up; in term 0, where all servers start, nobody leads."""
+"""Terms count up from 0, in which all servers start and nobody leads."""
 
 Index = int
-"""Places in a log. Index 0 stands before the first entry, and has term 0."""
+"""A position in a log. Index 0 comes before the first entry, and has term 0."""
 
 Command = bytes
-"""What a client asks of the state machine; the protocol does not look into it."""
+"""A client's command for the state machine, which is opaque to the protocol."""
 
 Payload = Command | Configuration | None
-"""What an entry holds: None in the entry with which a leader begins its term (8)."""
+"""The content of an entry. None is the no-op with which a leader begins its term (8)."""
 
 
 class Entry(Struct, frozen=True):
@@ -29,24 +29,23 @@ class Entry(Struct, frozen=True):
 
 
 SIZE = 32
-"""Entries of one piece of a log."""
+"""The number of entries in one piece of a log."""
 
 GONE = Entry(0, None)
-"""Stands in for an entry that was compacted away, in a piece of which others remain."""
+"""The placeholder for a compacted entry in a piece that still holds other entries."""
 
 Piece = tuple[Entry, ...]
 
 
 class Log(Struct, frozen=True):
-    """Entries behind index ``base``, in order; the entry at ``base`` had the term ``base_term``.
-    Never changed in place.
+    """An immutable log of the entries after index ``base``, whose entry had the term ``base_term``.
 
-    **Shapes** The entry at index n stands in the piece (n - 1) // SIZE, counted from the piece of
-    the first entry that is left: in one of ``full``, of SIZE entries each, or in ``last``, of
-    fewer. So equal logs are equal structures.
+    **Shapes** The entry at index n is in piece (n - 1) // SIZE, counted from the piece of the first
+    remaining entry. The pieces in ``full`` have SIZE entries each, and ``last`` has fewer. So equal
+    logs are equal structures.
 
-    **Cost** Reading is O(1). A change copies ``last``, and at most once in SIZE entries the tuple
-    of the pieces, but no other entry.
+    **Cost** Reading is O(1). A change copies ``last``, and at most once per SIZE entries the tuple
+    of pieces, but no other entry.
     """
 
     base: Index = 0
@@ -56,7 +55,7 @@ class Log(Struct, frozen=True):
 
     @property
     def offset(self) -> int:
-        """How many pieces are gone."""
+        """The number of pieces that have been compacted."""
         return self.base // SIZE
 
     @property
@@ -69,11 +68,11 @@ class Log(Struct, frozen=True):
 
     @property
     def entries(self) -> tuple[Entry, ...]:
-        """All that are left. **Cost** O(n)."""
+        """All remaining entries. **Cost** O(n)."""
         return tuple(self.between(self.base, self.last_index))
 
     def at(self, n: Index) -> Entry:
-        """The entry at index n. **Errors** IndexError if there is none."""
+        """Return the entry at index n. **Errors** IndexError if there is none."""
         if n > self.base:
             piece, place = (n - 1) // SIZE - self.base // SIZE, (n - 1) % SIZE
             if piece < len(self.full):
@@ -83,21 +82,21 @@ class Log(Struct, frozen=True):
         raise IndexError(f"no entry at index {n}: the log has {self.base + 1}..{self.last_index}")
 
     def term_at(self, n: Index) -> Term:
-        """The term of the entry at index n. **Errors** IndexError if it is not known."""
+        """Return the term of the entry at index n. **Errors** IndexError if it is not known."""
         return self.base_term if n == self.base else self.at(n).term
 
     def holds(self, n: Index, term: Term) -> bool:
-        """Whether there is an entry of this term at index n. What is compacted away was committed,
-        and who asks about it has the same there."""
+        """Whether the entry at index n has this term. A compacted entry always matches, because it
+        was committed, so the asking server has the same one."""
         return n < self.base or (n <= self.last_index and self.term_at(n) == term)
 
     def between(self, n: Index, m: Index) -> Iterator[Entry]:
-        """The entries behind index n up to m, which the log must have."""
+        """Yield the entries after index n up to m, which must be in the log."""
         return map(self.at, range(n + 1, m + 1))
 
     def after(self, n: Index, most: int, most_bytes: int) -> tuple[Entry, ...]:
-        """The entries behind index n, as many as these limits allow, and one at least if there is
-        one."""
+        """Return as many entries after index n as the limits allow, but at least one if any
+        exists."""
         found: list[Entry] = []
         size = 0
         for entry in self.between(n, min(n + most, self.last_index)):
@@ -109,7 +108,7 @@ class Log(Struct, frozen=True):
         return tuple(found)
 
     def with_entries(self, n: Index, new: tuple[Entry, ...]) -> Log:
-        """The log with these entries behind index n, and nothing after them.
+        """Return the log with everything after index n replaced by these entries.
 
         **Errors** IndexError if index n is neither in the log nor its base.
         """
@@ -130,8 +129,8 @@ class Log(Struct, frozen=True):
         return Log(self.base, self.base_term, full, last)
 
     def compacted(self, n: Index, term: Term) -> Log:
-        """The log with base n, whose entry had this term: what is behind n stays if this entry is
-        in the log, and otherwise nothing does."""
+        """Return the log compacted up to index n, whose entry had this term. Later entries are kept
+        only if the log contains that entry."""
         if n <= self.base:
             return self
         if not self.holds(n, term):
@@ -146,18 +145,18 @@ class Log(Struct, frozen=True):
         return Log(n, term, (), (GONE,) * rest + self.last[rest:])
 
     def first_conflict(self, n: Index, new: tuple[Entry, ...]) -> Index | None:
-        """The first index behind n at which this log lacks what ``new`` has there; None if it has
-        all of it. By log matching, an entry is told by its index and term (5.3)."""
+        """Return the first index after n at which this log lacks the entry of ``new``, or None. By
+        the Log Matching property, index and term identify an entry (5.3)."""
         for i, entry in enumerate(new, n + 1):
             if not self.holds(i, entry.term):
                 return i
         return None
 
     def last_up_to(self, n: Index, term: Term) -> Index:
-        """The last index, up to n, of an entry of this term or an earlier one, as far as the log
-        can tell: if it begins behind n, that is n. Terms never decrease along a log.
+        """Return the last index up to n whose entry has at most this term. If the log begins after
+        n, return n. Terms never decrease along a log.
 
-        **Cost** One look for each entry of a later term.
+        **Cost** One lookup for each entry of a later term.
         """
         n = min(n, self.last_index)
         while n > self.base and self.at(n).term > term:
@@ -166,9 +165,9 @@ class Log(Struct, frozen=True):
 
 
 def parting(old: Log, new: Log) -> Index:
-    """The index up to which two logs are the same entries.
+    """Return the last index of the common prefix of two logs.
 
-    **Cost** If one came from the other by appending, one look at each entry of one piece.
+    **Cost** If one log extends the other, one comparison for each entry of one piece.
     """
     if old.base == new.base and (new.full is old.full or new.full[: len(old.full)] == old.full):
         follows = new.last if len(new.full) == len(old.full) else new.full[len(old.full)]

@@ -1,9 +1,9 @@
-"""Changes of the membership: one server at a time, or jointly (6; thesis, chapter 4).
+"""Membership changes: one server at a time, or by joint consensus (6; thesis, chapter 4).
 
-A configuration is in force as soon as it stands in the log (4.1). One change at a time; and none
-before the leader has committed an entry of its own term, without which two leaders could each take
-a configuration for the latest (D. Ongaro, "bug in single-server membership changes", raft-dev, 10
-July 2015).
+A configuration takes effect as soon as it is in the log (4.1). Only one change may be pending, and
+none may start before the leader has committed an entry of its own term. Without that rule, two
+leaders could each consider a different configuration the latest (D. Ongaro, "bug in single-server
+membership changes", raft-dev, 10 July 2015).
 """
 
 from __future__ import annotations
@@ -55,11 +55,11 @@ def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effec
 def changed(
     c: Configuration, changes: Iterable[Change], transition: Transition
 ) -> Configuration | None:
-    """The configuration that leads to these changes, made one after the other: what they lead to
-    itself, or a joint one. None if they lead nowhere, or to a cluster without voters.
+    """Return the next configuration for these changes, applied in order: the final one, or a joint
+    one. Return None if they change nothing, or would leave no voter.
 
-    Two majorities of configurations that differ by one voter have a server in common, and so no
-    joint one is needed between them (4.1).
+    Majorities of two configurations that differ by one voter intersect, so no joint configuration
+    is needed between them (4.1).
     """
     voters, learners = set(c.voters), set(c.learners)
     for change in changes:
@@ -91,8 +91,8 @@ def in_order(nodes: Iterable[NodeId]) -> tuple[NodeId, ...]:
 
 
 def appended(s: Server, new: Configuration) -> tuple[Server, Effects]:
-    """The leader with this configuration in its log, in force at once. Of who is new nothing is
-    known, and who is gone is sent nothing any more."""
+    """Append a configuration to the leader's log, where it takes effect at once. New members start
+    with unknown progress, and removed members are sent nothing more."""
     s = append(s, s.log.last_index, (Entry(s.term, new),))
     known = dict(s.progress)
     begin = Progress(next=s.log.last_index)
@@ -100,8 +100,8 @@ def appended(s: Server, new: Configuration) -> tuple[Server, Effects]:
 
 
 def follow_up(s: Server) -> tuple[Server, Effects]:
-    """What a leader does once a configuration is committed, and an entry of its term is: it leaves
-    a joint one, and steps down if it is no voter any more (4.2.2)."""
+    """Continue a change once its configuration and an entry of the current term are committed:
+    leave a joint configuration, or step down if no longer a voter (4.2.2)."""
     placed = s.configurations[-1]
     if placed.index > s.commit or s.commit < s.reads.first:
         return s, ()

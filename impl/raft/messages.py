@@ -1,4 +1,4 @@
-"""What servers send each other, with calls and answers as messages. Who sent one comes with it."""
+"""Raft's messages: each RPC is a request message and a reply. The host supplies the sender."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ __all__ = [
 
 # ------------------------------------------------------------------------------- elections
 class RequestVote(Struct, frozen=True, tag=True):
-    """A candidate asks for a vote, and says where its log ends. ``handed_over``: the leader wants
-    it so, and nobody needs to be loyal to that leader (thesis, 4.2.3)."""
+    """A candidate asks for a vote, and reports where its log ends. ``handed_over`` marks a
+    leadership transfer, which overrides leader stickiness (thesis, 4.2.3)."""
 
     term: Term
     last_index: Index
@@ -39,7 +39,7 @@ class VoteReply(Struct, frozen=True, tag=True):
 
 
 class PreVote(Struct, frozen=True, tag=True):
-    """Would you vote for me in this term (thesis, 9.6)? It is one that the sender is not in yet."""
+    """Asks whether the receiver would vote in this term, the sender's next one (thesis, 9.6)."""
 
     term: Term
     last_index: Index
@@ -47,23 +47,23 @@ class PreVote(Struct, frozen=True, tag=True):
 
 
 class PreVoteReply(Struct, frozen=True, tag=True):
-    """A yes names the term that was asked about, a no the term of who says it."""
+    """A grant carries the term that was asked about, and a refusal the replier's own term."""
 
     term: Term
     granted: bool
 
 
 class TimeoutNow(Struct, frozen=True, tag=True):
-    """A leader asks its successor to stand for election at once (thesis, 3.10)."""
+    """A leader asks its successor to start an election at once (thesis, 3.10)."""
 
     term: Term
 
 
 # ----------------------------------------------------------------------------- replication
 class AppendEntries(Struct, frozen=True, tag=True):
-    """A leader sends the entries behind ``prev_index``, or none, as a heartbeat.
+    """A leader sends the entries after ``prev_index``, or none as a heartbeat.
 
-    ``round`` counts the times at which the leader asked whether it still leads.
+    ``round`` counts the rounds in which the leader has asked to confirm its leadership.
     """
 
     term: Term
@@ -75,9 +75,8 @@ class AppendEntries(Struct, frozen=True, tag=True):
 
 
 class Refused(Struct, frozen=True):
-    """Why an append did not fit: there was no entry ``prev_index`` as described. The logs can agree
-    at most up to ``hint_index``, where the follower has an entry of ``hint_term``, or up to an
-    earlier entry."""
+    """The details of a rejected append: the entry at ``prev_index`` did not match. The logs can
+    agree at most up to ``hint_index``, where the follower's entry has ``hint_term``."""
 
     prev_index: Index
     hint_index: Index
@@ -85,9 +84,12 @@ class Refused(Struct, frozen=True):
 
 
 class AppendReply(Struct, frozen=True, tag=True):
-    """On success, ``match`` is the index up to which the follower's log is now known to be the
-    leader's. ``round`` is that of the message that is answered. ``counts`` is False if the follower
-    has lost a disk, and so may have promised what it does not know of."""
+    """The reply to an append.
+
+    On success, the follower's log is known to match the leader's up to ``match``. ``round`` is
+    copied from the request. ``counts`` is False if the follower has lost a disk, and so may have
+    made promises that it does not remember.
+    """
 
     term: Term
     success: bool
@@ -98,7 +100,7 @@ class AppendReply(Struct, frozen=True, tag=True):
 
 
 class InstallSnapshot(Struct, frozen=True, tag=True):
-    """A part of a snapshot: the bytes from ``offset`` on, of ``size`` in all (7)."""
+    """A chunk of a snapshot: the bytes from ``offset`` on, out of ``size`` in total (7)."""
 
     term: Term
     last_index: Index
@@ -111,8 +113,8 @@ class InstallSnapshot(Struct, frozen=True, tag=True):
 
 
 class SnapshotReply(Struct, frozen=True, tag=True):
-    """How many bytes of the snapshot that ends at ``last_index`` are there, from the first one on.
-    When all are, the answer is an :class:`AppendReply`."""
+    """Reports the length of the received prefix of the snapshot that ends at ``last_index``. A
+    complete snapshot is acknowledged with an :class:`AppendReply` instead."""
 
     term: Term
     last_index: Index

@@ -1,7 +1,7 @@
-"""PreVote (thesis, 9.6): ask before standing for election.
+"""PreVote (thesis, 9.6): poll the voters before starting an election.
 
-A server that was cut off would otherwise come back with a higher term, and depose a leader that
-everybody else hears. Nothing is promised by an answer, and no term changes.
+Otherwise a partitioned server would return with a higher term, and depose a leader that all others
+still hear. A reply promises nothing, and no term changes.
 """
 
 from __future__ import annotations
@@ -35,8 +35,8 @@ def on_pre_vote(s: Server, sender: NodeId, m: PreVote) -> tuple[Server, Effects]
 
 
 def on_pre_vote_reply(s: Server, sender: NodeId, m: PreVoteReply) -> tuple[Server, Effects]:
-    """A yes counts whatever the term of who says it, if it is about the next term; a no may come
-    from a term that is over there already."""
+    """Count a reply. A grant counts if it is for the next term, whatever the voter's own term. A
+    refusal may reveal a higher term."""
     if not m.granted:
         return adopt(s, m.term), ()
     if s.role is not Role.PRE_CANDIDATE or m.term != s.term + 1:

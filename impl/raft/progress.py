@@ -1,4 +1,4 @@
-"""What a leader knows of another server, and so what it may send (as in etcd)."""
+"""A leader's view of a follower's progress, which controls what it may send (as in etcd)."""
 
 from __future__ import annotations
 
@@ -14,19 +14,18 @@ __all__ = ["Flow", "Progress", "Sending", "probing", "replicating", "succeeded"]
 
 
 class Flow(Enum):
-    """How messages flow to a server."""
+    """The flow control state of a follower."""
 
     PROBE = "probe"
-    """Where its log parts from the leader's is not known: one message, then wait."""
+    """It is unknown where its log diverges from the leader's: send one message, then wait."""
     REPLICATE = "replicate"
-    """Up to ``next`` it is on its way: send what follows, without waiting, up to the window."""
+    """Entries before ``next`` are in flight: pipeline further ones, up to the window."""
     SNAPSHOT = "snapshot"
-    """What it lacks is no longer in the log: a snapshot goes first."""
+    """The entries that it lacks have been compacted: send a snapshot first."""
 
 
 class Sending(Struct, frozen=True):
-    """A snapshot on its way. **Units** bytes: those that have arrived, from the first one on, and
-    those that were sent."""
+    """A snapshot transfer in progress. **Units** bytes: the acknowledged prefix, and those sent."""
 
     snapshot: Snapshot
     arrived: int = 0
@@ -34,11 +33,12 @@ class Sending(Struct, frozen=True):
 
 
 class Progress(Struct, frozen=True):
-    """``next`` is what to send next, ``match`` what is known to match.
+    """A follower's progress: ``next`` is the next index to send, ``match`` the last known to match.
 
-    ``paused``: a probe is under way. ``inflight``: the last indices of the messages with entries
-    that were sent and not answered yet, in order. ``active``: it was heard lately. ``round``: the
-    latest round of reads that it has answered. ``counts``: its answers count for a quorum.
+    ``paused`` is true while a probe is in flight. ``inflight`` holds the last index of each
+    unacknowledged message with entries, in order. ``active`` is true if the follower was heard
+    recently. ``round`` is the latest read round that it acknowledged. ``counts`` is true if its
+    replies count towards a quorum.
     """
 
     next: Index = 1
@@ -53,7 +53,7 @@ class Progress(Struct, frozen=True):
 
 
 def probing(p: Progress, following: Index) -> Progress:
-    """Begin to look for the place where the logs part, at this index."""
+    """Switch to probing for the point where the logs diverge, starting at this index."""
     return replace(
         p,
         next=max(following, p.match + 1),
@@ -65,15 +65,15 @@ def probing(p: Progress, following: Index) -> Progress:
 
 
 def replicating(p: Progress) -> Progress:
-    """Send without waiting, from what is known to match on."""
+    """Switch to pipelined replication, starting after the last matching index."""
     return replace(
         p, next=p.match + 1, flow=Flow.REPLICATE, paused=False, inflight=(), sending=None
     )
 
 
 def succeeded(p: Progress, match: Index, base: Index) -> Progress:
-    """The follower's log is known to match up to here. ``base`` is where the leader's log begins: a
-    snapshot has done its work once what follows is in the log."""
+    """Record that the follower's log matches up to ``match``. A snapshot transfer is finished once
+    that reaches ``base``, where the leader's log begins."""
     if match > p.match:
         p = replace(p, next=max(p.next, match + 1), match=match)
     match p.flow:

@@ -1,9 +1,9 @@
-"""Linearizable reads that write nothing (thesis, 6.4).
+"""Linearizable reads without a log entry: ReadIndex and leases (thesis, 6.4).
 
-A leader knows what is committed once it has committed an entry of its own term. That it still led
-when a read was asked for, it learns from a quorum that answers it afterwards: in a *round* of
-questions, which are the round numbers in its messages. Or, with a lease, it knows that for some
-time nobody else can be elected, because a quorum heard from it and waits (6.4.1).
+A leader knows the commit index once it has committed an entry of its own term. To confirm that it
+was still the leader when a read arrived, it needs later replies from a quorum. Each such
+confirmation is a *round*, whose number its messages carry. With a lease it instead knows that
+nobody else can be elected for some time, because a quorum has heard from it and waits (6.4.1).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ __all__ = ["confirm", "heartbeat_round", "read", "settle"]
 
 
 def read(s: Server, asked: Read) -> tuple[Server, Effects]:
-    """6.4, steps 1 to 3. Reads that come while a round is under way share the next one."""
+    """Accept a read (6.4, steps 1 to 3). Reads that arrive during a round share the next one."""
     if s.role is not Role.LEADER:
         return s, rejected(s, asked, Reason.NO_LEADER)
     reads = s.reads
@@ -39,7 +39,7 @@ def with_pending(s: Server, new: Pending) -> Server:
 
 
 def begin(s: Server, now: int | None) -> Server:
-    """Begin a round. With a time, it may give a lease."""
+    """Begin a confirmation round. If ``now`` is given, the round may establish a lease."""
     reads, ticks = s.reads, s.config.lease_ticks
     begun = reads.begun
     if ticks and now is not None and not reads.handed_over:
@@ -48,7 +48,7 @@ def begin(s: Server, now: int | None) -> Server:
 
 
 def heartbeat_round(s: Server, now: int) -> Server:
-    """A heartbeat begins a round if somebody waits for one, or to get a lease."""
+    """Begin a round with a heartbeat, if a read waits for one or leases are enabled."""
     reads = s.reads
     if s.config.lease_ticks or any(p.round > reads.round for p in reads.pending):
         return begin(s, now)
@@ -56,8 +56,8 @@ def heartbeat_round(s: Server, now: int) -> Server:
 
 
 def leased(s: Server, now: int) -> bool:
-    """6.4.1: nobody else can have been elected until now. The entry of the own term is committed,
-    or what it commits now would not be all."""
+    """Whether no other leader can have been elected yet (6.4.1). An entry of the current term must
+    be committed, or the commit index could be incomplete."""
     reads = s.reads
     return (
         reads.lease is not None
@@ -67,7 +67,8 @@ def leased(s: Server, now: int) -> bool:
 
 
 def confirm(s: Server) -> tuple[Server, Effects]:
-    """6.4, step 3: see which round a quorum has answered, and begin the next if reads wait."""
+    """Find the last round that a quorum acknowledged, and begin the next if reads wait (6.4, step
+    3)."""
     reads = s.reads
     if reads.confirmed == reads.round:
         return s, ()
@@ -88,8 +89,8 @@ def confirm(s: Server) -> tuple[Server, Effects]:
 
 
 def settle(s: Server) -> tuple[Server, Effects]:
-    """6.4, steps 2 and 4: reads that may be answered, because all that was committed when they came
-    is told to the state machine before."""
+    """Release the reads that can be answered (6.4, steps 2 and 4). Everything committed when they
+    arrived is delivered to the state machine first."""
     reads = s.reads
     ready = [p for p in reads.pending if p.round <= reads.confirmed and p.index <= s.commit]
     if not ready:
@@ -100,6 +101,6 @@ def settle(s: Server) -> tuple[Server, Effects]:
 
 
 def given_up(reads: Reads) -> Reads:
-    """A leader that asks somebody to take over has no lease until its term ends: the voters of its
-    successor are not loyal (6.4.1)."""
+    """Revoke the lease for the rest of the term when a leadership transfer starts, because the
+    successor's voters ignore leader stickiness (6.4.1)."""
     return replace(reads, lease=None, begun=(), handed_over=True)

@@ -1,4 +1,4 @@
-"""What a server keeps on its disk, and how it gets there."""
+"""A server's durable state, and the records that update it."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ EMPTY = Log()
 
 
 class Snapshot(Struct, frozen=True):
-    """The state machine after the entry at ``index``, in its own words, and what the protocol must
-    know of the log up to there."""
+    """The state machine's opaque state after the entry at ``index``, with the term and the
+    configuration at that entry."""
 
     index: Index
     term: Term
@@ -24,8 +24,8 @@ class Snapshot(Struct, frozen=True):
 
 
 class Durable(Struct, frozen=True):
-    """What is on the disk of a server; as it is by default, nothing. ``counts`` is False for good
-    if an earlier disk was lost (:mod:`.restart`)."""
+    """The state on a server's disk, by default empty. ``counts`` is permanently False if an earlier
+    disk was lost (:mod:`.restart`)."""
 
     term: Term = 0
     voted_for: NodeId | None = None
@@ -35,12 +35,12 @@ class Durable(Struct, frozen=True):
 
 
 class Record(Struct, frozen=True):
-    """What one step changes on the disk, as a whole or not at all.
+    """The atomic change that one step makes to the disk.
 
-    Always term, vote and whether the server counts. Then, if there is one, a snapshot, and where
-    the log begins with it: at ``base``. Then what now stands behind index ``behind`` of the log
-    (None: the log stays).
-    A snapshot may be written elsewhere beforehand, as long as it counts only with this record.
+    Term, vote and ``counts`` are always present. If there is a snapshot, it is applied next, and
+    the log then begins at ``base``. Finally ``entries`` replace the log after index ``behind``; if
+    that is None, the log is unchanged. A snapshot's data may be written elsewhere beforehand, as
+    long as it takes effect only with this record.
     """
 
     term: Term
@@ -53,8 +53,8 @@ class Record(Struct, frozen=True):
 
 
 def written(disk: Durable, record: Record) -> Durable:
-    """The disk after a record. To recover is to begin with ``Durable()`` and to write all records
-    again, in order."""
+    """Return the state of the disk after a record is written. To recover, start from ``Durable()``
+    and replay all records in order."""
     log, snapshot = disk.log, disk.snapshot
     if record.snapshot is not None:
         snapshot = record.snapshot
@@ -65,8 +65,8 @@ def written(disk: Durable, record: Record) -> Durable:
 
 
 def cut(log: Log, snapshot: Snapshot, base: Index) -> Log:
-    """The log from ``base`` on, which is not behind the snapshot's last entry; empty if that entry
-    is not in the log, for then it is another log."""
+    """Compact a log up to ``base``, which is at most the snapshot's index. If the log lacks the
+    snapshot's last entry, it has diverged, and is emptied."""
     if not log.holds(snapshot.index, snapshot.term):
         return log.compacted(snapshot.index, snapshot.term)
     return log.compacted(base, log.term_at(base)) if base > log.base else log

@@ -34,7 +34,7 @@ __all__ = [
 
 # ---------------------------------------------------------------------------------- leaders
 def propose(s: Server, asked: Propose) -> tuple[Server, Effects]:
-    """5.3: a leader appends a command to its log and sends it to the others."""
+    """Append a command to the leader's log, and send it to the others (5.3)."""
     if s.role is not Role.LEADER:
         return s, rejected(s, asked, Reason.NO_LEADER)
     if s.transfer is not None:
@@ -47,14 +47,14 @@ def propose(s: Server, asked: Propose) -> tuple[Server, Effects]:
 
 
 def replicate(s: Server) -> tuple[Server, Effects]:
-    """Send everybody what it lacks, as far as it is known and there is room. In a cluster of one,
-    what is stored is committed."""
+    """Send each follower the entries that it lacks, as far as flow control allows. In a cluster of
+    one, a stored entry is committed at once."""
     return broadcast(advance_commit(s), anyway=False)
 
 
 def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
-    """Send everybody what it lacks; ``anyway``: and if that is nothing, say so, for then everybody
-    hears that there is a leader, and what is committed."""
+    """Send each follower the entries that it lacks. With ``anyway``, send a heartbeat if there are
+    none, so that all hear from the leader and learn the commit index."""
     effects: list[Send[Message]] = []
     progress: list[tuple[NodeId, Progress]] = []
     changed = False
@@ -71,7 +71,7 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
 
 
 def supply(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
-    """What is sent to a server of which this is known, and what is known of it then."""
+    """Return a follower's new progress and the messages to send to it."""
     if p.flow is Flow.SNAPSHOT or p.next <= s.log.base:
         return chunks(s, lacking(s, p), anyway)
     window = s.config.window
@@ -94,7 +94,7 @@ def supply(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message
 
 
 def append_entries(s: Server, n: Index, empty: bool = False) -> AppendEntries:
-    """The entries from index n on, or none."""
+    """Build an AppendEntries with the entries from index n on, or with none."""
     prev, config = n - 1, s.config
     entries = () if empty else s.log.after(prev, config.most_entries, config.most_bytes)
     prev_term = s.log.term_at(prev)
@@ -102,7 +102,7 @@ def append_entries(s: Server, n: Index, empty: bool = False) -> AppendEntries:
 
 
 def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, Effects]:
-    """5.3: note how far the follower's log matches; after a refusal, go back."""
+    """Record how far the follower's log matches, or back off after a rejection (5.3)."""
     s = adopt(s, m.term)
     if m.term != s.term or s.role is not Role.LEADER:
         return s, ()
@@ -129,7 +129,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
 
 
 def answered(s: Server, p: Progress, m: AppendReply) -> Progress:
-    """What is known of a server after its answer."""
+    """Return a follower's progress after its reply."""
     if m.success:
         if s.config.window or p.flow is Flow.SNAPSHOT:
             return succeeded(p, m.match, s.log.base)
@@ -144,17 +144,17 @@ def answered(s: Server, p: Progress, m: AppendReply) -> Progress:
 
 
 def retreat(s: Server, p: Progress, refused: Refused | None) -> Index:
-    """What to try next after a refusal: one entry back, or as far back as the refusal shows, but
-    not behind what is known to match, for the refusal may be an old one."""
+    """Return the index to try after a rejection: one entry back, or as far as its hint shows. The
+    caller never goes below the match index, because the rejection may be stale."""
     if refused is None:
         return p.next - 1
     if refused.prev_index != p.next - 1:
-        return p.next  # an old one
+        return p.next  # a stale rejection
     return s.log.last_up_to(min(refused.hint_index, p.next - 2), refused.hint_term) + 1
 
 
 def unreachable(s: Server, asked: Unreachable) -> tuple[Server, Effects]:
-    """What is under way to this server is lost: begin to probe again."""
+    """Return to probing, because the messages in flight to this server are lost."""
     p = progress_at(s, asked.node)
     if s.role is not Role.LEADER or p is None or p.flow is not Flow.REPLICATE:
         return s, ()
@@ -162,8 +162,8 @@ def unreachable(s: Server, asked: Unreachable) -> tuple[Server, Effects]:
 
 
 def advance_commit(s: Server) -> Server:
-    """5.3, 5.4.2: an entry of the leader's own term is committed, with all before it, when a quorum
-    stores it."""
+    """Commit an entry of the leader's own term, and all before it, once a quorum stores it (5.3,
+    5.4.2)."""
     matches = {n: p.match if p.counts else 0 for n, p in s.progress}
     matches[s.me] = s.log.last_index
     stored: Index = s.configuration.reached(matches.__getitem__)

@@ -1,4 +1,4 @@
-"""What the host and its clients ask of a server, and what they are told."""
+"""The requests that the host and its clients make of a server, and the outputs they get."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ __all__ = [
 ]
 
 
-# ------------------------------------------------------------------------------------ asked
+# ------------------------------------------------------------------------------------ requests
 class Propose(Struct, frozen=True, tag=True):
     """A client asks for a command to be applied. Answered by :class:`Accepted` or
     :class:`Rejected`."""
@@ -43,7 +43,7 @@ class Propose(Struct, frozen=True, tag=True):
 
 
 class Read(Struct, frozen=True, tag=True):
-    """A client wants to read the state machine. ``name`` is the host's, and comes back in
+    """A client wants to read the state machine. The host chooses ``name``, which is returned in
     :class:`ReadReady` or :class:`Rejected`. **Units** ``now`` in ticks of the host's clock."""
 
     name: int
@@ -51,13 +51,13 @@ class Read(Struct, frozen=True, tag=True):
 
 
 class AddVoter(Struct, frozen=True, tag=True):
-    """A new member with a vote; a learner is promoted."""
+    """Add a voting member, or promote a learner."""
 
     node: NodeId
 
 
 class AddLearner(Struct, frozen=True, tag=True):
-    """A new member that receives the log and has no vote; a voter loses its vote."""
+    """Add a member that receives the log but does not vote, or demote a voter."""
 
     node: NodeId
 
@@ -73,63 +73,62 @@ class Transition(Enum):
     """How to get from one configuration to the next (thesis, 4.1 and 4.3)."""
 
     AUTOMATIC = "automatic"
-    """At once if at most one voter comes or goes; otherwise jointly, and out by itself."""
+    """Directly if at most one voter changes; otherwise through a joint configuration."""
     JOINT = "joint"
-    """Jointly in any case, and out by itself."""
+    """Always through a joint configuration, which the leader leaves automatically."""
     EXPLICIT = "explicit"
-    """Jointly in any case, and out only when told to, by a change of nothing."""
+    """Always through a joint configuration, which is left only on a request with no changes."""
 
 
 class ChangeMembership(Struct, frozen=True, tag=True):
-    """Change who belongs to the cluster. No changes at all: leave the joint configuration.
-    Answered by :class:`Accepted` or :class:`Rejected`."""
+    """Change the membership. With no changes, leave the joint configuration. Answered by
+    :class:`Accepted` or :class:`Rejected`."""
 
     changes: tuple[Change, ...]
     transition: Transition = Transition.AUTOMATIC
 
 
 class Transfer(Struct, frozen=True, tag=True):
-    """Hand leadership over to a voter (thesis, 3.10). Answered only if rejected: that it was
-    successful is seen from the new leader."""
+    """Transfer leadership to a voter (thesis, 3.10). Only a rejection is reported; success shows as
+    a new leader."""
 
     to: NodeId
 
 
 class Compact(Struct, frozen=True, tag=True):
-    """The host has a snapshot of its state machine, as it is after the entry at ``index``. It is
-    ignored if that entry is not committed or there is a later snapshot already."""
+    """The host has a snapshot of its state machine after the entry at ``index``. It is ignored if
+    that entry is not committed, or if a later snapshot exists."""
 
     index: Index
     data: bytes
 
 
 class Unreachable(Struct, frozen=True, tag=True):
-    """The host knows that messages to this server are lost: no more is sent than it takes to find
-    out when that is over."""
+    """The host knows that messages to this server are being lost, so the leader only probes it."""
 
     node: NodeId
 
 
 class ForgetLeader(Struct, frozen=True, tag=True):
-    """The host knows that the leader is gone: elections need not wait. Ignored with lease reads,
-    which rely on this waiting, and by who leads or stands for election."""
+    """The host knows that the leader is gone, so elections need not wait. Leaders and candidates
+    ignore this, and so do all servers with lease reads, which rely on the wait."""
 
 
 Request = Propose | Read | ChangeMembership | Transfer
-"""What may be rejected."""
+"""The requests that can be rejected."""
 
 
-# ------------------------------------------------------------------------------------- told
+# ------------------------------------------------------------------------------------- outputs
 class Accepted(Struct, frozen=True, tag=True):
-    """The entry of a request stands in this leader's log. It is applied, at this index and with
-    this term, or it is lost: another entry is applied at this index."""
+    """A request's entry is in this leader's log. Either it is applied at this index with this term,
+    or it is lost and another entry is applied there."""
 
     index: Index
     term: Term
 
 
 class Reason(Enum):
-    """Why a request was rejected. Nothing of it has happened, and it may be tried again."""
+    """Why a request was rejected. It has had no effect, and may be retried."""
 
     NO_LEADER = "this server does not lead"
     TRANSFER = "leadership is being handed over"
@@ -143,7 +142,7 @@ class Reason(Enum):
 
 
 class Rejected(Struct, frozen=True, tag=True):
-    """``leader`` is whom this server takes for the leader."""
+    """A request was rejected. ``leader`` is this server's presumed leader."""
 
     request: Request
     reason: Reason
@@ -158,14 +157,14 @@ class Applied(Struct, frozen=True, tag=True):
 
 
 class Restored(Struct, frozen=True, tag=True):
-    """The state machine is now what this snapshot says; :class:`Applied` goes on behind it."""
+    """Replace the state machine with this snapshot. :class:`Applied` continues after it."""
 
     snapshot: Snapshot
 
 
 class ReadReady(Struct, frozen=True, tag=True):
-    """The state machine may be read for this request, as it is now: all that was committed before
-    the request, up to ``index`` at least, was told before."""
+    """The state machine may now be read for this request. Everything committed before the request,
+    at least up to ``index``, has already been delivered."""
 
     name: int
     index: Index

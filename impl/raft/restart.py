@@ -20,17 +20,18 @@ def recovered(
     config: Config,
     lost: bool = False,
 ) -> tuple[Server, Effects]:
-    """A server that starts, or starts again, with what is on its disk: a follower that waits for a
-    leader. What was applied before is delivered again: the snapshot at once, what follows it once
-    it is known to be committed.
+    """Start or restart a server from its disk, as a follower that waits for a leader.
 
-    ``initial`` are the members at the beginning, the same on all servers that were there then; who
-    joins later begins with nobody, ``Configuration(())``.
+    Applied entries are delivered again: the snapshot at once, and later entries once they are known
+    to be committed.
 
-    ``lost``: this server was a member before, and its disk is gone or cannot be trusted. It may
-    have voted, and told a candidate that its log goes so far, and does not know. So from now on it
-    stores what it is sent and counts for no quorum: it does not vote, and what it stores commits
-    nothing. Replace it, under a new number; the number is not to be used again.
+    ``initial`` is the founding configuration, the same on all founders. A server that joins later
+    starts with the empty ``Configuration(())``.
+
+    ``lost`` means that this server was a member before, and its disk is gone or cannot be trusted.
+    It may have voted or acknowledged entries without remembering it. So from now on it stores what
+    it is sent but counts towards no quorum: it does not vote, and its copies commit nothing.
+    Replace it with a server under a new number, and never reuse the old number.
     """
     first: Index = 0
     if disk.snapshot is not None:

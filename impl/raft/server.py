@@ -1,4 +1,4 @@
-"""The state of a Raft server, and what goes in and out of it."""
+"""The state of a Raft server, with its inputs and effects."""
 
 from __future__ import annotations
 
@@ -49,9 +49,9 @@ __all__ = [
 
 
 class Role(Enum):
-    """What a server takes itself for (5.1; thesis, 9.6)."""
+    """A server's current role (5.1; thesis, 9.6)."""
 
-    __hash__ = object.__hash__  # that of Enum runs in Python
+    __hash__ = object.__hash__  # Enum's own hash is slower: it runs in Python
 
     FOLLOWER = "follower"
     PRE_CANDIDATE = "pre-candidate"
@@ -60,28 +60,28 @@ class Role(Enum):
 
 
 class Timer(Enum):
-    __hash__ = object.__hash__  # that of Enum runs in Python
+    __hash__ = object.__hash__  # Enum's own hash is slower: it runs in Python
 
     ELECTION = "election"
-    """For all but leaders: nobody was heard for too long."""
+    """For all but leaders: no leader has been heard for too long."""
     HEARTBEAT = "heartbeat"
-    """For leaders: time to be heard."""
+    """For leaders: send a heartbeat."""
     QUORUM = "quorum"
-    """For leaders: time to look whether a quorum was heard."""
+    """For leaders: check whether a quorum has been heard."""
     TRANSFER = "transfer"
     """For leaders: the successor has not taken over in time."""
 
 
 class Placed(Struct, frozen=True):
-    """A configuration, and the index of the entry that it comes from; 0 at the beginning."""
+    """A configuration with the index of its log entry, which is 0 for the initial one."""
 
     index: Index
     configuration: Configuration
 
 
 class Pending(Struct, frozen=True):
-    """A read that waits: until the state machine is at ``index``, and until the leader has heard
-    from a quorum in ``round`` or later."""
+    """A pending read. It waits until the state machine has reached ``index``, and a quorum has
+    acknowledged ``round`` or a later one."""
 
     name: int
     index: Index
@@ -89,12 +89,12 @@ class Pending(Struct, frozen=True):
 
 
 class Reads(Struct, frozen=True):
-    """What a leader needs to answer reads.
+    """A leader's state for linearizable reads.
 
-    ``first`` is the index of the entry with which its term began. ``round`` is the latest round of
-    questions whether it still leads, ``confirmed`` the latest to which a quorum said yes.
-    ``begun`` says when rounds began that may give a lease, ``lease`` when the one began that does.
-    ``handed_over``: it has asked somebody to take over, and has no lease any more.
+    ``first`` is the index of the first entry of its term. ``round`` is the latest round of
+    leadership confirmation, and ``confirmed`` the latest that a quorum acknowledged. ``begun``
+    holds the start times of the rounds that may establish a lease, and ``lease`` that of the round
+    that did. ``handed_over`` is true after a leadership transfer has started, which ends the lease.
     """
 
     first: Index = 0
@@ -107,8 +107,8 @@ class Reads(Struct, frozen=True):
 
 
 class Incoming(Struct, frozen=True):
-    """A snapshot of which not everything is here yet: ``parts`` follow each other from the first
-    byte on, ``received`` in all; ``ahead`` are later ones, by their offsets."""
+    """A partly received snapshot. ``parts`` are its contiguous first ``received`` bytes, and
+    ``ahead`` holds later chunks with their offsets."""
 
     term: Term
     last_index: Index
@@ -121,13 +121,14 @@ NO_READS = Reads()
 
 
 class Server(Struct, frozen=True):
-    """One server: what is durable first, as in Figure 2.
+    """The state of one server, with the durable fields first, as in Figure 2.
 
-    ``configurations`` are those of the snapshot (or of the beginning) and of the log behind it;
-    the last one is in force (thesis, 4.1). ``votes`` are those of the term, or of the poll;
-    ``progress`` is what was known of each server when this one last led, and empty before. Neither
-    is read unless the role says that it counts. ``recent``: a leader was heard within the least
-    election time, so no other is to be elected. ``counts`` is False after a loss of the disk.
+    ``configurations`` holds the configuration of the snapshot (or the initial one) and those in the
+    log after it; the last is in effect (thesis, 4.1). ``votes`` are those of the current election
+    or PreVote poll. ``progress`` is each server's progress from when this one last led, and empty
+    before. Both are read only in the role to which they apply. ``recent`` is true if a leader was
+    heard within the minimum election timeout, so that no other may be elected. ``counts`` is False
+    after a disk was lost.
     """
 
     me: NodeId
@@ -179,8 +180,8 @@ Effects = tuple[Effect, ...]
 
 # ------------------------------------------------------------------------------------ timers
 def election_timer(s: Server) -> SetTimer[Timer]:
-    """5.2: drawn from an interval, so that seldom two servers run at the same time. While a leader
-    is recent, the least time comes first, and the rest is drawn after it."""
+    """Set a randomised election timer, so that two servers rarely campaign at once (5.2). After
+    recent contact with a leader the minimum runs first, and the random part follows."""
     ticks = s.config.election_ticks
     return SetTimer(Timer.ELECTION, ticks, ticks if s.recent else 2 * ticks)
 
@@ -192,8 +193,8 @@ def heartbeat_timer(s: Server) -> SetTimer[Timer]:
 
 # ------------------------------------------------------------------------------------- parts
 def append(s: Server, n: Index, entries: tuple[Entry, ...]) -> Server:
-    """The server with these entries behind index n of its log, and nothing after them. The
-    configuration follows the log at once, forward and back (thesis, 4.1)."""
+    """Replace the server's log after index n with these entries. The configuration follows the log
+    immediately, also when it is truncated (thesis, 4.1)."""
     configurations = s.configurations
     while configurations[-1].index > n:
         configurations = configurations[:-1]
@@ -204,7 +205,7 @@ def append(s: Server, n: Index, entries: tuple[Entry, ...]) -> Server:
 
 
 def progress_at(s: Server, node: NodeId) -> Progress | None:
-    """What a leader knows of a member; None if it is none."""
+    """Return a member's progress, or None for a non-member."""
     for n, p in s.progress:
         if n == node:
             return p

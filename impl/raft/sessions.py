@@ -1,13 +1,13 @@
 """Client sessions: each request takes effect exactly once (thesis, 6.3).
 
-A client that hears nothing asks again, and so a command may stand in the log more than once. The
-state machine remembers, for each session, what it answered; a request that it knows is answered
-from memory. This is a part of the state machine and not of the protocol: it is replicated by being
-computed from the log, and belongs into every snapshot.
+A client that gets no reply retries, so a command may appear in the log more than once. The state
+machine remembers each session's responses, and answers a repeated request from that cache. Sessions
+belong to the state machine rather than the protocol: they are replicated by being computed from the
+log, and are part of every snapshot.
 
-So nothing may depend on anything but the log. Sessions are numbered by the index of the entry that
-opened them; and when there are too many, the one whose last entry is the oldest is closed, on all
-servers at the same entry.
+So they must depend on the log alone. A session is numbered by the index of the entry that opened
+it. When there are too many, the least recently used one is closed, at the same entry on all
+servers.
 """
 
 from __future__ import annotations
@@ -47,12 +47,12 @@ State = TypeVar("State")
 
 # --------------------------------------------------------------------------- what clients ask
 class Open(Struct, frozen=True, tag=True):
-    """Open a session. A client that asks twice may have two, of which it uses one."""
+    """Open a session. A client that retries may open two, and uses one of them."""
 
 
 class Perform(Struct, frozen=True, tag=True):
-    """Apply a command, the ``sequence``-th of a session, counted from 1. The client has the answers
-    to all before ``answered``, and will not ask for them again."""
+    """Apply command number ``sequence`` of a session, counted from 1. The client has the responses
+    to all commands before ``answered``, and will not ask for them again."""
 
     session: Index
     sequence: int
@@ -61,13 +61,13 @@ class Perform(Struct, frozen=True, tag=True):
 
 
 class Close(Struct, frozen=True, tag=True):
-    """The client asks for nothing more."""
+    """Close a session."""
 
     session: Index
 
 
 Operation = Open | Perform | Close
-"""What an entry of the log asks of a state machine with sessions."""
+"""The content of a log entry for a state machine with sessions."""
 
 
 # -------------------------------------------------------------------------- what they are told
@@ -76,19 +76,19 @@ class Opened(Struct, frozen=True, tag=True):
 
 
 class Answered(Struct, frozen=True, tag=True):
-    """``repeated``: the command took effect before, and this was the answer then."""
+    """A command's response. If ``repeated``, it took effect earlier and this is the cached one."""
 
     response: bytes
     repeated: bool
 
 
 class Known(Struct, frozen=True, tag=True):
-    """The client said that it has this answer already. Nothing was done."""
+    """The client has already acknowledged this response. Nothing was done."""
 
 
 class Closed(Struct, frozen=True, tag=True):
-    """There is no such session, or it is closed now. Nothing was done for this request; an earlier
-    copy of it may have taken effect while the session was open."""
+    """The session does not exist, or is now closed. Nothing was done for this request, but an
+    earlier copy of it may have taken effect while the session was open."""
 
 
 Outcome = Opened | Answered | Known | Closed
@@ -96,8 +96,8 @@ Outcome = Opened | Answered | Known | Closed
 
 # ------------------------------------------------------------------------------------ the table
 class Session(Struct, frozen=True):
-    """An open session: the index of its last entry, the first sequence number whose answer the
-    client may lack, and the answers from there on that were given, in order."""
+    """An open session: the index of its last entry, the first sequence number whose response the
+    client may lack, and the responses from that number on, in order."""
 
     name: Index
     used: Index
@@ -106,7 +106,7 @@ class Session(Struct, frozen=True):
 
 
 class Sessions(Struct, frozen=True):
-    """The open sessions, by their names. There are never more than ``most``, the same on all
+    """The table of open sessions, sorted by name. Its capacity ``most`` must be the same on all
     servers.
 
     **Cost** A step copies the tuple of the sessions and the responses of one.
@@ -129,7 +129,7 @@ class Sessions(Struct, frozen=True):
         return replace(self, open=tuple([x for x in self.open if x.name != name]))
 
     def opened(self, name: Index) -> Sessions:
-        """With a new session; the one that was used longest ago makes room."""
+        """Return the table with a new session, evicting the least recently used one if full."""
         table = self
         if len(table.open) >= self.most:
             table = table.without(min(table.open, key=lambda x: x.used).name)
@@ -143,8 +143,8 @@ def apply(
     operation: Operation,
     machine: Callable[[State, Command], tuple[State, bytes]],
 ) -> tuple[Sessions, State, Outcome]:
-    """The table and the state machine after the entry at this index. ``machine`` must depend on its
-    arguments alone."""
+    """Apply the entry at this index to the table and the state machine. ``machine`` must depend
+    only on its arguments."""
     match operation:
         case Open():
             return table.opened(index), state, Opened(index)
@@ -169,7 +169,7 @@ def apply(
 
 
 def used(session: Session, index: Index, answered: int) -> Session:
-    """A session after another of its entries: answers that the client has are forgotten."""
+    """Update a session for a new entry, and drop the responses that the client has acknowledged."""
     answered = max(answered, session.answered)
     kept = tuple([x for x in session.responses if x[0] >= answered])
     return Session(session.name, index, answered, kept)
@@ -181,26 +181,26 @@ _TABLES: msgspec.msgpack.Decoder[Sessions] = msgspec.msgpack.Decoder(Sessions)
 
 
 def encode(operation: Operation) -> Command:
-    """What to propose."""
+    """Encode an operation as a command to propose."""
     return msgspec.msgpack.encode(operation)
 
 
 def decode(command: Command) -> Operation:
-    """What was proposed. **Errors** ProtocolError if it was not made by :func:`encode`."""
+    """Decode a proposed command. **Errors** ProtocolError if :func:`encode` did not make it."""
     try:
         return _OPERATIONS.decode(command)
     except msgspec.DecodeError as e:
-        raise ProtocolError(f"this is no operation of a session: {e}") from e
+        raise ProtocolError(f"this is not a session operation: {e}") from e
 
 
 def saved(table: Sessions) -> bytes:
-    """The table, for a snapshot: equal tables as equal bytes."""
+    """Encode the table for a snapshot. Equal tables give equal bytes."""
     return msgspec.msgpack.encode(table)
 
 
 def restored(data: bytes) -> Sessions:
-    """The table of a snapshot. **Errors** ProtocolError if it is none."""
+    """Decode the table from a snapshot. **Errors** ProtocolError if the data is not one."""
     try:
         return _TABLES.decode(data)
     except msgspec.DecodeError as e:
-        raise ProtocolError(f"this is no table of sessions: {e}") from e
+        raise ProtocolError(f"this is not a session table: {e}") from e

@@ -17,8 +17,8 @@ __all__ = ["chunks", "compact", "lacking", "on_install_snapshot", "on_snapshot_r
 
 
 def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
-    """7: what the snapshot tells need not stay in the log, but for some entries, which a server
-    that lags a little may still be sent one by one."""
+    """Discard the log entries that a snapshot covers (7). The last few are kept, so that a slightly
+    lagging follower can still be sent entries."""
     index = given.index
     known = 0 if s.snapshot is None else s.snapshot.index
     if not known < index <= s.commit:
@@ -29,7 +29,7 @@ def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
 
 
 def with_snapshot(s: Server, snapshot: Snapshot, base: int) -> Server:
-    """The server with this snapshot, and the log from ``base`` on, as far as it is the same log."""
+    """Install a snapshot, and keep the log from ``base`` on if it agrees with the snapshot."""
     log = cut(s.log, snapshot, base)
     later = tuple(p for p in s.configurations if snapshot.index < p.index <= log.last_index)
     configurations = (Placed(snapshot.index, snapshot.configuration), *later)
@@ -38,8 +38,8 @@ def with_snapshot(s: Server, snapshot: Snapshot, base: int) -> Server:
 
 # --------------------------------------------------------------------------------- leaders
 def lacking(s: Server, p: Progress) -> Progress:
-    """What is known of a server that needs a snapshot. One that is under way goes on even if there
-    is a later one, as long as the log still has what follows it."""
+    """Return the progress of a follower that needs a snapshot. A transfer in progress continues
+    even if a later snapshot exists, as long as the log still has the entries after it."""
     if p.flow is Flow.SNAPSHOT and p.sending is not None:
         if p.sending.snapshot.index >= s.log.base:
             return p
@@ -49,8 +49,8 @@ def lacking(s: Server, p: Progress) -> Progress:
 
 
 def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
-    """The next chunks, as many as the window allows; ``anyway``: from the first one on that is not
-    known to have arrived, for what was sent may be lost."""
+    """Build as many chunks as the window allows. With ``anyway``, resend from the first
+    unacknowledged byte, because chunks may have been lost."""
     sending = p.sending
     if sending is None:
         raise AssertionError("no snapshot is being sent")
@@ -76,7 +76,7 @@ def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message
         )
         at += len(data)
         if anyway:
-            break  # one is enough to hear that the server is there
+            break  # one chunk is enough to get a reply
     sent = max(at, sending.sent)
     if sent == sending.sent and p.paused:
         return p, found
@@ -84,8 +84,8 @@ def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message
 
 
 def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Server, Effects]:
-    """Go on behind what has arrived. If that is less than before, the server has lost what it had,
-    or the answer is an old one; then something is sent twice, which does no harm."""
+    """Continue after the acknowledged bytes. If they are fewer than before, the follower has lost
+    data or the reply is stale; some chunks are then sent twice, which is harmless."""
     s = adopt(s, m.term)
     if m.term != s.term or s.role is not Role.LEADER:
         return s, ()
@@ -106,13 +106,13 @@ def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Serv
 
 # ------------------------------------------------------------------------------- followers
 def on_install_snapshot(s: Server, sender: NodeId, m: InstallSnapshot) -> tuple[Server, Effects]:
-    """InstallSnapshot RPC. Chunks may come in any order and more than once; those of another
-    leader are of another snapshot, even if it ends at the same entry."""
+    """InstallSnapshot RPC. Chunks may arrive out of order and repeatedly. Chunks from another
+    leader belong to another snapshot, even if it ends at the same entry."""
     s = adopt(s, m.term)
     if m.term < s.term:
         return s, (Send(sender, SnapshotReply(s.term, m.last_index, 0)),)
     s, waits = contact(s, sender)
-    if m.last_index <= s.commit:  # nothing new, and what is committed here is so there
+    if m.last_index <= s.commit:  # nothing new; our committed entries match the leader's
         reply: Message = AppendReply(s.term, True, s.commit, None, m.round, s.counts)
         return s, (*waits, Send(sender, reply))
     incoming = s.incoming
@@ -130,11 +130,11 @@ def on_install_snapshot(s: Server, sender: NodeId, m: InstallSnapshot) -> tuple[
 
 
 MOST_AHEAD = 64
-"""How many chunks are kept that came too early."""
+"""The most out-of-order chunks that are kept."""
 
 
 def received(x: Incoming, offset: int, data: bytes) -> Incoming:
-    """What is there with one more chunk."""
+    """Add a chunk to a partly received snapshot."""
     if offset > x.received:
         if len(x.ahead) >= MOST_AHEAD or (offset, data) in x.ahead:
             return x

@@ -5,10 +5,10 @@ ATC 2014), Figure 2, whose rules are cited by their numbers, and sections 6 to 8
 "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014), where it says more. The
 specifications are in ``spec/raft``.
 
-A handler changes the state as it goes, and says what is to be sent. What has to be on disk is found
-by comparing the state after the step with the one before: one record, in front of everything that
-is sent, so that a handler cannot forget it. What is applied, and which reads may be answered, is
-found in the same way, and comes last.
+A handler updates the state and returns the messages to send. What must be persisted is derived by
+comparing the states before and after the step. The resulting record precedes all messages, so a
+handler cannot forget it. The entries to apply and the reads to answer are derived in the same way,
+and come last.
 """
 
 from __future__ import annotations
@@ -70,9 +70,9 @@ __all__ = ["step"]
 
 
 def step(s: Server, given: Input) -> tuple[Server, Effects]:
-    """Handle one input. In order: what is persisted, what is sent, what is told the host.
+    """Handle one input. The effects are ordered: persist, then send, then deliver to the host.
 
-    **Errors** ProtocolError if a peer says what no correct peer can say.
+    **Errors** ProtocolError if a peer sends what no correct peer can send.
     """
     after, effects = handled(s, given)
     if after is s:
@@ -152,7 +152,7 @@ def expired(s: Server, timer: Timer, now: int) -> tuple[Server, Effects]:
 
 
 def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
-    """5.2: at idle times too, so that nobody stands for election. What was lost is sent again."""
+    """Send heartbeats, even when idle, to prevent elections (5.2). Lost entries are resent."""
     if s.role is not Role.LEADER:
         return s, ()  # an old timer
     s, sent = broadcast(heartbeat_round(s, now), anyway=True)
@@ -161,8 +161,8 @@ def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
 
 # ------------------------------------------------------------------------- what follows a step
 def leading(before: Server, s: Server) -> tuple[Server, Effects]:
-    """What a leader does when others have got further. That may get itself further: in a cluster of
-    one, a configuration is committed as soon as it is left."""
+    """Do what follows for a leader from the followers' progress. That may advance the commit index
+    again: in a cluster of one, a configuration is committed as soon as it is appended."""
     effects: Effects = ()
     commit = before.commit if before.role is Role.LEADER else -1
     while s.role is Role.LEADER and s.commit > commit:
@@ -178,7 +178,7 @@ def leading(before: Server, s: Server) -> tuple[Server, Effects]:
 
 
 def resigned(s: Server) -> tuple[Server, Effects]:
-    """Who leads no longer waits for another leader, and tells those who wait for it."""
+    """After losing leadership, reject the pending reads and start the election timer."""
     told = tuple(
         Deliver(Rejected(Read(p.name), Reason.NO_LEADER, s.leader)) for p in s.reads.pending
     )
@@ -188,7 +188,7 @@ def resigned(s: Server) -> tuple[Server, Effects]:
 
 
 def changes(before: Server, after: Server) -> Effects:
-    """What a step has changed of that which must survive a crash, as one record."""
+    """Return one record with the step's changes to the state that must survive a crash."""
     old, log = before.log, after.log
     same = (
         before.term == after.term
@@ -202,7 +202,7 @@ def changes(before: Server, after: Server) -> Effects:
         snapshot, base = after.snapshot, log.base
     behind: Index | None = None
     entries: tuple[Entry, ...] = ()
-    if old is not log and snapshot is None:  # a snapshot says itself what of the log remains
+    if old is not log and snapshot is None:  # a snapshot itself determines the remaining log
         n = parting(old, log)
         if n < max(old.last_index, log.last_index):
             behind, entries = n, tuple(log.between(n, log.last_index))
@@ -211,7 +211,7 @@ def changes(before: Server, after: Server) -> Effects:
 
 
 def applied(before: Server, after: Server) -> Effects:
-    """What is newly committed, in order."""
+    """Deliver the newly committed entries in order."""
     if before.commit == after.commit:
         return ()
     first, told = before.commit, list[Effect]()

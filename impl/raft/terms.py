@@ -1,4 +1,4 @@
-"""The rule for all servers (5.1): a higher term is taken over at once."""
+"""The rule for all servers (5.1): adopt a higher term at once."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["adopt"]
 
 
 def adopt(s: Server, term: Term) -> Server:
-    """Meeting a higher term, move to it as a follower; otherwise stay."""
+    """Become a follower in the given term if it is higher; otherwise change nothing."""
     if term <= s.term:
         return s
     return replace(s, term=term, voted_for=None, role=Role.FOLLOWER, leader=None, votes=frozenset())

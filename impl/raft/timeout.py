@@ -1,4 +1,4 @@
-"""What a server does that has heard of no leader for too long (5.2)."""
+"""The election timeout: what a server does when it has heard no leader for too long (5.2)."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ __all__ = ["election_timeout", "forget_leader"]
 
 
 def election_timeout(s: Server) -> tuple[Server, Effects]:
-    """Stand for election, or ask first; but not before the time that is drawn on top of the least
-    one, and not without a vote of one's own."""
+    """Start an election or a PreVote poll. The random part of the timeout must have passed as well
+    as the minimum, and the server must be eligible."""
     if s.role is Role.LEADER:
         return s, ()  # an old timer
     if s.recent:

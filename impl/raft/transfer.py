@@ -16,8 +16,8 @@ __all__ = ["hand_over", "on_timeout_now", "transfer", "transfer_timeout"]
 
 
 def transfer(s: Server, asked: Transfer) -> tuple[Server, Effects]:
-    """Step 1: take no more commands, so that the successor catches up. If it has not taken over
-    after an election time, the leader goes on."""
+    """Step 1: stop accepting commands, so that the successor catches up. If it has not taken over
+    after an election timeout, the leader resumes."""
     if s.role is not Role.LEADER:
         return s, rejected(s, asked, Reason.NO_LEADER)
     if s.transfer is not None:
@@ -30,12 +30,12 @@ def transfer(s: Server, asked: Transfer) -> tuple[Server, Effects]:
 
 
 def hand_over(before: Server, s: Server) -> Effects:
-    """Steps 2 and 3: once the successor has the whole log, it is to stand for election."""
+    """Steps 2 and 3: once the successor has the whole log, tell it to start an election."""
     to = s.transfer
     if to is None or not caught_up(s, to):
         return ()
     if before.transfer == to and caught_up(before, to):
-        return ()  # it was told
+        return ()  # it has already been told
     return (Send(to, TimeoutNow(s.term)),)
 
 
@@ -45,15 +45,15 @@ def caught_up(s: Server, node: NodeId) -> bool:
 
 
 def transfer_timeout(s: Server) -> tuple[Server, Effects]:
-    """Give up, and take commands again."""
+    """Abort the transfer, and accept commands again."""
     return (s if s.transfer is None else replace(s, transfer=None)), ()
 
 
 def on_timeout_now(s: Server, _: NodeId, m: TimeoutNow) -> tuple[Server, Effects]:
-    """Stand for election as if the time were over, and without asking first."""
+    """Start an election at once, as on a timeout, but without PreVote."""
     s = adopt(s, m.term)
     if m.term != s.term or s.role in (Role.LEADER, Role.CANDIDATE):
-        return s, ()  # an old word, or it stands already
+        return s, ()  # a stale message, or it is already campaigning
     if not may_stand(s):
         return s, ()
     return campaign(s, handed_over=True)

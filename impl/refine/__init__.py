@@ -1,1 +1,4 @@
-"""Do the programs do what the specifications allow? The only part of ``impl`` that knows both."""
+"""Refinement checking: do the implementations do only what the specifications allow?
+
+This is the only part of ``impl`` that imports both.
+"""

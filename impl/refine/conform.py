@@ -1,5 +1,5 @@
-"""The programs held against their specifications, three ways, with a table of which actions of the
-specification each way has exercised.
+"""Check the implementations against their specifications in three ways, and tabulate which actions
+of the specification each way exercised.
 
     ballotproof impl conform
     ballotproof impl conform --deep 20000000    three servers, two terms, a crash
@@ -46,7 +46,7 @@ PAXOS = ((2, 2, 1, 0), (3, 1, 1, 0), (2, 1, 2, 1))
 RAFT = ((2, 2, 0, 1), (2, 1, 1, 1), (3, 1, 0, 0), (3, 1, 0, 1))
 DEEP = (3, 2, 0, 1)
 MOST_WORLDS = 600_000
-"""So many of a cluster are explored; only one of those here has more."""
+"""The limit of explored states per cluster. Only one of the clusters here exceeds it."""
 
 
 @click.command()
@@ -56,10 +56,10 @@ MOST_WORLDS = 600_000
     "--deep",
     type=click.IntRange(min=1),
     metavar="WORLDS",
-    help="Instead, so many worlds of three servers, two terms and a crash.",
+    help="Instead, explore WORLDS states of three servers, two terms and a crash.",
 )
 def main(runs: int, logs: int, deep: int | None) -> None:
-    """Hold the programs against their specifications, three ways. Exit code 12 at a deviation."""
+    """Check the implementations against their specifications. Exit code 12 on a deviation."""
     begin = time.process_time()
     if deep is not None:
         explored("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
@@ -100,7 +100,7 @@ def main(runs: int, logs: int, deep: int | None) -> None:
 
 
 def features() -> dict[str, list[Refinement]]:
-    """Raft's features, each against its specification."""
+    """Return the clusters that check each of Raft's features against its specification."""
     return {
         "raft.pipelining": [PipeliningCluster(2, 1, 1), PipeliningCluster(3, 1, 1)],
         "raft.check_quorum": [PoliteCluster(2, 1, 1, 1), PoliteCluster(3, 1)],
@@ -136,14 +136,14 @@ def features() -> dict[str, list[Refinement]]:
 
 IN_CHUNKS = "raft.snapshots in chunks"
 LARGER = {IN_CHUNKS: 1_000_000}
-"""To see a snapshot begin while another is half there takes more worlds than the rest."""
+"""More states are needed to see a snapshot begin while another is half received."""
 
 SILENT = ("disregard_request_vote", "refuse_as_promised")
-"""Actions that are no steps of a program: it does nothing."""
+"""Actions for which the implementation does nothing, so that they match no step."""
 
 
 def featured() -> Iterable[str]:
-    """Every interleaving of small clusters with one feature each; what was never exercised."""
+    """Explore small clusters with one feature each, and yield the actions never exercised."""
     for title, clusters in features().items():
         taken = explored(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
         for action in Specification(clusters[-1].model).actions:
@@ -152,7 +152,7 @@ def featured() -> Iterable[str]:
 
 
 def multi_clusters() -> list[MultiCluster]:
-    """A group that is replaced, with a crash; one slot, and two leaders; a gap that is filled."""
+    """Return three cases: a replaced group with a crash, two leaders in one slot, and a gap."""
     return [
         MultiCluster(founders=(0,), groups=((1,),), crashes=1),
         MultiCluster(slots=1),
@@ -161,7 +161,7 @@ def multi_clusters() -> list[MultiCluster]:
 
 
 def explored(title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS) -> Counter[str]:
-    """Every interleaving of some small clusters."""
+    """Check every interleaving of some small clusters."""
     taken: Counter[str] = Counter()
     for cluster in clusters:
         result = conform(cluster, most)
@@ -175,7 +175,7 @@ def explored(title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS
 
 
 def simulated(runs: int) -> Counter[str]:
-    """Runs of the simulator, step by step."""
+    """Check simulated runs of Raft step by step."""
     taken: Counter[str] = Counter()
     for kind in (k for k in KINDS if "Figure 2" in k.name):
         steps = 0
@@ -193,8 +193,10 @@ def simulated(runs: int) -> Counter[str]:
 
 
 def simulated_paxos(runs: int) -> dict[str, Counter[str]]:
-    """Runs of the simulator, step by step; the actions taken, by specification. Each step of
-    Multi-Paxos is judged with all messages, some thousand; so there are fewer of these."""
+    """Check simulated runs of Paxos step by step, and count the actions by specification.
+
+    Each Multi-Paxos step is checked with all of its thousands of messages, so it gets fewer runs.
+    """
     taken: dict[str, Counter[str]] = {}
     for judged in judged_kinds():
         steps = 0
@@ -213,7 +215,7 @@ def simulated_paxos(runs: int) -> dict[str, Counter[str]]:
 
 
 def logged(logs: int) -> Counter[str]:
-    """Logs of simulated runs, in which servers tell what they know of themselves."""
+    """Validate the logs of simulated runs, in which each server reports its own state."""
     taken: Counter[str] = Counter()
     lines = unseen = 0
     kind = next(k for k in KINDS if "Figure 2" in k.name)
@@ -242,7 +244,7 @@ def logged(logs: int) -> Counter[str]:
 
 
 def instance_of(cluster: ReplicationCluster, spec: str) -> Model:
-    """The instance that the log is of."""
+    """Return the instance of the specification that the log belongs to."""
     assert find(spec)[0].model.protocol is cluster.model.protocol
     return cluster.model
 

@@ -1,13 +1,13 @@
-"""Every interleaving of a small cluster of real cores, held against the specification.
+"""Check every interleaving of a small cluster of real cores against the specification.
 
-Each world of the cluster is mapped to a state of the specification. Each event must then be a step
-of it, several steps in a row, or no step at all: a program may do more in one go than the text
-does, and things of which the text knows nothing. Breadth first, so that the first deviation is one
-of the shortest.
+A refinement mapping takes each state of the cluster (a *world*) to a state of the specification.
+Each event must then correspond to one step of the specification, a sequence of steps, or
+stuttering: an implementation may do several things at once, and things that the specification does
+not model. The search is breadth-first, so the first deviation is a shortest one.
 
-What is shown is that the program does nothing that the specification forbids. That it does
-everything it should (answers, retries, gets anywhere) is not; ``taken`` says how often each action
-of the specification was exercised, and an action that never was is a hint.
+This shows that the implementation does nothing that the specification forbids. It does not show
+that it does all it should, such as replying, retrying or making progress. ``taken`` counts how
+often each action of the specification was exercised; one that never was is a warning sign.
 """
 
 from __future__ import annotations
@@ -52,60 +52,64 @@ __all__ = [
 
 
 class Refinement(Cluster, Protocol):
-    """A cluster, and what it means in the specification's terms."""
+    """A cluster together with its refinement mapping to the specification."""
 
     model: Model
 
     def local(self, core: Any) -> Hashable:
-        """What the specification knows of a server."""
+        """Return the part of a server's state that the specification models."""
         ...
 
     def message(self, packet: Packet) -> Hashable:
-        """The message of the specification that a packet is; None if it knows none such."""
+        """Map a packet to a message of the specification, or to None if there is none."""
         ...
 
     def signs(self, packet: Packet) -> Iterable[Hashable]:
-        """What else is seen from a packet: elements of sets that only grow, and other messages."""
+        """Yield what else a packet implies: elements of growing sets, and further messages."""
         ...
 
     def abstract(self, servers: Sequence[Any], messages: Iterable[Any]) -> Mapping[str, Any]:
-        """The state of the specification, field by field, of what ``local`` and ``message`` gave.
-        What belongs to a server must come from its own ``local``. The messages, and signs, are of
-        packets that were sent, or are as good as sent. Called within the universe of the model."""
+        """Build the specification's state, field by field, from the results of ``local`` and
+        ``message``.
+
+        A server's entries must come from its own ``local``. The messages and signs are those of
+        packets that were sent, or count as sent. This is called within the model's universe.
+        """
         ...
 
     def explanations(
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
-        """The steps of the specification that this event may be, the likeliest first; an empty
-        sequence if it should change nothing there. ``before`` and ``after`` are states of the
-        specification, as objects; ``sent`` are the messages and signs that are new. Called within
-        the universe of the model. What is read of others than the server makes the search slow."""
+        """Yield the sequences of specification steps that this event may be, the likeliest first.
+
+        An empty sequence means stuttering. ``before`` and ``after`` are states of the
+        specification, as objects, and ``sent`` holds the new messages and signs. This is called
+        within the model's universe. Reading the state of other servers makes the search slow.
+        """
         ...
 
 
 @runtime_checkable
 class Owned(Protocol):
-    """A refinement to a specification with entries that belong to servers, although these are not
-    their keys; and with fields that it keeps at one value."""
+    """A refinement whose specification has map entries that belong to a server without having it as
+    their key, and fields that keep a constant value."""
 
     constants: Mapping[str, Any]
 
     def owner(self, key: Any) -> Any:
-        """The server whose entry this is, of any map."""
+        """Return the server that owns the entry with this key, in any map."""
         ...
 
 
 @runtime_checkable
 class TimedRefinement(Timed, Protocol):
-    """A refinement of a cluster with clocks: ``clocks`` is the map in which the specification has
-    them."""
+    """A refinement of a cluster with clocks. ``clocks`` names the specification's map of them."""
 
     clocks: str
 
 
 def seen_from(refinement: Refinement, packet: Packet) -> Iterator[Any]:
-    """The message that a packet is, if it is one, and the signs in it."""
+    """Yield the specification's message for a packet, if any, and the packet's signs."""
     message = refinement.message(packet)
     if message is not None:
         yield message
@@ -114,9 +118,12 @@ def seen_from(refinement: Refinement, packet: Packet) -> Iterator[Any]:
 
 @dataclass(frozen=True, slots=True)
 class Deviation:
-    """The program did what the specification does not allow: after ``events``, of which the last is
-    the wrong one. ``claimed`` are the steps that come nearest to it; ``refused`` says which of them
-    cannot be taken, ``differences`` where they lead elsewhere than the program went."""
+    """A step of the implementation that the specification does not allow: the last of ``events``.
+
+    ``claimed`` are the specification steps that come closest. ``refused`` is the first of them that
+    is not enabled, and ``differences`` shows where their result differs from the implementation's
+    state.
+    """
 
     events: tuple[Event, ...]
     claimed: tuple[Action, ...]
@@ -124,8 +131,8 @@ class Deviation:
     differences: tuple[str, ...]
 
     def distance(self) -> tuple[bool, int]:
-        """How far the program is from what is claimed: a wrong place is nearer than a step that
-        cannot be taken, and that the nearer, the later it comes."""
+        """Rank how close the claimed steps come. A wrong result is closer than a disabled step, and
+        a later disabled step is closer than an earlier one."""
         if self.refused is None:
             return False, len(self.differences)
         return True, len(self.claimed) - self.claimed.index(self.refused)
@@ -137,19 +144,19 @@ class Deviation:
             shown = ", ".join(map(str, arguments))
             lines.append(f"The specification cannot do {name}({shown}) here.")
         elif self.claimed:
-            lines.append("The specification goes elsewhere; there, and here:")
+            lines.append("The states differ (specification, then implementation):")
         else:
-            lines.append("This is no step of the specification, and yet changes its state:")
+            lines.append("This matches no step of the specification, but changes its state:")
         return "\n".join([*lines, *(f"      {x}" for x in self.differences)])
 
 
 @dataclass(slots=True)
 class Conformance:
-    """What was explored, and the deviation if there is one.
+    """The statistics of a search, and the deviation if one was found.
 
-    ``complete`` says that there was nothing left to explore. ``taken`` counts, for each action of
-    the specification, the different steps by which events were explained; ``whole`` how many events
-    had to be judged on the whole state.
+    ``complete`` is true if nothing was left to explore. ``taken`` counts, for each action of the
+    specification, the distinct steps that explained events. ``whole`` counts the events that had to
+    be checked on the global state.
     """
 
     worlds: int = 0
@@ -169,12 +176,14 @@ def conform(
     locally: bool = True,
     begin: Sequence[Event] = (),
 ) -> Conformance:
-    """Explore the cluster, up to so many worlds, and judge every event; with ``locally``, by what
-    the server knows if that is enough (:mod:`.local`), which is quicker and comes to the same.
-    ``begin`` are the first events: what is explored is what may follow them.
+    """Explore up to ``most_worlds`` states of a cluster, and check every event.
 
-    **Errors** SpecError if the specification makes a mistake on the way; ValueError if one of the
-    first events cannot happen; whatever a core raises.
+    With ``locally``, an event is checked on the server's own state where that suffices
+    (:mod:`.local`), which is faster and gives the same result. The search starts after the events
+    in ``begin``.
+
+    **Errors** SpecError for a run-time error in the specification; ValueError if one of the first
+    events cannot happen; and whatever a core raises.
     """
     return _Search(refinement, most_worlds, locally).run(begin)
 
@@ -193,7 +202,7 @@ class _Search:
         )
         self.clocks = refinement.clocks if isinstance(refinement, TimedRefinement) else ""
         self.locally = locally and self.local_steps.usable
-        self.parents: dict[int, int] = {}  # of each world, where it comes from, see `come_from`
+        self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent`
         self.known_states: set[int] = set()
         self.servers: Table[tuple[int, ...]] = Table()
         self.servers_at: dict[int, int] = {}
@@ -239,8 +248,8 @@ class _Search:
         return result
 
     def after(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
-        """Where these events lead, each of them judged; short of that at a deviation. And the
-        position of that world, in the order in which they were found."""
+        """Apply and check these events, stopping at a deviation. Return the resulting world and its
+        position in discovery order."""
         position = 0
         for event in events:
             moves = self.worlds.moves
@@ -263,8 +272,8 @@ class _Search:
         return self.most is not None and len(self.parents) >= self.most
 
     def found_after(self, level: Iterable[int], positions: Iterator[int]) -> Iterator[int]:
-        """The worlds that are new, of one level after the other: so a world's position is the next
-        one, when it is its turn."""
+        """Yield the new successors of a level. Worlds are expanded in discovery order, so each
+        one's position is the next in ``positions``."""
         fine, parents, known = self.fine, self.parents, self.known_states
         packed, unpacked = self.worlds.packed, self.worlds.unpacked
         for old in level:
@@ -286,7 +295,7 @@ class _Search:
                 return
 
     def judge(self, world: World, move: int, new: World) -> bool:
-        """Whether the specification allows this."""
+        """Whether the specification allows this move."""
         if self.locally and move not in self.not_local:
             if self.allowed(self.worlds.moves[move]):
                 self.fine.add(move)
@@ -309,7 +318,7 @@ class _Search:
         return False
 
     def allowed_then(self, world: World, move: int) -> bool:
-        """Whether the server may do this in every world with these clocks."""
+        """Whether the server may make this move in every world with these clocks."""
         key = (move, self.worlds.clocks(world))
         found = self.fine_then.get(key)
         if found is None:
@@ -317,8 +326,9 @@ class _Search:
         return found
 
     def allowed(self, move: Move, world: World | None = None) -> bool:
-        """Whether the server may do this whatever the others are at; if a world is given, with
-        whatever but their clocks. False also if that cannot be told from the server alone."""
+        """Whether the move is allowed whatever the other servers' states are, or, if a world is
+        given, whatever they are apart from their clocks. False also if that cannot be decided
+        locally."""
         old, new = self.local(move.before), self.local(move.after)
         clocks = self.worlds.clocks(world) if world else None
         key = (move.event, old, new, self.messages(move.packets), clocks)
@@ -361,7 +371,7 @@ class _Search:
         return self.refinement.abstract([self.locals[x] for x in servers], ())
 
     def key(self, world: World, packed: int) -> int:
-        """What the specification sees of a world, as one number."""
+        """Encode what the specification sees of a world as one number."""
         places = packed & PLACES
         servers = self.servers_at.get(places)
         if servers is None:
@@ -370,7 +380,7 @@ class _Search:
         return (self.messages(world[-3] | world[-2]) << BITS | restarts) << BITS | servers
 
     def seen(self, world: World) -> tuple[tuple[int, ...], int, int]:
-        """What the specification sees of a world."""
+        """Return what the specification sees of a world."""
         cores = world[: self.worlds.size]
         servers = self.locals_of.get(cores)
         if servers is None:
@@ -379,7 +389,7 @@ class _Search:
         return servers, self.messages(world[-3] | world[-2]), restarts
 
     def abstract(self, world: World) -> int:
-        """The number of the state that the specification sees."""
+        """Return the number of the specification state to which a world maps."""
         key = self.seen(world)
         servers, _, restarts = key
         found = self.abstracts.get(key)
@@ -400,12 +410,12 @@ class _Search:
         return found
 
     def grown(self, old: int, new: int) -> None:
-        """Find the messages of these packets from those of fewer."""
+        """Compute the messages of a set of packets incrementally, from those of a subset."""
         if new not in self.messages_of:
             self.messages_of[new] = self.messages(old) | self.messages(new ^ old)
 
     def messages(self, packets: int) -> int:
-        """The messages that packets are, as bits, too."""
+        """Map a bit set of packets to the bit set of their messages."""
         found = self.messages_of.get(packets)
         if found is None:
             found = 0
@@ -457,9 +467,9 @@ class _Search:
 
 
 MOVES = 1 << 32
-"""More than there are moves."""
+"""A bound on the number of moves."""
 
 
 def come_from(position: int, move: int) -> int:
-    """Where a world comes from, as one number: the position of the one before, and the move."""
+    """Encode a world's parent position and the move from there as one number."""
     return position * MOVES + move

@@ -1,13 +1,14 @@
-"""Judging an event by what one server knows, once for all worlds in which it happens.
+"""Check an event on one server's state, once for all worlds in which it happens.
 
-A step of a protocol reads and writes what belongs to one server, takes one message and sends some.
-So whether the specification allows it does not depend on the others. That is not taken on trust: a
-step is tried on a state that has nothing but the entries of this one server, and a mailbox that
-holds the one message and cannot be looked through. What servers only ever add to, a set that is
-kept for a claim, is such a mailbox too. If it reads or writes anything else, it fails there, and is
-judged on the whole state instead; if it succeeds, it goes the same way in every state that has
-these entries and this message. In between are steps that look at the clocks of others, which are
-judged once for all states with these clocks.
+A protocol step reads and writes one server's state, receives one message and sends some. So whether
+the specification allows it does not depend on the other servers. This is verified rather than
+assumed. The step runs on a state that has only this server's entries, and a mailbox that holds the
+one message and cannot be iterated. A set that servers only add to, such as a history variable, is
+treated like a mailbox.
+
+If the step accesses anything else it fails, and is checked on the global state instead. If it
+succeeds, it behaves the same in every state with these entries and this message. Steps that read
+the clocks of other servers are checked once for all states with those clocks.
 """
 
 from __future__ import annotations
@@ -29,11 +30,11 @@ M = TypeVar("M")
 
 
 class OutsideError(Exception):
-    """A step looked at what does not belong to its server."""
+    """A step accessed state that does not belong to its server."""
 
 
 class Part(Map[K, V]):
-    """The entries of a map that belong to one server. What is asked of all of them is refused."""
+    """One server's entries of a map. Operations on the whole map are refused."""
 
     __slots__ = ()
     __hash__ = None  # mutable
@@ -45,12 +46,12 @@ class Part(Map[K, V]):
         raise OutsideError
 
     def entries(self) -> dict[K, V]:
-        """For the judge."""
+        """Return the entries, for the checker's own use."""
         return self._entries
 
 
 class Mailbox(Network[M]):
-    """What came in one packet, and what is sent. Which other messages there are is not told."""
+    """A network that shows only the received packet's messages, and collects those sent."""
 
     __slots__ = ("given", "out")
     __hash__ = None  # mutable
@@ -79,7 +80,7 @@ class Mailbox(Network[M]):
 
 
 class Record(Set[M]):
-    """A set to which things are added. Which others are in it is not told."""
+    """A growing set that shows only the given and the added elements."""
 
     __slots__ = ("given", "out")
     __hash__ = None  # mutable
@@ -113,16 +114,16 @@ class Record(Set[M]):
 
 
 def owner_of(key: Any) -> Any:
-    """The server to which an entry belongs, where nothing else is said."""
+    """Return the server that owns an entry, by default the key or its first component."""
     return key[0] if isinstance(key, tuple) else key
 
 
 class LocalSteps:
-    """The steps of a specification, as far as they belong to one server.
+    """Runs the steps of a specification on the state of a single server.
 
-    Usable if all of the state belongs to servers, in maps of which they are the keys, or is on its
-    way between them in networks that are sets, or in sets; ``usable`` says so. ``owner`` says whose
-    the entry with a key is; ``constants`` are fields that never have another value.
+    It is ``usable`` if the whole state consists of maps keyed by server, networks that are sets,
+    and sets. ``owner`` gives the server that owns a key, and ``constants`` are the fields that
+    never change.
     """
 
     def __init__(
@@ -165,8 +166,8 @@ class LocalSteps:
     def part(
         self, server: Any, fields: Mapping[str, Any], given: Sequence[Any], shown: str = ""
     ) -> Any:
-        """The state of one server, of these fields, as an object of the specification's class. Of
-        the map ``shown``, if there is one, the entries of others are there too."""
+        """Build one server's part of these fields, as an object of the specification's class. The
+        map named by ``shown``, if any, also includes the entries of other servers."""
         protocol = self.execution.protocol
         if (server, shown) not in self._own:
             self._own[server, shown] = {
@@ -193,10 +194,10 @@ class LocalSteps:
     def leads(
         self, start: Any, server: Any, actions: Sequence[Action], end: Any, sent: frozenset[Any]
     ) -> bool:
-        """Whether these actions lead from one state of the server to the other, and send just these
-        messages. ``start`` is used up.
+        """Whether these actions lead from ``start`` to ``end`` and send exactly these messages.
+        ``start`` is modified.
 
-        **Errors** OutsideError, or whatever the specification raises where something is missing.
+        **Errors** OutsideError, or whatever the specification raises for a missing entry.
         """
         for name, arguments in actions:
             if name == "restart":

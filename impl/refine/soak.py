@@ -1,5 +1,6 @@
-"""Many runs of the simulator, each judged: nothing happened that must never happen, and what
-clients saw is linearizable. A run that fails is made as small as it gets, and told step by step.
+"""A soak test: check that many simulated runs are safe and their histories linearizable.
+
+A failing run is minimised and printed step by step.
 
     ballotproof impl soak --runs 500
     ballotproof impl soak --first 123 --runs 1 --journal
@@ -35,7 +36,7 @@ LAST_LINES = 40
 
 
 def history_of(result: Result) -> History:
-    """What the clients of a run saw."""
+    """Return the history that the clients of a run observed."""
     return History.of(
         Operation(op.client, op.name, op.argument, op.called, op.returned, op.result, op.key)
         for op in result.history
@@ -43,7 +44,7 @@ def history_of(result: Result) -> History:
 
 
 def judged(run: Run) -> tuple[Result, str | None]:
-    """Take a run, and say what is wrong with it, if anything is."""
+    """Simulate and check a run. Return its result, and what is wrong with it or None."""
     simulator = run.simulator()
     result = simulator.run()
     return result, wrong_with(simulator, result)
@@ -66,7 +67,8 @@ def wrong_with(simulator: Simulator, result: Result) -> str | None:
 
 
 def stuck(run: Run) -> str | None:
-    """Whether the late client of a calm run is left without an answer, though everything works."""
+    """Check progress: report if the late client of a calm run gets no response without any
+    fault."""
     simulator = run.simulator()
     result = simulator.run()
     wrong = wrong_with(simulator, result)
@@ -81,9 +83,11 @@ def stuck(run: Run) -> str | None:
 
 
 def unsettled(run: Run) -> str | None:
-    """Whether the members of a calm run are left in a joint configuration that should have been
-    left by itself: as those see it who have got furthest. Who leads in the end does not matter:
-    with timers as short as messages are slow, leaders may step down at any time."""
+    """Report if a calm run ends in a joint configuration that should have been left automatically.
+
+    The most advanced server's view counts. It does not matter who leads at the end, because with
+    timeouts as short as the message delay a leader may step down at any time.
+    """
     simulator = run.simulator()
     result = simulator.run()
     wrong = wrong_with(simulator, result)
@@ -94,8 +98,7 @@ def unsettled(run: Run) -> str | None:
 
 
 def smallest(run: Run, most_tries: int = 1000) -> tuple[Run, str]:
-    """A run that fails, with as few faults, calls and decisions as are needed for that, and what is
-    wrong with it then. ``run`` must fail."""
+    """Minimise a failing run's faults, calls and decisions. Return it with its violation."""
     whole = run.noted()
     items: Sequence[Item | Decision] = [*whole.plan, *(whole.decisions or ())]
 
@@ -112,10 +115,10 @@ def smallest(run: Run, most_tries: int = 1000) -> tuple[Run, str]:
 @click.option("--first", default=0, show_default=True, help="The number of the first run.")
 @click.option("--runs", default=500, show_default=True, help="How many.")
 @click.option("--kind", type=int, help="Only runs of this kind, 0 and up.")
-@click.option("--resume", type=click.Path(path_type=Path), help="A file that knows what was done.")
-@click.option("--journal", is_flag=True, help="Tell each run step by step.")
+@click.option("--resume", type=click.Path(path_type=Path), help="A file that records the progress.")
+@click.option("--journal", is_flag=True, help="Print each run step by step.")
 def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: bool) -> None:
-    """Simulate clusters in which much goes wrong, one run for each number."""
+    """Simulate clusters under fault injection, with one run for each seed."""
     if resume is not None and resume.exists():
         first = int(resume.read_text(encoding="utf-8"))
         click.echo(f"going on with run {first}")
@@ -151,13 +154,13 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
 
 
 def disks(runs: int, faults: Counter[str], losses: int) -> str:
-    """What stores went through, and how often one did not hold what it had said."""
+    """Summarise the injected disk faults, and how often a store lost acknowledged data."""
     each = ", ".join(f"{count:,} {what}" for what, count in sorted(faults.items())) or "none"
     return f"disks: {runs:,} runs, {faults.total():,} faults ({each}), {losses} losses"
 
 
 def fail(run: Run, wrong: str) -> None:
-    """Say what is wrong, with the smallest run that shows it. Exit code 12."""
+    """Print the violation with a minimised run that shows it, and exit with code 12."""
     click.echo(f"run {run.seed} ({run.kind.name}): {wrong}")
     small, wrong = smallest(run)
     click.echo(f"the smallest run that fails: {wrong}")

@@ -1,5 +1,5 @@
-"""A specification as the judge of what a program does: may this step be taken, and where does it
-lead? Answered by the text itself, as plain Python, and remembered."""
+"""A specification as an oracle for an implementation: is this step enabled, and where does it lead?
+The specification runs as plain Python, and its answers are memoised."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Action = tuple[str, tuple[Any, ...]]
 
 
 class Specification:
-    """One instance of a specification, to take chosen steps in."""
+    """One instance of a specification, in which chosen steps can be taken."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -28,12 +28,12 @@ class Specification:
 
     @property
     def actions(self) -> tuple[str, ...]:
-        """All there are, in the order of the text."""
+        """The names of all actions, in source order."""
         return tuple(self.execution.actions)
 
     @property
     def networks(self) -> tuple[str, ...]:
-        """The fields that hold messages on their way."""
+        """The fields that hold messages in flight."""
         return tuple(
             name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Network
         )
@@ -44,23 +44,23 @@ class Specification:
         return tuple(name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Set)
 
     def elements(self, sort: type[Any]) -> tuple[Any, ...]:
-        """The elements of a sort, in order."""
+        """Return the elements of a sort, in order."""
         found: tuple[Any, ...] = self.execution.universe.elements[sort]
         return found
 
     def snapshot(self, fields: Mapping[str, Any], restarts: int = 0) -> Snapshot:
-        """The state with these values of its fields, after so many restarts."""
+        """Build the state with these field values, after ``restarts`` restarts."""
         execution = self.execution
         with execution.universe:
             return execution.freeze(execution.protocol(**fields), restarts)
 
     def object(self, state: Snapshot) -> Any:
-        """The state as an object of the specification's class, a fresh one."""
+        """Return a state as a fresh object of the specification's class."""
         with self.execution.universe:
             return self.execution.thaw(state)
 
     def shown(self, state: Snapshot) -> Mapping[str, Any]:
-        """The state as objects, field by field."""
+        """Return the values of a state's fields."""
         there = self.object(state)
         return {name: getattr(there, name) for name in self.execution.fields}
 
@@ -68,10 +68,10 @@ class Specification:
         return frozenset(self.execution.initial())
 
     def take(self, state: Snapshot, action: str, arguments: tuple[Any, ...]) -> Snapshot | None:
-        """The state after this step; None if it cannot be taken in ``state``.
+        """Return the state after this step, or None if it is not enabled in ``state``.
 
-        **Errors** UsageError if there is no such action; SpecError if the specification makes a
-        mistake.
+        **Errors** UsageError if there is no such action; SpecError for a run-time error in the
+        specification.
         """
         key = (state, action, arguments)
         if key not in self.taken:
@@ -84,7 +84,7 @@ class Specification:
         return self.execution.take(state, action, arguments)
 
     def follow(self, state: Snapshot, actions: Sequence[Action]) -> Snapshot | int:
-        """The state after all of them, or the place of the first that cannot be taken."""
+        """Return the state after all these steps, or the position of the first disabled one."""
         for i, (name, arguments) in enumerate(actions):
             after = self.take(state, name, arguments)
             if after is None:

@@ -1,14 +1,14 @@
-"""Runs of the simulator, held against the specification step by step.
+"""Check simulated runs against the specification, step by step.
 
-Each step that a server has carried out must be steps of the specification, or no step at all, as in
-:mod:`.exhaustive`. What differs is the network. A run sends thousands of messages, and a state that
-holds all of them would be costly; but a step needs none of them except the one that was received.
-So it is judged in a state whose network holds that message alone, and it is checked that the
-message was sent before. That is enough: in a lossy network nothing is ever possible because a
-message is *not* there, so what can be done with few messages can be done with all.
+As in :mod:`.exhaustive`, each step of a server must be a sequence of specification steps, or
+stuttering. The difference is the network. A run sends thousands of messages, and a state with all
+of them would be expensive, but a step needs only the message that it received. So it is checked in
+a state whose network holds only that message, which must have been sent before. This suffices
+because in a lossy network the absence of a message never enables anything: a step that is possible
+with few messages is possible with all.
 
-Some specifications keep no network, but look at what was ever sent: Paxos does, where a proposer
-reads the promises of a quorum. There every step is judged with all messages (``whole``).
+Some specifications have no network, and instead read everything ever sent, as a Paxos proposer
+reads the promises of a quorum. For those, every step is checked with all messages (``whole``).
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ from .world import Crash, Event, Packet
 __all__ = ["Deviates", "Stepwise"]
 
 REMEMBERED = 30
-"""So many events before a deviation are told with it."""
+"""The number of preceding events that are reported with a deviation."""
 
 
 class Deviates(Exception):
-    """The program did what the specification does not allow."""
+    """The implementation did something that the specification does not allow."""
 
     def __init__(self, deviation: Deviation) -> None:
         super().__init__(str(deviation))
@@ -40,20 +40,20 @@ class Deviates(Exception):
 
 @runtime_checkable
 class Telling(Protocol):
-    """A refinement that looks at what clients are told, too."""
+    """A refinement that also checks the responses to clients."""
 
     def told(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
-        """The packets to them that these effects come to."""
+        """Return the packets to clients that these effects amount to."""
         ...
 
 
 class Stepwise:
-    """The judge of one run; give it to the simulator as ``observe``.
+    """Checks one run step by step. Pass it to the simulator as ``observe``.
 
-    ``whole``: with all messages that were ever sent; a step then takes a time that grows with their
-    number. ``taken`` counts the actions of the specification by which steps were explained.
+    With ``whole``, steps are checked with all messages ever sent, so their cost grows with that
+    number. ``taken`` counts the actions of the specification that explained steps.
 
-    **Errors** Deviates at the first step that is none.
+    **Errors** Deviates at the first step that the specification does not allow.
     """
 
     def __init__(
@@ -104,6 +104,7 @@ class Stepwise:
         self.judge(event, before, after, frozenset(sends))
 
     def state(self, messages: Iterable[Any], restarts: int) -> Any:
+        """Build the specification's state from the servers' states and these messages."""
         spec = self.spec
         with spec.execution.universe:
             servers = [self.locals[n] for n in self.refinement.nodes]
@@ -111,6 +112,8 @@ class Stepwise:
         return spec.snapshot(fields, restarts)
 
     def judge(self, event: Event, before: Any, after: Any, sent: frozenset[Any]) -> None:
+        """Check that some candidate steps lead from ``before`` to ``after``. **Errors**
+        Deviates."""
         if before == after:
             return
         spec = self.spec
@@ -118,7 +121,7 @@ class Stepwise:
         for actions in claimed:
             if spec.follow(before, actions) == after:
                 self.taken.update(name for name, _ in actions)
-                spec.taken.clear()  # hardly any state comes again in a run
+                spec.taken.clear()  # states hardly ever recur in a run
                 return
         nearest = min(
             (self.compared(before, after, actions) for actions in claimed or [()]),
@@ -129,11 +132,13 @@ class Stepwise:
     def claimed(
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> list[tuple[Action, ...]]:
+        """List the sequences of specification steps that an event may be."""
         old, new = self.spec.object(before), self.spec.object(after)
         with self.spec.execution.universe:
             return [tuple(x) for x in self.refinement.explanations(event, old, new, sent)]
 
     def compared(self, before: Any, after: Any, actions: tuple[Action, ...]) -> Deviation:
+        """Describe how the result of these steps differs from ``after``."""
         led = self.spec.follow(before, actions)
         events = tuple(self.recent)
         if isinstance(led, int):
@@ -144,12 +149,13 @@ class Stepwise:
     def deviates(
         self, actions: tuple[Action, ...], refused: Action | None, why: tuple[str, ...]
     ) -> None:
+        """Raise Deviates with the recent events."""
         raise Deviates(Deviation(tuple(self.recent), actions, refused, why))
 
 
 def messages_of(effects: Sequence[Any], crashed: int | None) -> Iterable[Send[Any]]:
-    """What a step has sent, or may have sent as far as others can tell: before a crash, and after
-    the last record that is on the disk."""
+    """Return the messages that a step sent, or that others must assume it sent: those before a
+    crash, and those that follow the last persisted record."""
     if crashed is None:
         return [e for e in effects if isinstance(e, Send)]
     end = crashed

@@ -1,8 +1,8 @@
-"""A small cluster of real cores, and everything that can happen to it next.
+"""The transition system of a small cluster of real cores. Its states are called *worlds*.
 
-The network is a set: every message that was sent may arrive at any time, any number of times, or
-never. That is loss, repetition and reordering at once. A crash may come between any two effects of
-a step; what was persisted until then is on the disk, and the server starts again with that.
+The network is a set: every sent message may arrive at any time, any number of times, or never. That
+models loss, duplication and reordering at once. A crash may occur between any two effects of a
+step, and the server then restarts from what it had persisted.
 """
 
 from __future__ import annotations
@@ -32,13 +32,13 @@ T = TypeVar("T", bound=Hashable)
 
 
 CLIENTS: NodeId = -1
-"""The place of clients. What a program tells them is remembered like all that was sent, and arrives
-at no server."""
+"""The address of the clients. Messages to it are remembered like all others, but reach no
+server."""
 
 
 @dataclass(frozen=True, slots=True)
 class Packet:
-    """A message on its way."""
+    """A message in flight."""
 
     sender: NodeId
     to: NodeId
@@ -47,14 +47,14 @@ class Packet:
 
 @dataclass(frozen=True, slots=True)
 class Crash:
-    """A server stops after so many effects of a step, and starts again."""
+    """A server stops after ``effects`` effects of a step, and restarts."""
 
     effects: int
 
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """What happened to the world: a server was given an input, and may have crashed over it."""
+    """A server received an input, and possibly crashed while handling it."""
 
     node: NodeId
     given: Any
@@ -66,43 +66,44 @@ class Event:
 
 
 World = tuple[int, ...]
-"""A state of the cluster: for each server the number of its core's state, for each the number of
-what is on its disk, then the packets sent, those lost in a crash (a bit for each), and how many
-crashes there were. Numbers are those of :class:`Table`.
+"""A state of the cluster: the number of each server's core state, the number of each server's disk,
+bit sets of the packets sent and of those lost in a crash, and the number of crashes. The numbers
+come from a :class:`Table`.
 
-A packet is lost in a crash if it was to be sent after something was persisted, and was not: as far
-as anybody can tell, it was sent and lost."""
+A packet is lost in a crash if it should have followed a persisted record but was not sent. Nobody
+can distinguish that from a packet that was sent and lost.
+"""
 
 
 BITS, CRASHES = 36, 32
 PLACES, LOSSES, MOST_CRASHES = (1 << CRASHES) - 1, (1 << BITS) - 1, (1 << BITS - CRASHES) - 1
-"""How a world is packed, see :meth:`Worlds.packed`."""
+"""The bit layout of a packed world; see :meth:`Worlds.packed`."""
 
 
 class Cluster(Protocol):
-    """What a protocol has to say of itself to be explored.
+    """The interface that a protocol implements in order to be explored.
 
-    ``inputs`` are what may come from outside, other than messages: wishes of clients and timers.
-    They also bound the exploration, and must depend on the core's state alone.
+    ``inputs`` yields the external inputs other than messages: client requests and timeouts. They
+    also bound the exploration, and must depend only on the core's state.
     """
 
     nodes: tuple[NodeId, ...]
     crashes: int
 
     def blank(self) -> Any:
-        """The disk of a server that never ran."""
+        """Return the disk of a server that has never run."""
         ...
 
     def written(self, disk: Any, record: Any) -> Any:
-        """The disk after a record was persisted."""
+        """Return the disk after a record is persisted."""
         ...
 
     def recovered(self, node: NodeId, disk: Any) -> Any:
-        """The core of a server that starts with this disk."""
+        """Return the core of a server that starts from this disk."""
         ...
 
     def step(self, core: Any, given: Any) -> tuple[Any, Sequence[Any]]:
-        """The core's own step."""
+        """Run the core's step function."""
         ...
 
     def inputs(self, core: Any) -> Iterable[Any]: ...
@@ -110,8 +111,8 @@ class Cluster(Protocol):
 
 @runtime_checkable
 class Timed(Protocol):
-    """A cluster whose servers have clocks, which go on by what comes from outside. At no moment do
-    two of them differ by more than ``skew``: a clock that is ahead waits for the others."""
+    """A cluster whose servers have clocks, which external inputs advance. Two clocks never differ
+    by more than ``skew``: a clock that is ahead waits for the others."""
 
     skew: int
 
@@ -119,7 +120,7 @@ class Timed(Protocol):
 
 
 class Table(Generic[T]):
-    """Numbers for objects, in the order in which they are met."""
+    """Numbers objects in the order in which they are first seen (interning)."""
 
     def __init__(self) -> None:
         self.numbers: dict[T, int] = {}
@@ -141,9 +142,12 @@ class Table(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What one input does to one core: the state after, and for each prefix of the effects what is
-    on the disk then, which packets have been sent, which would be lost, and the number of the move
-    that it is to crash there; for all of them, that of the move without a crash."""
+    """The result of one input to one core.
+
+    It holds the next core state and, for each prefix of the effects, the disk, the packets sent,
+    the packets that would be lost, and the number of the move that crashes there. The last move is
+    the one without a crash.
+    """
 
     event: Event
     core: int
@@ -155,8 +159,8 @@ class Outcome:
 
 @dataclass(frozen=True, slots=True)
 class Move:
-    """What an event does, wherever it happens: the core at this place goes from one state to
-    another, and these packets are sent, or as good as sent."""
+    """An event's effect, independent of the world: the core at position ``place`` changes state,
+    and these packets are sent or count as sent."""
 
     event: Event
     place: int
@@ -166,13 +170,13 @@ class Move:
 
 
 Row = tuple[list[Outcome], dict[int, tuple[int, Outcome]]]
-"""Of one server in one state: the outcomes of its inputs, and of each packet that it was given.
-With the latter, the packets that it sends if that is all it does, and else -1."""
+"""For one server in one state: the outcomes of its external inputs, and of each packet it has
+received. The latter come with the packets sent if that is the only effect, or else -1."""
 
 
 @dataclass
 class Worlds:
-    """The transition system of a cluster. Each core's step is run once for each state and input."""
+    """The transition system of a cluster. A core's step is memoised by state and input."""
 
     cluster: Cluster
     cores: Table[Any] = field(default_factory=Table)
@@ -203,9 +207,9 @@ class Worlds:
         return (*cores, *(blank for _ in cores), 0, 0, 0)
 
     def packed(self, world: World) -> int:
-        """The world as one number, which takes half of the memory: from the lowest bits on, that
-        of its cores and disks, how many crashes there were, the number of what was lost, and what
-        was sent."""
+        """Pack a world into one number, which halves its memory. From the lowest bits on: the
+        number of its cores and disks, the crash count, the number of the lost set, and the sent
+        set."""
         lost = self._losses.number(world[-2])
         places = self._places.number(world[:-3])
         return (world[-3] << BITS | lost) << BITS | world[-1] << CRASHES | places
@@ -224,7 +228,7 @@ class Worlds:
         return self._recovered[key]
 
     def successors(self, world: World) -> list[tuple[int, World]]:
-        """The number of every move, and where it leads; those that change nothing are left out."""
+        """List the number and the target of every move that changes the world."""
         found: list[tuple[int, World]] = []
         size, after = self.size, self.after
         may_crash = world[-1] < self.cluster.crashes
@@ -257,7 +261,8 @@ class Worlds:
         return found
 
     def _arriving(self, sent: int) -> tuple[tuple[int, int], ...]:
-        """The packets that go to a server, with its place. Halves recur more than wholes."""
+        """List the packets addressed to servers, each with its server's position. The set is split
+        in halves, which recur more often and so cache better."""
         if sent.bit_count() > 4:
             cut = (sent.bit_length() + (sent & -sent).bit_length()) // 2
             high = sent >> cut << cut
@@ -265,7 +270,7 @@ class Worlds:
         return tuple((i, to) for i in bits_of(sent) if (to := self.receipt(i)[0]) != CLIENTS)
 
     def clocks(self, world: World) -> tuple[int, ...]:
-        """What the clocks show; nothing if there are none."""
+        """Return the servers' clock values, or nothing if they have no clocks."""
         if self.timed is None:
             return ()
         found, clock = self._clocks, self.timed.clock
@@ -275,7 +280,7 @@ class Worlds:
         return tuple([found[core] for core in world[: self.size]])
 
     def together(self, world: World, place: int, core: int) -> bool:
-        """Whether the clocks are near each other if this core is at this place."""
+        """Whether the clocks stay within the skew if this core is at this position."""
         assert self.timed is not None
         cores = (*world[:place], core, *world[place + 1 : self.size])
         near = self._near.get(cores)
@@ -285,7 +290,8 @@ class Worlds:
         return near
 
     def receipt(self, packet: int) -> tuple[int, Hashable]:
-        """Where a packet goes, and as which input; to clients, the place is ``CLIENTS``."""
+        """Return the position of a packet's receiver, or ``CLIENTS``, and the input that it
+        gets."""
         while len(self._arrivals) <= packet:
             p = self.packets[len(self._arrivals)]
             place = CLIENTS if p.to == CLIENTS else self.cluster.nodes.index(p.to)
@@ -293,7 +299,7 @@ class Worlds:
         return self._arrivals[packet]
 
     def rest(self, place: int, core: int, disk: int) -> tuple[int, int]:
-        """A crash at rest: the number of the move, and the core that starts then."""
+        """Return the move for a crash between steps, and the restarted core."""
         key = (place, core, disk)
         found = self._rests.get(key)
         if found is None:
@@ -311,7 +317,7 @@ class Worlds:
         return self._inputs[core]
 
     def after(self, world: World, place: int, out: Outcome, found: list[tuple[int, World]]) -> None:
-        """Where an input leads: to the end of its effects, or to a crash between two of them."""
+        """Add an input's successors: after all its effects, and after a crash between any two."""
         sent = world[-3] | out.sent[-1]
         disk = self.size + place
         if out.core != world[place] or sent != world[-3] or out.disks[-1] != world[disk]:
@@ -319,9 +325,9 @@ class Worlds:
             new[place], new[disk], new[-3] = out.core, out.disks[-1], sent
             found.append((out.moves[-1], tuple(new)))
         if world[-1] < self.cluster.crashes:
-            for k in range(1, len(out.sent) - 1):  # at either end it is a crash at rest
+            for k in range(1, len(out.sent) - 1):  # at either end it is a crash between steps
                 if out.sent[k] == out.sent[k - 1] and out.disks[k] == out.disks[k - 1]:
-                    continue  # a timer, or something told: as good as a crash before it
+                    continue  # a timer or a delivery: the same as a crash before it
                 done, lost = world[-3] | out.sent[k], world[-2] | out.lost[k]
                 core = self.moves[out.moves[k]].after
                 new_world = self.restarted(world, place, core, out.disks[k], done, lost)
@@ -358,11 +364,11 @@ class Worlds:
                 case Deliver() | SetTimer():
                     pass
                 case _:
-                    raise TypeError(f"{effect!r} is no effect")
+                    raise TypeError(f"{effect!r} is not an effect")
             disks.append(disks[-1] if age == ages[-1] else self.disks.number(on_disk))
             sent.append(sent[-1] | bits)
             ages.append(age)
-        # What follows the last record persisted, up to the next, was ordered and not sent.
+        # The messages between the last persisted record and the next were due but not sent.
         last_of = dict(zip(ages, sent, strict=True))
         lost = tuple(
             last_of[age] & ~bits if age else 0 for age, bits in zip(ages, sent, strict=True)
@@ -378,7 +384,7 @@ class Worlds:
 
 
 def bits_of(mask: int) -> Iterator[int]:
-    """The places of the ones, from the lowest."""
+    """Yield the positions of the set bits, lowest first."""
     while mask:
         low = mask & -mask
         yield low.bit_length() - 1

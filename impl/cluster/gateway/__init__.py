@@ -1,1 +1,1 @@
-"""etcd's JSON gateway: from a path and a body to an answer. :mod:`.routes` is the way in."""
+"""etcd's JSON gateway, which maps a path and a body to a response. Start at :mod:`.routes`."""

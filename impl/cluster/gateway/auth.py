@@ -1,4 +1,4 @@
-"""Users, roles and tokens."""
+"""The gateway's routes for users, roles and tokens."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Options(Message, frozen=True):
 
 
 class Asked(Message, frozen=True):
-    """The fields of all these requests. ``name`` is a user's or a role's, as the path says."""
+    """The fields of all auth requests. The path decides whether ``name`` is a user or a role."""
 
     name: Name = ""
     user: Name = ""
@@ -62,7 +62,7 @@ async def manage(verb: Verb, call: Call) -> Answer:
                 raise Failure(Code.UNIMPLEMENTED, "hashedPassword is not taken; send the password")
             salt, secret = call.node.chance.randbytes(16), call.node.chance.randbytes(32)
             digest = b"" if x.options.no_password else await digest_of(call, x.password, salt)
-            await call.root()  # still
+            await call.root()  # check again after the wait
             command = Manage(verb, x.name, password=Password(salt, digest, secret))
         case "user/delete":
             command = Manage(verb, x.name)
@@ -84,14 +84,14 @@ async def manage(verb: Verb, call: Call) -> Answer:
 
 
 async def authenticate(call: Call) -> Answer:
-    """An unknown name takes as long as a wrong password."""
+    """Check a password and issue a token. An unknown name takes as long as a wrong password."""
     asked, node = parsed(call.body, Asked), call.node
     await call.refresh()
     if not node.state.access.enabled:
         raise Why.AUTH_OFF()
     user = node.state.access.users.get(asked.name)
     digest = await digest_of(call, asked.password, user.password.salt if user else bytes(16))
-    user = node.state.access.users.get(asked.name)  # the password may have changed meanwhile
+    user = node.state.access.users.get(asked.name)  # the password may have changed during the wait
     if user is None or not hmac.compare_digest(digest, user.password.digest):
         raise Why.BAD_PASSWORD()
     until = int(call.service.clock()) + node.limits.token_seconds

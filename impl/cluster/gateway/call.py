@@ -1,4 +1,4 @@
-"""One request while it is answered: who asks, and what all routes need."""
+"""The context of one request: its client, its user, and the services that all routes share."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ __all__ = ["Call", "Client", "Route", "Service"]
 BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%d","raft_term":"%d"}}'
 
 TURN_BYTES = 4 << 20
-"""When reads have looked at so much in one turn, further ones wait: heartbeats must go on."""
+"""Once reads have scanned this much in one turn, further reads wait, so heartbeats continue."""
 
 
 class Client(Stream, Protocol):
-    """Who waits for an answer: a whole one, one that is poured in pieces, or a stream."""
+    """A waiting client. It gets a whole response, a response in chunks, or a stream."""
 
     def answer(self, status: int, body: bytes) -> None: ...
     def pour(self, part: bytes) -> None: ...
@@ -34,9 +34,13 @@ class Client(Stream, Protocol):
 
 @dataclass(slots=True)
 class Service:
-    """``clock`` is the time of day in seconds, for tokens alone. ``aside`` has the host compute
-    something slow, and tell the result later. ``informed``: this server has been up to date once
-    since it started, so it does not take an empty state for one without users."""
+    """The state that all requests share.
+
+    ``clock`` gives the time of day in seconds, and is used only for tokens. ``aside`` makes the
+    host run a slow computation in the background and report its result. ``informed`` is true once
+    this server has caught up since it started; before that, an empty state does not prove that
+    there are no users.
+    """
 
     node: Node
     chores: Chores
@@ -47,14 +51,14 @@ class Service:
     informed: bool = False
     hashing: int = 0
     owed: int = 0
-    """The bytes of large answers and backups that are under way."""
+    """The bytes of large responses and backups that are being sent."""
     readers: deque[object] = field(default_factory=deque[object])
     spent: int = 0
     spent_at: int = 0
 
     def rested(self) -> bool:
-        """Whether this turn has time for more reading. Keys that are looked at count by themselves;
-        who sends much adds it to ``spent``."""
+        """Whether this turn has time for more reads. Scanned keys are counted automatically; a
+        route that sends much data adds it to ``spent``."""
         scanned = VERSION_BYTES * sum([r.machine.keys.scanned for r in self.node.replicas.values()])
         if self.spent_at != self.node.now:
             self.spent_at, self.spent = self.node.now, -scanned
@@ -62,9 +66,10 @@ class Service:
 
     @contextmanager
     def owing(self, size: int, *, done: bool = False) -> Iterator[None]:
-        """While so many bytes are sent. There is twice the room for answers to what is ``done``.
+        """Reserve room while ``size`` bytes are sent. The limit is doubled for the response to a
+        write that is already ``done``.
 
-        **Errors** Failure if too much is under way.
+        **Errors** Failure if too much data is being sent.
         """
         if self.owed >= self.node.limits.answer_bytes * (1 + done):
             if done:
@@ -88,7 +93,7 @@ class Service:
         return {"header": header, **answer}
 
     def body(self, answer: Answer) -> bytes:
-        if len(answer) == 1 and "header" in answer:  # as of nearly every put
+        if len(answer) == 1 and "header" in answer:  # true for nearly every put
             revision, term = answer["header"]["revision"], self.node.first.core.term
             return BARE % (self.cluster_id, self.node.me + 1, revision, term)
         return rendered(self.headed(answer))
@@ -96,8 +101,11 @@ class Service:
 
 @dataclass(slots=True)
 class Call:
-    """``certified`` is the common name in the client's certificate. ``fresh``: the first group is
-    known here as it was when the request came, at least."""
+    """One request in progress.
+
+    ``certified`` is the common name in the client's certificate. ``fresh`` is true once the local
+    replica of the first group is at least as recent as the request.
+    """
 
     service: Service
     node: Node
@@ -109,7 +117,7 @@ class Call:
     fresh: bool = False
     counted: bool = False
     came: int = 0
-    """The tracer's moment."""
+    """The tracer's logical time at which the request arrived."""
 
     async def refresh(self) -> None:
         if not self.fresh:
@@ -117,7 +125,8 @@ class Call:
             self.fresh = self.service.informed = True
 
     def user(self) -> str:
-        """**Errors** Failure if authentication is on and nobody known asks."""
+        """Return the user's name. **Errors** Failure if authentication is on and the user
+        unknown."""
         access = self.node.state.access
         if not access.enabled:
             return ""
@@ -130,7 +139,7 @@ class Call:
         return self.certified
 
     async def permitted(self, request: Request | None = None) -> None:
-        """By what is known here; but nobody is refused for what may be out of date."""
+        """Authorise a request by the local state. Before refusing, catch up and check again."""
         if not self.service.informed:
             await self.refresh()
         while self.node.state.access.enabled:
@@ -154,14 +163,14 @@ class Call:
             raise Why.DENIED()
 
     def write(self, command: Command) -> Awaitable[Answer]:
-        """In the first group, unless users or roles change before."""
+        """Write to the first group, provided that users and roles do not change first."""
         return self.node.first.write(command, self.node.state.access.revision)
 
     def stream(self, answer: Answer) -> None:
         self.client.send(rendered({"result": self.service.headed(answer)}) + b"\n")
 
     async def share(self) -> None:
-        """Wait for a turn that has time to read much, behind those who wait for that already."""
+        """Wait, in first-come order, for a turn that has time for a large read."""
         service, me = self.service, object()
         service.readers.append(me)
         try:
@@ -170,7 +179,8 @@ class Call:
             service.readers.remove(me)
 
     async def paced(self, sent: int) -> bool:
-        """After so many bytes, wait until more may be sent; whether the client is still there."""
+        """Account for ``sent`` bytes and wait until more may be sent. Return whether the client is
+        still connected."""
         client = self.client
         self.service.spent += sent
         if client.full or not self.service.rested():
@@ -184,4 +194,4 @@ class Call:
 
 
 Route = Callable[[Call], Awaitable[Answer | None]]
-"""Returns None if it answers with a stream. It is called once more after raising Again."""
+"""A request handler. It returns None if it streams, and is called again after raising Again."""

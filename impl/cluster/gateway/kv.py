@@ -1,4 +1,4 @@
-"""Keys and watches: each request is routed to the groups that have its keys."""
+"""The gateway's routes for keys and watches. Each request goes to the groups that own its keys."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def several_ranges(what: str) -> Failure:
 
 
 def routed(call: Call, span: Span) -> list[tuple[Span, int]]:
-    """As the directory says, and counted as traffic."""
+    """Route a span by the directory, and count the request as traffic."""
     directory = call.node.directory
     sampled = call.node.tuning.split_requests
     if len(directory.starts) == 1 and not sampled:
@@ -60,10 +60,10 @@ def room(call: Call) -> None:
 
 
 async def written(call: Call, request: Put | Delete | Txn, group: int) -> Answer:
-    """The first group checks for itself that leases and permissions are still what they were.
-    For another, they are looked up just before."""
+    """Write to a group. The first group itself rechecks leases and permissions when it applies the
+    command; for any other group they are checked just before."""
     call.wrote = True
-    if call.node.directory.move is not None:  # wait here, and fill no log with refusals
+    if call.node.directory.move is not None:  # wait here, rather than fill the log with refusals
         call.node.replicas[group].machine.floor(extent(request))
     if group == 0:
         await call.permitted(request)
@@ -83,7 +83,7 @@ async def readable(call: Call, request: Request, *, serializable: bool) -> list[
     parts = routed(call, extent(request))
     if serializable:
         arrivals = call.node.directory.arrivals
-        for _, group in parts:  # a replica that lags may have the range as it was before it left
+        for _, group in parts:  # a lagging replica may still hold a range that has left
             if call.node.replicas[group].machine.state.epoch < arrivals.get(group, 0):
                 raise Again
     else:
@@ -103,7 +103,7 @@ async def put(call: Call) -> Answer:
 
 
 def straight(call: Call) -> Put | None:
-    """The request, if :func:`put` would do nothing but hand it to the first group."""
+    """Return the request if :func:`handle_put` would only pass it to the first group."""
     request, state = plain_put(call.body), call.node.first.machine.state
     if request is None or not (key := request.key) or not call.service.informed:
         return None
@@ -146,7 +146,7 @@ async def delete(call: Call) -> Answer:
     await call.permitted(request)
     call.wrote = True
     answers: list[Answer] = []
-    while start < end:  # range by range; what is done is not done again
+    while start < end:  # one range at a time, never repeating a finished one
         (_, reach), group = call.node.directory.route((start, end))[0]
         part = replace(request, key=start, range_end=b"\0" if reach == END else reach)
         try:
@@ -183,12 +183,12 @@ async def txn(call: Call) -> Answer:
 
 
 async def rejoin(call: Call, request: Txn, starts: list[bytes]) -> None:
-    """A split that no operator has asked for gives way to a transaction."""
+    """Undo an automatic split that a transaction crosses."""
     directory = call.node.directory
     if any(key in directory.starts and key not in directory.automatic for key in starts):
         raise several_ranges("a transaction")
     await call.permitted(request)
-    call.node.meter.sample(extent(request))  # while it waits, so that no further cut is made
+    call.node.meter.sample(extent(request))  # prevents further splits while it waits
     call.service.chores.once("join", partial(call.service.chores.join, starts[0]))
 
 
@@ -213,7 +213,7 @@ MOST_DOCUMENTS = 128
 
 
 def documents(body: bytes) -> Iterator[bytes]:
-    """The requests of a stream, which follow each other in one body."""
+    """Yield the requests of a stream, which are concatenated in one body."""
     try:
         text = body.decode("utf-8-sig").strip()
         for _ in range(MOST_DOCUMENTS):

@@ -1,6 +1,6 @@
-"""Large answers: made into JSON piece by piece, as fast as the client reads them.
+"""Large responses, encoded as JSON chunk by chunk, as fast as the client reads them.
 
-Versions of keys never change, so an answer that waits holds references to them, and no copies.
+Versions of keys are immutable, so a waiting response holds references rather than copies.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ from .call import Call
 __all__ = ["PIECE_BYTES", "pieces", "pour", "weight"]
 
 PIECE_BYTES = 256 << 10
-"""An answer that weighs more is large."""
+"""A response counts as large above this size."""
 
 _encode = msgspec.json.Encoder().encode
 
 
 def weight(x: Any) -> int:
-    """Of the keys and values in an answer, as the store counts them."""
+    """Return the size of the keys and values in a response, as the store counts it."""
     kind = type(x)
     if kind is KeyValue:
         return len(x.key) + len(x.value) + VERSION_BYTES
@@ -35,7 +35,7 @@ def weight(x: Any) -> int:
 
 
 def pieces(x: Any) -> Iterator[bytes]:
-    """Together they are what :func:`..api.rendered` makes."""
+    """Yield chunks whose concatenation is what :func:`..api.rendered` returns."""
     if type(x) is dict:
         yield b"{"
         for n, name in enumerate([k for k, v in x.items() if v or v == {}]):
@@ -61,7 +61,7 @@ def pieces(x: Any) -> Iterator[bytes]:
 
 
 async def pour(answer: Answer, size: int, call: Call) -> None:
-    """**Errors** Failure, before anything is sent."""
+    """Send a large response. **Errors** Failure, only before anything is sent."""
     client, service, gathered = call.client, call.service, b""
     with service.owing(size, done=call.wrote):
         await call.paced(0)

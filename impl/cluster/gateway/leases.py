@@ -1,4 +1,4 @@
-"""Leases. They live in the first group; their keys may be in any."""
+"""The gateway's routes for leases. Leases live in the first group; their keys may be in any."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Asked(Message, frozen=True):
 
 
 async def grant(call: Call) -> Answer:
-    """A lease lasts one and a half election timeouts at least, as in etcd."""
+    """Grant a lease. As in etcd, it lasts at least one and a half election timeouts."""
     asked, node = parsed(call.body, Grant), call.node
     await call.permitted()
     room(call)
@@ -27,7 +27,7 @@ async def grant(call: Call) -> Answer:
         raise Why.LONG_LEASE()
     if asked.id:
         await call.known()
-        if node.directory.groups:  # another group may still have keys of an earlier one
+        if node.directory.groups:  # another group may still hold keys of an old lease with this ID
             raise Failure(Code.UNIMPLEMENTED, "with several groups the server chooses a lease's ID")
     least = -(-3 * node.tuning.election_ms // 2000)
     return await call.write(

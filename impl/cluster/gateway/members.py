@@ -1,4 +1,4 @@
-"""Members, status, leadership and backups. The ID of server ``s3`` is 3."""
+"""The gateway's routes for members, status, leadership and backups. Server ``s3`` has ID 3."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from .call import Call, Route
 __all__ = ["API_VERSION", "ROUTES", "members_of"]
 
 API_VERSION = "3.4.0"
-"""The etcd whose API this is; clients choose their paths by it."""
+"""The etcd version whose API this implements. Clients choose their paths by it."""
 
 BLOB_BYTES = 1 << 18
 PEER = re.compile(r"([\w.-]+|\[[\w:.%-]+\]):[0-9]+")
-"""Stricter than ``urlsplit``: every server must be able to read what enters the log."""
+"""Stricter than ``urlsplit``, because every server must be able to parse what enters the log."""
 
 
 class Asked(Message, frozen=True):
@@ -72,7 +72,7 @@ async def listed(call: Call) -> Answer:
 
 
 async def add(call: Call) -> Answer:
-    """Everybody begins as a learner. Who is not meant to stay one votes once it has caught up."""
+    """Add a member as a learner. Unless it is to remain one, it is promoted after catching up."""
     asked = parsed(call.body, Asked)
     await founded(call)
     await call.root()
@@ -104,7 +104,7 @@ async def remove(call: Call) -> Answer:
     if sum(map(node.alive, rest)) < majority(rest):
         raise Why.FEW_MEMBERS()
     await call.write(RemoveMember(n))
-    if n != node.me:  # who is removed hears no more of it
+    if n != node.me:  # a removed server never learns the outcome
         await call.until(lambda: node.directory.removed(n))
     return {"members": [x for x in members_of(call) if x["ID"] != n + 1]}
 
@@ -117,7 +117,7 @@ def named(call: Call) -> int:
 
 
 async def status(call: Call) -> Answer:
-    """What this server believes. As ``/metrics``, it asks for no user and no leader."""
+    """Report this server's local view. Like ``/metrics``, it needs no user and no leader."""
     node, core = call.node, call.node.first.core
     size = sum(r.machine.keys.size for r in node.replicas.values())
     return {
@@ -147,7 +147,8 @@ async def transfer(call: Call) -> Answer:
 
 
 async def snapshot(call: Call) -> None:
-    """All groups, each with all that was committed before the request, and no range under way."""
+    """Stream a backup of all groups. Each includes everything committed before the request, and no
+    range is being moved."""
     node = call.node
     await call.root()
     epoch, move = node.directory.epoch, node.directory.move

@@ -1,4 +1,4 @@
-"""Ranges of keys and their groups. These paths are ours; etcd has one group."""
+"""The gateway's routes for key ranges and their groups. They are ours: etcd has only one group."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ async def at_rest(call: Call) -> None:
 
 
 async def split(call: Call) -> Answer:
-    """Both halves stay in their group, so nothing is copied."""
+    """Split a range. Both halves stay in their group, so nothing is copied."""
     asked = parsed(call.body, Split)
     await at_rest(call)
     await call.write(asked)
@@ -60,7 +60,7 @@ async def move(call: Call) -> Answer:
 
 
 async def merge(call: Call) -> Answer:
-    """The range that begins at the key moves to the group of the one before it first."""
+    """Merge two ranges, after moving the second to the group of the first."""
     asked = parsed(call.body, Merge)
     await at_rest(call)
     directory = call.node.directory

@@ -1,4 +1,4 @@
-"""The way in: a request is admitted or refused at once, runs as a task, and is answered once."""
+"""The gateway's entry point: admit or refuse a request, run it as a task, and respond once."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ __all__ = ["PATHS", "Gateway", "refuse"]
 
 
 async def health(call: Call) -> None:
-    """Healthy is who can read every group."""
+    """Report the server as healthy if it can read every group."""
     await call.refresh()
     await members.founded(call)
     for replica in list(call.node.replicas.values())[1:]:
@@ -44,7 +44,8 @@ def refuse(client: Client, failure: Failure) -> None:
 
 
 class Gateway:
-    """Of this node, whose chores it starts. The arguments are those of :class:`.call.Service`."""
+    """Serves a node's requests and starts its background tasks. For the arguments see
+    :class:`.call.Service`."""
 
     def __init__(
         self,
@@ -70,7 +71,7 @@ class Gateway:
         certified: str = "",
         address: str = "",
     ) -> None:
-        """``address`` is the client's; requests are counted by it."""
+        """Admit and start a request. The rate limit applies per client ``address``."""
         node, limits, route = self.node, self.node.limits, PATHS.get(path)
         if route is None:
             refuse(client, Failure(Code.NOT_FOUND, "Not Found"))
@@ -117,7 +118,7 @@ class Gateway:
 
 
 class Putting:
-    """A plain put that waits for its commit: what its task would do, at a third of the cost."""
+    """A plain put that waits for its commit. It replaces a task, at a third of the cost."""
 
     __slots__ = ("call", "deadline", "gateway", "over")
 
@@ -147,8 +148,8 @@ async def _insisting(route: Route, call: Call) -> Answer | None:
                 await call.node.pause()
         except Failure:
             raise
-        except Exception as error:  # no state is changed here, so one request need not end a server
+        except Exception as error:  # routes change no state, so a bug need not stop the server
             place = traceback.extract_tb(error.__traceback__)[-1]
             what = f"{type(error).__name__} in {place.name}, line {place.lineno}"
-            raise Failure(Code.INTERNAL, f"a mistake of ballotproof: {what}") from error
+            raise Failure(Code.INTERNAL, f"internal error in ballotproof: {what}") from error
         await call.refresh()

@@ -1,17 +1,17 @@
-"""Multi-Paxos as a program: a log of decisions, whose group of servers may change.
+"""A Multi-Paxos implementation: a replicated log with a reconfigurable group of servers.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), section 3, whose rules are cited as such; R. van
 Renesse, D. Altinbuken, "Paxos Made Moderately Complex" (ACM Computing Surveys 47(3), 2015), for the
 window. The specification is ``spec/paxos/reconfiguration.py``.
 
-A server is proposer, acceptor and learner at once. One of them leads: it has run phase 1 once for
-all slots, and a command needs phase 2 alone. Who hears of no leader for some time starts a ballot
-of its own.
+Each server is proposer, acceptor and learner. One of them is the leader: it has run phase 1 once
+for all slots, so a command needs only phase 2. A server that hears from no leader for some time
+starts its own ballot.
 
-**Groups** A change of the group is an entry like any other. Executed in slot *s*, it says who
-decides the slots from *s* + ``window`` on. So nobody may propose in a slot before all that is
-``window`` or more below it is executed: until then it is unknown who decides there.
+**Reconfiguration** A change of the group is an ordinary entry. Executed in slot *s*, it determines
+who decides the slots from *s* + ``window`` on. So nobody may propose in a slot before all slots at
+least ``window`` below it are executed, because its group is unknown until then.
 
-**What is remembered** An acceptor that knows what is chosen in a slot keeps that, and forgets how
-it voted there. Who asks about such a slot is told the choice instead of a vote.
+**Stored state** An acceptor that knows the chosen entry of a slot keeps that entry and forgets its
+vote there. It answers questions about such a slot with the chosen entry.
 """

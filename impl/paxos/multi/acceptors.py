@@ -14,11 +14,11 @@ __all__ = ["on_accept", "on_prepare"]
 
 
 def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
-    """Phase 1b: vote in no lower ballot any more, and say what happened from slot ``start`` on.
+    """Phase 1b: promise to vote in no lower ballot, and report the slots from ``start`` on.
 
-    A request that was answered before is answered again, for the answer may be lost. Votes cast in
-    this very ballot are reported too then; its leader has proposed there already, and looks at them
-    no more.
+    A repeated request is answered again, because the answer may have been lost. The answer then
+    includes votes cast in this very ballot; its leader has already proposed in those slots, and
+    ignores them.
     """
     if refused := refusal(s, sender, m.ballot):
         return s, refused
@@ -29,7 +29,7 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
 
 
 def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
-    """Phase 2b: vote, unless promised to a higher ballot, or told that the slot is decided."""
+    """Phase 2b: vote, unless a higher ballot was promised or the slot is known to be decided."""
     if refused := refusal(s, sender, m.ballot):
         return s, refused
     s, effects = yielding(s, m.ballot)
@@ -49,7 +49,7 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
 
 
 def since(s: Server, start: Slot) -> tuple[Entry, ...]:
-    """The entries chosen from slot ``start`` on; none if they are too many, or not kept."""
+    """Return the entries chosen from slot ``start`` on; none if they are too many or compacted."""
     behind = start - 1 - s.durable.snapshot.through
     entries = s.durable.chosen[behind:] if behind >= 0 else ()
     return entries if len(entries) <= s.options.most_entries else ()

@@ -1,4 +1,4 @@
-"""What acceptors answer to a leader: promises and votes, counted slot by slot."""
+"""How a leader handles the replies of acceptors: promises and votes, counted per slot."""
 
 from __future__ import annotations
 
@@ -13,9 +13,12 @@ __all__ = ["on_accepted", "on_promise"]
 
 
 def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
-    """One more has joined the ballot. What it knows to be chosen is learned; it counts only for
-    slots above that, so only once these are known here too. Of the votes in a slot where nothing
-    was proposed yet the highest binds (P2c)."""
+    """Count a promise.
+
+    The entries that the acceptor knows to be chosen are learned first. Its promise covers only the
+    slots above them, so it counts only once they are known here too. In a slot without a proposal,
+    the highest reported vote is binding (P2c).
+    """
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
     s = learn(s, m.through - len(m.chosen) + 1, m.chosen)
@@ -38,8 +41,8 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
 
 
 def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects]:
-    """One more vote. What a quorum of the slot's group has voted for in one ballot is chosen, and
-    executed once all below it is."""
+    """Count a vote. An entry is chosen when a quorum of its slot's group has voted for it in one
+    ballot, and is executed once all lower slots are."""
     leading = s.leading
     if leading is None or leading.ballot != m.ballot:
         return s, ()

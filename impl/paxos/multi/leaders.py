@@ -1,4 +1,4 @@
-"""Leaders: one phase 1 for all slots, then a proposal for each."""
+"""Leaders: run phase 1 once for all slots, then propose in each slot."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ __all__ = [
 ]
 
 
-# ------------------------------------------------------------------------------- becoming one
+# ------------------------------------------------------------------------------ becoming leader
 def election_timeout(s: Server) -> tuple[Server, Effects]:
-    """No leader was heard of: start a ballot above all that are known. Who decides nothing now, or
-    not any more, only asks what was decided."""
+    """Start a ballot above all known ones, because no leader was heard. A server outside the
+    current group only asks what was decided."""
     if s.is_leader:
         return s, (election_timer(s),)
     s, effects = abdicate(s)
@@ -53,7 +53,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
 
 
 def welcome(before: Server, s: Server) -> Effects:
-    """Those who are new in a group are asked for their promise by its leader."""
+    """Ask the members that are new in a group for their promise."""
     if s.leading is None:
         return ()
     new = [n for n in s.everybody if n not in before.everybody]
@@ -61,14 +61,14 @@ def welcome(before: Server, s: Server) -> Effects:
 
 
 def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
-    """The ballot is lost. The next one is to be above that which was in the way."""
+    """Give up a refused ballot. The next one must be above the ballot that blocked it."""
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
     return abdicate(replace(s, seen=max(s.seen, m.promised.round)))
 
 
 def abdicate(s: Server) -> tuple[Server, Effects]:
-    """Lead no more. What waits is given back; what was proposed may still be chosen."""
+    """Stop leading. Waiting entries are rejected; those already proposed may still be chosen."""
     if s.leading is None:
         return s, ()
     waiting = s.leading.waiting
@@ -76,9 +76,9 @@ def abdicate(s: Server) -> tuple[Server, Effects]:
     return s, tuple(Deliver(Rejected(entry, s.leader)) for entry in waiting)
 
 
-# -------------------------------------------------------------------------------- being one
+# -------------------------------------------------------------------------------- leading
 def propose(s: Server, entry: Entry) -> tuple[Server, Effects]:
-    """A leader takes an entry in; it finds a slot as soon as there is one."""
+    """Queue an entry at the leader, which proposes it as soon as a slot is available."""
     leading = s.leading
     if leading is None or not s.is_leader or len(leading.waiting) >= s.options.most_waiting:
         return s, (Deliver(Rejected(entry, s.me if s.is_leader else s.leader)),)
@@ -86,8 +86,8 @@ def propose(s: Server, entry: Entry) -> tuple[Server, Effects]:
 
 
 def advance(s: Server) -> tuple[Server, Effects]:
-    """Phase 2a, for each slot that is free and whose group is known, as long as there is anything
-    to propose in it."""
+    """Phase 2a: propose in each free slot whose group is known, while there is anything to
+    propose."""
     leading = s.leading
     if leading is None:
         return s, ()
@@ -115,9 +115,12 @@ def advance(s: Server) -> tuple[Server, Effects]:
 def next_entry(
     reported: dict[Slot, Vote], last: Slot, slot: Slot, waiting: list[Entry]
 ) -> Entry | None:
-    """What to propose in a slot: the entry of the highest vote reported there (P2c); nothing at
-    all, below slots with votes, for a client may know that its command came after those; and else
-    what a client asks for. It is taken from those who wait."""
+    """Choose the entry to propose in a slot.
+
+    It is the entry of the highest vote reported there (P2c). Below a slot with votes it is a no-op,
+    because a client may know that its command came after those. Otherwise it is the first waiting
+    entry, which is removed from ``waiting``.
+    """
     if slot in reported:
         return reported[slot].entry
     if slot < last:
@@ -126,7 +129,7 @@ def next_entry(
 
 
 def heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
-    """Say again what may have been lost."""
+    """Resend the messages that may have been lost."""
     leading = s.leading
     if leading is None:
         return s, ()
@@ -143,5 +146,5 @@ def heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
 
 
 def heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:
-    """The leader is there, and this is how far the log is decided."""
+    """Build heartbeats, which show that the leader is alive and how far the log is decided."""
     return tuple(Send(to, Heartbeat(ballot, s.executed)) for to in s.others)

@@ -1,4 +1,4 @@
-"""Learners: which entries are chosen, and how those who missed some catch up."""
+"""Learners: find out which entries are chosen, and let lagging servers catch up."""
 
 from __future__ import annotations
 
@@ -17,21 +17,21 @@ __all__ = ["learn", "learn_from_leader", "on_chosen", "on_heartbeat", "on_instal
 
 
 def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
-    """These are chosen from slot ``start`` on: execute those that come next.
+    """Learn the entries chosen from slot ``start`` on, and execute those that are next in order.
 
-    Whoever leads a ballot and finds that another entry was chosen where it has proposed, leads no
-    more: from then on what it proposed up to a slot would not be what is chosen there.
+    A leader that finds another entry chosen in a slot where it has proposed must step down, because
+    its proposals up to a slot would no longer be the chosen ones.
     """
     for slot, entry in enumerate(entries, start):
         if slot > s.executed + 1:
-            break  # over a gap
+            break  # there is a gap
         if slot == s.executed + 1:
             s = execute(s, entry)
     return s
 
 
 def execute(s: Server, entry: Entry) -> Server:
-    """The next slot; a leader has no more to do in it."""
+    """Execute the next slot, and drop the leader's bookkeeping for it."""
     leading = s.leading
     if leading is not None:
         mine = leading.proposals[:1]
@@ -45,8 +45,8 @@ def execute(s: Server, entry: Entry) -> Server:
 
 
 def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
-    """What the leader of a ballot proposed up to slot ``through`` is chosen. Whoever voted for it
-    in that ballot knows what it is."""
+    """Learn from a leader's report that its proposals up to slot ``through`` are chosen. A server
+    that voted for them in that ballot knows the entries."""
     votes = dict(s.durable.votes)
     while s.executed < through:
         vote = votes.get(s.executed + 1)
@@ -57,7 +57,7 @@ def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
 
 
 def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effects]:
-    """The leader is there. Ask for what was missed."""
+    """Handle a heartbeat, and ask for any missed entries."""
     if refused := refusal(s, sender, m.ballot):
         return s, refused
     s, effects = yielding(s, m.ballot)
@@ -67,7 +67,7 @@ def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effec
 
 
 def on_missing(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
-    """Tell what is chosen, some entries at a time; or what they have led to, if they are gone."""
+    """Send a batch of chosen entries, or the snapshot if they have been compacted."""
     behind = m.start - 1 - s.durable.snapshot.through
     if behind < 0:
         return s, (Send(sender, Install(s.durable.snapshot)),)
@@ -78,7 +78,7 @@ def on_missing(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
 
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
-    """Learn, and ask for more if there is more."""
+    """Learn the chosen entries, and ask for more if there are more."""
     after = learn(s, m.start, m.entries)
     if s.executed < after.executed < m.through:
         return after, (Send(sender, Missing(after.executed + 1)),)
@@ -86,7 +86,7 @@ def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
 
 
 def on_install(s: Server, m: Install) -> tuple[Server, Effects]:
-    """Take over what the entries up to a slot have led to, and go on from there."""
+    """Install a snapshot, and continue after its last slot."""
     snapshot = m.snapshot
     if snapshot.through <= s.executed:
         return s, ()

@@ -1,4 +1,4 @@
-"""What servers say to each other, and the entries of the log."""
+"""The messages and log entries of Multi-Paxos."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ __all__ = [
 ]
 
 Slot = int
-"""Places of the log count from 1. Slot 0 stands before the first."""
+"""A position in the log, counted from 1. Slot 0 comes before the first."""
 
 Command = bytes
-"""What a client asks of the state machine; the protocol does not look into it."""
+"""A client's command for the state machine, which is opaque to the protocol."""
 
 
 Groups = tuple[tuple[Slot, tuple[NodeId, ...]], ...]
@@ -48,11 +48,11 @@ class Execute(Struct, frozen=True, tag=True):
 
 
 class Noop(Struct, frozen=True, tag=True):
-    """Nothing: fills a gap below slots that may have been decided."""
+    """An empty entry, which fills a gap below slots that may have been decided."""
 
 
 class Reconfigure(Struct, frozen=True, tag=True):
-    """From ``window`` slots later on, these servers decide."""
+    """A new group, which decides the slots from ``window`` slots later on."""
 
     members: tuple[NodeId, ...]
 
@@ -72,8 +72,8 @@ class Vote(Struct, frozen=True):
 
 
 class Snapshot(Struct, frozen=True):
-    """What all slots up to ``through`` have led to: the application's state, which the protocol
-    does not look into, and the groups known by then."""
+    """The result of all slots up to ``through``: the application's opaque state, and the groups
+    known by then."""
 
     through: Slot
     groups: Groups
@@ -82,16 +82,18 @@ class Snapshot(Struct, frozen=True):
 
 # ------------------------------------------------------------------------------- messages
 class Prepare(Struct, frozen=True, tag=True):
-    """Phase 1a: a leader asks for promises, and for what happened from slot ``start`` on."""
+    """Phase 1a: a leader asks for promises, and for the state of the slots from ``start`` on."""
 
     ballot: Ballot
     start: Slot
 
 
 class Promise(Struct, frozen=True, tag=True):
-    """Phase 1b: the sender votes in no lower ballot any more. Slots up to ``through`` are chosen:
-    ``chosen`` has their entries, the last of them for slot ``through``. ``votes`` are those in the
-    slots above."""
+    """Phase 1b: the sender promises to vote in no lower ballot.
+
+    The slots up to ``through`` are chosen. ``chosen`` holds their entries, the last one for slot
+    ``through``. ``votes`` are the votes in higher slots.
+    """
 
     ballot: Ballot
     through: Slot
@@ -100,8 +102,7 @@ class Promise(Struct, frozen=True, tag=True):
 
 
 class Accept(Struct, frozen=True, tag=True):
-    """Phase 2a: a leader asks for votes in a slot; what it proposed up to slot ``through`` is
-    chosen."""
+    """Phase 2a: a leader asks for votes in a slot. Its proposals up to ``through`` are chosen."""
 
     ballot: Ballot
     slot: Slot
@@ -117,14 +118,14 @@ class Accepted(Struct, frozen=True, tag=True):
 
 
 class Refused(Struct, frozen=True, tag=True):
-    """The sender has promised itself to a higher ballot."""
+    """The sender has promised a higher ballot."""
 
     ballot: Ballot
     promised: Ballot
 
 
 class Heartbeat(Struct, frozen=True, tag=True):
-    """The leader of a ballot is there; what it proposed up to slot ``through`` is chosen."""
+    """The leader of a ballot is alive, and its proposals up to slot ``through`` are chosen."""
 
     ballot: Ballot
     through: Slot
@@ -137,8 +138,7 @@ class Missing(Struct, frozen=True, tag=True):
 
 
 class Chosen(Struct, frozen=True, tag=True):
-    """These entries are chosen, from slot ``start`` on; the sender knows of all up to slot
-    ``through``."""
+    """The entries chosen from slot ``start`` on. The sender knows all up to slot ``through``."""
 
     start: Slot
     entries: tuple[Entry, ...]
@@ -146,7 +146,7 @@ class Chosen(Struct, frozen=True, tag=True):
 
 
 class Install(Struct, frozen=True, tag=True):
-    """What is chosen is not there entry by entry any more; this is what it led to."""
+    """A snapshot, sent in place of chosen entries that have been compacted."""
 
     snapshot: Snapshot
 

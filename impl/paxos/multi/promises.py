@@ -1,4 +1,4 @@
-"""What a promise means for lower ballots: refuse those of others, and give up one's own."""
+"""The effect of a promise on lower ballots: refuse those of others, and give up one's own."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ __all__ = ["refusal", "yielding"]
 
 
 def refusal(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
-    """What a ballot below the promise is told; empty for any other."""
+    """Return the refusal for a ballot below the promise, and no effects for any other."""
     promised = s.durable.promised
     if promised is None or ballot >= promised:
         return ()
@@ -22,7 +22,7 @@ def refusal(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
 
 
 def yielding(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
-    """Give up a ballot of one's own that is lower than this one."""
+    """Give up this server's own ballot if it is lower than the given one."""
     if s.leading is None or s.leading.ballot >= ballot:
         return s, ()
     return abdicate(replace(s, seen=max(s.seen, ballot.round)))

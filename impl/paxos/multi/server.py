@@ -1,4 +1,4 @@
-"""The state of a Multi-Paxos server, and what goes in and out of it."""
+"""The state of a Multi-Paxos server, with its inputs and effects."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ __all__ = [
 
 
 class Options(Struct, frozen=True):
-    """How a server behaves where the protocol leaves it free. The same on all servers.
+    """The parameters that the protocol leaves open. They must be the same on all servers.
 
-    **Units** ticks; ``election_ticks`` is the least time without a leader before a server starts a
-    ballot, and the most is twice that. ``window`` is how many slots may be open at a time, and how
-    many slots later a change of the group holds. ``most_entries`` is how many chosen entries go
-    into one message, ``most_waiting`` how many commands a leader keeps until there is room.
+    **Units** ticks. ``election_ticks`` is the minimum time without a leader before a server starts
+    a ballot; the maximum is twice that. ``window`` is the number of slots that may be open at a
+    time, and the delay in slots before a change of the group takes effect. ``most_entries`` limits
+    the chosen entries in one message, and ``most_waiting`` the commands that a leader queues.
     """
 
     heartbeat_ticks: int = 10
@@ -67,10 +67,10 @@ class Timer(Enum):
 
 # --------------------------------------------------------------------------------- on disk
 class Durable(Struct, frozen=True):
-    """What is on the disk of a server.
+    """The state on a server's disk.
 
-    ``round`` is the last that it used for a ballot of its own; ``chosen`` are the entries behind
-    the snapshot, which are executed; ``votes`` are the latest ones in the slots above, in order.
+    ``round`` is the last round that it used for its own ballot. ``chosen`` holds the executed
+    entries after the snapshot, and ``votes`` the latest vote in each higher slot, in order.
     """
 
     snapshot: Snapshot
@@ -81,9 +81,11 @@ class Durable(Struct, frozen=True):
 
 
 class Record(Struct, frozen=True):
-    """What one step changes on the disk, as a whole or not at all. A snapshot, if there is one,
-    takes the place of all that is chosen up to its slot; then come entries newly ``chosen``, of
-    which the last is for slot ``through``, and for which votes are not kept; then new votes."""
+    """The atomic change that one step makes to the disk.
+
+    A snapshot, if present, replaces all entries chosen up to its slot. The newly ``chosen`` entries
+    follow, ending at slot ``through``; their votes are discarded. The new ``votes`` come last.
+    """
 
     round: int
     promised: Ballot | None
@@ -94,13 +96,13 @@ class Record(Struct, frozen=True):
 
 
 def blank(members: tuple[NodeId, ...]) -> Durable:
-    """The disk of a server that has never run. ``members`` are those who found the group, also on
-    the disk of one that joins later."""
+    """Return the disk of a server that has never run. ``members`` are the group's founders, even
+    for a server that joins later."""
     return Durable(Snapshot(0, ((1, members),)))
 
 
 def written(disk: Durable, record: Record) -> Durable:
-    """The disk after a record."""
+    """Return the state of the disk after a record is written."""
     snapshot, chosen = disk.snapshot, disk.chosen
     if record.snapshot is not None:
         chosen = chosen[record.snapshot.through - snapshot.through :]
@@ -120,12 +122,12 @@ class Proposal(Struct, frozen=True):
 
 
 class Leading(Struct, frozen=True):
-    """A ballot of one's own.
+    """The state of a ballot that this server leads.
 
-    ``promised_by`` are those who joined it, and ``reported`` is the highest vote that they reported
-    in each slot where they reported any. ``proposals`` are for the slots behind the last executed
-    one, without a gap. ``waiting`` is what clients asked for and no slot was found for yet.
-    ``overtaken`` says that something else was chosen than what was proposed in this ballot.
+    ``promised_by`` holds the servers that promised, and ``reported`` the highest vote that they
+    reported in each slot. ``proposals`` covers the slots after the last executed one, without gaps.
+    ``waiting`` holds client entries that have no slot yet. ``overtaken`` is true if an entry other
+    than this ballot's proposal was chosen.
     """
 
     ballot: Ballot
@@ -137,11 +139,11 @@ class Leading(Struct, frozen=True):
 
 
 class Server(Struct, frozen=True):
-    """One server.
+    """The state of one server.
 
-    ``groups`` are the groups known, each with the first slot that it decides, in order; the first
-    one decides the first slot that is not executed. ``leader`` is whom it takes for the leader,
-    ``seen`` the highest round that was in the way of its own ballots.
+    ``groups`` lists the known groups in order, each with the first slot that it decides; the first
+    group decides the first unexecuted slot. ``leader`` is the presumed leader, and ``seen`` the
+    highest round that has blocked this server's own ballots.
     """
 
     me: NodeId
@@ -154,21 +156,21 @@ class Server(Struct, frozen=True):
 
     @property
     def executed(self) -> Slot:
-        """The last slot up to which all is chosen, as far as is known here."""
+        """The last slot up to which all entries are known to be chosen."""
         return self.durable.snapshot.through + len(self.durable.chosen)
 
     def group(self, slot: Slot) -> tuple[NodeId, ...]:
-        """Who decides a slot. Known for those up to ``window`` above the last executed one."""
+        """Return the group that decides a slot, at most ``window`` above the last executed one."""
         return next(members for start, members in reversed(self.groups) if start <= slot)
 
     def decides(self, slot: Slot, servers: frozenset[NodeId]) -> bool:
-        """Whether these servers are a quorum in the slot: more than half of its group."""
+        """Whether these servers are a quorum for the slot: a majority of its group."""
         group = self.group(slot)
         return 2 * sum(n in servers for n in group) > len(group)
 
     @property
     def everybody(self) -> tuple[NodeId, ...]:
-        """All who decide a slot that is open, or will."""
+        """The members of the current group and of all known future groups."""
         return tuple(dict.fromkeys(n for _, members in self.groups for n in members))
 
     @property
@@ -177,7 +179,7 @@ class Server(Struct, frozen=True):
 
     @property
     def is_leader(self) -> bool:
-        """Whether enough have joined its ballot to decide the next slot."""
+        """Whether a quorum for the next slot has promised its ballot."""
         return self.leading is not None and self.decides(
             self.executed + 1, self.leading.promised_by
         )
@@ -191,13 +193,13 @@ class Propose(Struct, frozen=True):
 
 
 class Change(Struct, frozen=True):
-    """An administrator asks for these servers to be the group."""
+    """An administrator asks to make these servers the group."""
 
     members: tuple[NodeId, ...]
 
 
 class Compact(Struct, frozen=True):
-    """The application has stored what slots up to ``through`` led to: their entries may go."""
+    """The application has a snapshot up to slot ``through``, so those entries can be discarded."""
 
     through: Slot
     state: bytes
@@ -217,7 +219,7 @@ class Installed(Struct, frozen=True):
 
 
 class Rejected(Struct, frozen=True):
-    """This entry was not proposed here, and will not be; ``leader`` may take it."""
+    """This entry was not proposed here and will not be. ``leader`` may accept it."""
 
     entry: Entry
     leader: NodeId | None
@@ -236,8 +238,8 @@ Effects = tuple[Effect, ...]
 
 
 def recovered(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effects]:
-    """A server that starts, or starts again, with what is on its disk. What was executed before
-    is delivered again, from the snapshot on."""
+    """Start or restart a server from its disk. The executed entries are delivered again, starting
+    with the snapshot."""
     snapshot = disk.snapshot
     s = Server(me, options, replace(disk, chosen=()), snapshot.groups)
     effects: list[Effect] = []
@@ -250,7 +252,7 @@ def recovered(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effe
 
 
 def executing(s: Server, entry: Entry) -> Server:
-    """After the next slot was executed: its vote is forgotten, and a group may be new."""
+    """Record the next slot as executed: forget its vote, and apply any change of the group."""
     slot = s.executed + 1
     durable = replace(
         s.durable,
@@ -261,7 +263,7 @@ def executing(s: Server, entry: Entry) -> Server:
 
 
 def groups_after(groups: Groups, slot: Slot, entry: Entry, options: Options) -> Groups:
-    """The groups known once a slot is executed, from the one that decides the next slot on."""
+    """Return the groups known after a slot is executed, starting with that of the next slot."""
     if isinstance(entry, Reconfigure):
         groups += ((slot + options.window, entry.members),)
     while len(groups) > 1 and groups[1][0] <= slot + 1:
@@ -270,7 +272,7 @@ def groups_after(groups: Groups, slot: Slot, entry: Entry, options: Options) -> 
 
 
 def election_timer(s: Server) -> SetTimer[Timer]:
-    """Drawn from an interval, so that seldom two servers start ballots at the same time."""
+    """Set a randomised timer, so that two servers rarely start ballots at the same time."""
     ticks = s.options.election_ticks
     return SetTimer(Timer.ELECTION, ticks, 2 * ticks)
 

@@ -1,8 +1,8 @@
 """One step of a Multi-Paxos server.
 
-A handler changes the state as it goes, and says what is to be sent. What has to be on disk, and
-what the application is told, is found by comparing the state after the step with the one before:
-one record, in front of everything that is sent, so that a handler cannot forget it.
+A handler updates the state and returns the messages to send. What must be persisted, and what is
+delivered to the application, is derived by comparing the states before and after the step. The
+resulting record precedes all messages, so a handler cannot forget it.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ __all__ = ["step"]
 
 
 def step(s: Server, given: Input) -> tuple[Server, Effects]:
-    """Handle one input. In order: what is persisted, what is sent, what is executed."""
+    """Handle one input. The effects are ordered: persist, then send, then execute."""
     after, effects = handled(s, given)
     after, proposed = advance(after)
     news = announced(s, after) if not proposed else ()
@@ -111,7 +111,7 @@ def received(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
 
 
 def compact(s: Server, given: Compact) -> Server:
-    """Entries up to a slot give way to what they led to. Never more than was executed."""
+    """Replace the entries up to a slot with a snapshot, but never beyond the executed ones."""
     old = s.durable.snapshot
     entries = s.durable.chosen[: given.through - old.through]
     if not old.through < given.through <= s.executed:
@@ -125,14 +125,14 @@ def compact(s: Server, given: Compact) -> Server:
 
 
 def announced(before: Server, s: Server) -> Effects:
-    """A leader that finds more decided says so; unless its next proposal does."""
+    """Send heartbeats when more slots have been decided, unless a proposal already says so."""
     if s.leading is None or s.executed == before.executed or not s.is_leader:
         return ()
     return heartbeats(s, s.leading.ballot)
 
 
 def changes(before: Server, after: Server) -> Effects:
-    """What a step has changed of that which must survive a crash, as one record."""
+    """Return one record with the step's changes to the state that must survive a crash."""
     old, new = before.durable, after.durable
     if old == new:
         return ()
@@ -147,7 +147,7 @@ def changes(before: Server, after: Server) -> Effects:
 
 
 def delivered(before: Server, after: Server) -> Effects:
-    """What is newly decided, in order; first a snapshot, if there was no other way to it."""
+    """Deliver the newly decided entries in order, after a snapshot if one was installed."""
     snapshot = after.durable.snapshot
     base = before.executed
     installed: Effects = ()

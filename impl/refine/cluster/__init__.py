@@ -1,1 +1,1 @@
-"""Runs of ``ballotproof serve``, real or simulated, held against the specifications."""
+"""Trace validation of real and simulated runs of ``ballotproof serve``."""

@@ -1,8 +1,8 @@
-"""The steps of one group's cores, as a log of :mod:`spec.raft.deployed`.
+"""Convert the steps of one group's Raft cores into a log for :mod:`spec.raft.deployed`.
 
-Nothing is judged here, only renamed: each line says which action a step claims to be, what it sent,
-and what the server knew of itself then. Steps are put in an order in which nothing is received
-before it is sent; a step reads and changes one server only, so any such order will do.
+This module checks nothing; it only translates. Each line names the action that a step should be,
+the messages that it sent, and the server's state after it. Steps are ordered so that nothing is
+received before it is sent. A step reads and changes only one server, so any such order will do.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ NETWORKS = {
 
 
 def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
-    """The head, and then the lines. Time counts only if some server has leases."""
+    """Return the log's header and lines. Time is logged only if some server uses leases."""
     every = [x for some in steps.values() for x in some if isinstance(x, Step)]
     founders = max(x.founders or () for x in every)
     lease, timeout = max(x.ticks or (0, 0) for x in every)
@@ -67,8 +67,11 @@ def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
 
 
 def causal(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Event]]:
-    """Nobody waits for what is never sent, and if all wait for each other one goes on; these lines
-    will not be explained."""
+    """Merge the servers' events in a causal order.
+
+    No event waits for a message that is never sent, and if all servers wait for each other, one
+    proceeds anyway. Validation then rejects those lines.
+    """
     left = {node: deque(sending(node, some)) for node, some in steps.items() if some}
     unsent = {m for some in left.values() for _, sent in some for m in sent}
     while left:
@@ -82,7 +85,7 @@ def causal(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Ev
 
 
 def sending(node: NodeId, events: Sequence[Event]) -> Iterator[tuple[Event, list[object]]]:
-    """Each with what others may wait for."""
+    """Pair each event with what it sends, for which other events may wait."""
     askers: dict[int, tuple[NodeId, int]] = {}
     for x in events:
         sent: list[object] = [(node, x.name)] if isinstance(x, Asked) else []
@@ -95,7 +98,7 @@ def sending(node: NodeId, events: Sequence[Event]) -> Iterator[tuple[Event, list
 
 
 def awaited(node: NodeId, x: Event) -> object:
-    """The message, question or read index that must have been sent before; or None."""
+    """Return the message, request or read index that must have been sent before, or None."""
     if isinstance(x, Told):
         return (node, x.name), x.index
     if isinstance(x, Step) and x.received is not None:
@@ -104,8 +107,11 @@ def awaited(node: NodeId, x: Event) -> object:
 
 
 class Writer:
-    """To the specification a configuration is a value, and one that changes learners only is a
-    command like any other. ``voters`` has the number of the value for each set of voters."""
+    """Converts trace events into log lines.
+
+    In the specification a configuration is a value, and one that changes only learners is an
+    ordinary command. ``voters`` maps each set of voters to the number of its value.
+    """
 
     def __init__(self, *, timed: bool) -> None:
         self.timed, self.reads = timed, Reads()
@@ -159,7 +165,7 @@ class Writer:
             case Loaded():
                 yield line("restore", s=s, n=x.index)
             case Ran():
-                pass  # for the log of sessions
+                pass  # it belongs to the session log
             case _:
                 yield from self.reads.noted(node, x)
 
@@ -192,7 +198,7 @@ class Writer:
         return lines
 
     def given(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
-        """What the input is. A request that is ignored is one that was lost."""
+        """Yield the lines for a step's input. An ignored request counts as lost."""
         s, new = name_of(node), x.after
         if x.received is not None:
             sender, m = x.received
@@ -223,7 +229,8 @@ class Writer:
             yield line("timeout", s=s, t=f"t{new.term}")
 
     def following(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
-        """What the server does by itself in the same step, in the only order there can be."""
+        """Yield the lines for what the server does next in the same step, in the only valid
+        order."""
         s, new = name_of(node), x.after
         led = old.role is Role.LEADER and old.term == new.term
         if new.role is Role.LEADER and not led:
@@ -254,6 +261,6 @@ class Writer:
                 case said.InstallSnapshot():
                     yield line("send_snapshot", s=s, r=r, n=m.last_index)
                 case _:
-                    pass  # an answer is part of the step that it answers
+                    pass  # a reply is part of the step that handles the request
         if led and new.role is not Role.LEADER and x.timer is not Timer.QUORUM:
             yield line("retire", s=s)

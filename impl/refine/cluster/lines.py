@@ -9,7 +9,7 @@ __all__ = ["COMMANDS", "Line", "line"]
 Line = dict[str, Any]
 
 COMMANDS = 61
-"""So many commands are told apart, by their checksums."""
+"""The number of commands that a log distinguishes, by their checksums."""
 
 
 def line(step: str, **arguments: object) -> Line:

@@ -1,7 +1,7 @@
-"""What the groups did to keys, as logs of :mod:`spec.sharding.handover`.
+"""Convert the groups' changes to keys into logs for :mod:`spec.sharding.handover`.
 
-Each group's deeds stay in the order of its log. An adoption is put behind its freeze, and a drop
-behind its adoption, if there is one. Keys are independent, so each log has a few of them.
+Each group's changes stay in the order of its log. An adoption is placed after its freeze, and a
+drop after its adoption, if there is one. Keys are independent, so each log covers only a few.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ KEYS = 32
 
 
 def move_logs(deeds: Iterable[Deed]) -> Iterator[list[Line]]:
-    """Of all servers, which tell the same deeds. None if no range has moved."""
+    """Yield the logs for the changes that all servers report alike; none if no range moved."""
     order = list(causal(deeds))
     moves = [m for x in order for m in (x.frozen, x.adopted) if m is not None]
     keys = sorted({key for x in order for key, _ in x.values}) if moves else []

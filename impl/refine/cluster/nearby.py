@@ -1,8 +1,9 @@
-"""Clients that read from their server's own copy (``serializable``), judged by the weaker models.
+"""Clients that read their server's local replica (``serializable``), checked against the weaker
+consistency models.
 
-Their reads may be old. But a client that stays with one running server sees the log of each group
-in order, its own writes included. So the history is sequentially consistent while there is one
-group, and for each key when there are several; and in the end all servers agree.
+Their reads may be stale. But a client that stays with one running server sees each group's log in
+order, including its own writes. So the history is sequentially consistent while there is one group,
+and per key when there are several, and all servers eventually agree.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ ORDERS = [x for x in get_args(Consistency) if x not in ("linearizable", "eventua
 
 
 class Nearby:
-    """``events`` is the history, as ``ballotproof linearize`` reads it."""
+    """The local-read clients. ``events`` is their history, for ``ballotproof linearize``."""
 
     def __init__(self, chance: Random) -> None:
         self.chance = chance
@@ -31,7 +32,7 @@ class Nearby:
         self.clients: dict[Hashable, int] = {}
 
     def invoke(self, connection: Hashable) -> Asked:
-        """The next request on a connection, which has one at a time."""
+        """Generate the next request on a connection, which has only one in flight."""
         number, key = len(self.events) + 1, self.chance.choice(KEYS)
         event = {"process": self.clients.setdefault(connection, number), "key": key}
         if self.chance.random() < 0.75:
@@ -44,14 +45,16 @@ class Nearby:
         return asked
 
     def answered(self, asked: Asked, status: int, answer: Any) -> None:
-        """Who does not know whether it has written goes on as another client. **Errors** Wrong."""
+        """Record a response. After a write with an unknown outcome, the connection continues as a
+        new client. **Errors** Wrong."""
         event = asked.ended(status, answer)
         if event["type"] == "info":
             self.clients = {c: n for c, n in self.clients.items() if n != event["process"]}
         self.events.append(event)
 
     def judge(self, copies: Iterable[Any], *, moved: bool) -> Counter[str]:
-        """With each server's copy of all keys, at rest. **Errors** Wrong, also if undecided."""
+        """Check the history, given each server's final copy of all keys. **Errors** Wrong, also if
+        the check is undecided."""
         rest = len(self.events)
         for copy in copies:
             found = {b64decode(kv["key"]).decode(): {"kvs": [kv]} for kv in copy.get("kvs", ())}
@@ -60,7 +63,7 @@ class Nearby:
                 last = Asked("kv/range", {}, {"process": client, "f": "read", "key": key})
                 self.events.append(last.event | {"type": "invoke"})
                 self.answered(last, 200, found.get(key, {}))
-        # The last read of a client that has left may be old, and says nothing of the end.
+        # The last read of a client that has left may be stale, so it does not show the final state.
         ending = [x for n, x in enumerate(self.events) if n >= rest or x["f"] == "write"]
         if not (result := check_history(ending, consistency="eventual")):
             raise Wrong(str(result))

@@ -1,8 +1,8 @@
-"""Rounds, leases, reads and the state machine of one group, as lines of :mod:`spec.raft.deployed`.
+"""Convert one group's rounds, leases and reads into lines for :mod:`spec.raft.deployed`.
 
-Each server's clock is taken as it is, but starts at 0 and stands still while the server is down.
-So a log shows that each server keeps its lease and its promises by its own clock. That clocks run
-at nearly the same speed is an assumption, which no trace can show.
+Each server's clock is used as recorded, except that it starts at 0 and stops while the server is
+down. So a log shows that each server honours its lease and its promises by its own clock. That
+clocks run at nearly the same rate is an assumption, which no trace can show.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class Reads:
         return {"term": f"t{term}", "number": number, "began": self.began.get((term, number), 0)}
 
     def stepped(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
-        """A round is echoed by many messages; only the first changes anything."""
+        """Yield a step's lines. Many messages echo a round, but only the first changes anything."""
         s, new = name_of(node), x.after
         for _, m in x.sent:
             if isinstance(m, AppendReply | SnapshotReply) and m.round:
@@ -95,8 +95,9 @@ class Reads:
             case Told():
                 insort(told, (self.numbers.get((node, x.name), 0), x.index))
             case Served():
-                # The best excuse that the server has: the least index for a question since the read
-                # came; or else the last one before, which will not be explained.
+                # Choose the grant that best justifies the read: the lowest index granted to a
+                # request made after it arrived. Failing that, take the last earlier one, which
+                # validation rejects.
                 n = self.asked[node] - len(moments) + bisect_right(moments, x.came) + 1
                 since = told[bisect_right(told, (n, -1)) :] or told[-1:] or [(n, 0)]
                 number, index = min(since, key=lambda grant: grant[1])

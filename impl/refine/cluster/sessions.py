@@ -1,7 +1,8 @@
-"""What the state machines of one group did, as a log of :mod:`spec.raft.pipelined_sessions`.
+"""Convert the executions of one group's state machines into a log for
+:mod:`spec.raft.pipelined_sessions`.
 
-First comes the group's log, from which the specification finds out which commands take effect. Then
-comes what each server has done with each of them.
+The group's log comes first, from which the specification derives which commands take effect. It is
+followed by what each server did with each command.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ __all__ = ["session_log"]
 
 
 def session_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
-    """The head, and then the lines; nothing if no session was opened."""
+    """Return the log's header and lines, or nothing if no session was opened."""
     every = [x for some in events.values() for x in some if isinstance(x, Ran)]
     if not every:
         return []

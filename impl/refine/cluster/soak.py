@@ -1,11 +1,12 @@
-"""Random runs of a simulated cluster in which everything goes wrong, each judged.
+"""A soak test: check random runs of a simulated cluster under fault injection.
 
     ballotproof impl soak-cluster --runs 200
     ballotproof impl soak-cluster --first 17 --runs 1     one of them again
 
-Power fails, also during a sync and on all servers at once; servers stand still; links are cut, one
-way or both; frames are lost, repeated and late; clocks drift and jump. Meanwhile ranges are split,
-moved and merged, by order and by traffic, members come and go, and leadership is handed over.
+Power fails, also during a sync and on all servers at once. Servers pause. Links are cut in one or
+both directions. Frames are lost, duplicated and delayed. Clocks drift and jump. At the same time
+ranges are split, moved and merged, on request and by load, members join and leave, and leadership
+is transferred.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ DURATION_MS, PATIENCE_MS, CLIENTS = 4000, 800, 4
 
 
 class Run:
-    """One run, of its seed. ``counts`` says what has happened in it."""
+    """One run, determined by its seed. ``counts`` records what happened in it."""
 
     def __init__(self, seed: int, *, traced: bool) -> None:
         self.chance = chance = Random(seed)
@@ -56,7 +57,8 @@ class Run:
         self.most = min(len(world.disks) + 2, 6)
 
     def judged(self) -> Counter[str]:
-        """**Errors** Wrong, Nonconforming; Stuck if the cluster does not recover."""
+        """Run and check it. **Errors** Wrong, Nonconforming; Stuck if the cluster does not
+        recover."""
         world = self.world
         for event in (*[self.client] * CLIENTS, self.fault, self.operate):
             world.after(200, event)
@@ -71,7 +73,7 @@ class Run:
         for process, reply in self.watches:
             self.workload.watched(reply.parts, everything if process in world.up.values() else None)
         members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
-        twice = [*members] * 2  # a write without an answer is over only when it has been read
+        twice = [*members] * 2  # a write without a response ends only once it has been read
         copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in twice]
         self.counts += self.nearby.judge(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
@@ -80,7 +82,7 @@ class Run:
         return self.counts
 
     def settled(self) -> object:
-        """All keys, once what was begun is finished, and all copies are the same."""
+        """Wait until all operations have finished and all replicas agree, then read all keys."""
         world = self.world
         for _ in range(100):
             leader = world.leader()
@@ -102,7 +104,7 @@ class Run:
                     self.counts["moves"] = directory.epoch
                     self.counts["removals"] = directory.named - len(directory.members)
                     return everything
-        raise Stuck("the servers do not come to one state")
+        raise Stuck("the servers do not converge to one state")
 
     def anybody(self) -> int:
         return self.chance.choice(list(self.world.up) or [0])
@@ -112,7 +114,7 @@ class Run:
             self.send(self.anybody(), self.workload, self.workload.invoke(), self.client)
 
     def visitor(self, number: int) -> None:
-        """A client that stays with one server."""
+        """Run a client that stays with one server."""
         if self.world.now < DURATION_MS:
             n = number % len(self.world.disks)
             asked = self.nearby.invoke((number, self.world.up.get(n)))
@@ -140,7 +142,7 @@ class Run:
         n, lasts = chance.choice([*leaders, self.anybody()]), chance.randint(10, 600)
         kind = chance.choices(("crashes", "outages", "pauses", "cuts", "jumps"), (6, 1, 3, 6, 2))[0]
         if n not in world.up or (kind == "jumps" and world.tuning.lease_reads):
-            return  # leases are the one thing that trusts clocks
+            return  # only leases depend on clocks
         self.counts[kind] += 1
         if kind in ("crashes", "outages"):
             for k in [n] if kind == "crashes" else list(world.up):
@@ -191,10 +193,10 @@ class Run:
     default=1,
     show_default=True,
     metavar="N",
-    help="Hold every Nth run against the specifications, which takes most of the time; 0: none.",
+    help="Check every Nth run against the specifications, which takes most of the time; 0: none.",
 )
 def main(runs: int, first: int, conform: int) -> None:
-    """Judge random runs of a simulated cluster. Exit code 12 if one is wrong."""
+    """Check random runs of a simulated cluster. Exit code 12 if one fails."""
     counts, wrong = Counter[str](), 0
     for seed in range(first, first + runs):
         traced = conform > 0 and seed % conform == 0

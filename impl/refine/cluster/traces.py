@@ -1,4 +1,4 @@
-"""From the traces of all servers to logs that ``ballotproof conform`` reads, and its verdict."""
+"""Convert the traces of all servers into logs for ``ballotproof conform``, and validate them."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Nonconforming(Exception):
 
 
 def pages_of(path: Path) -> list[Page]:
-    """A line that a crash has cut off is left out; nothing of its turn was done.
+    """Read a trace file. A line truncated by a crash is skipped, because its turn had no effect.
 
     **Errors** UsageError.
     """
@@ -43,15 +43,17 @@ def pages_of(path: Path) -> list[Page]:
             pages.append(_page(text.strip()))
         except (msgspec.DecodeError, UnicodeError) as error:
             if "truncated" not in str(error):
-                raise UsageError(f"{path}:{number}: this is no line of a trace: {error}") from None
+                raise UsageError(
+                    f"{path}:{number}: this is not a line of a trace: {error}"
+                ) from None
     if not pages:
         raise UsageError(f"{path}: the trace is empty")
     return pages
 
 
 def happened(pages: Sequence[Page]) -> Iterator[Page]:
-    """Of a turn that a crash kept from the disk, no more has happened than what others saw: the
-    steps of a leader up to the last that sent something early, and questions for a read index."""
+    """Trim the turns that a crash kept from the disk to what other servers could observe: a
+    leader's steps up to the last that sent something early, and requests for a read index."""
     for page, following in zip_longest(pages, pages[1:]):
         if following is None or following.stored == page.stored + page.stores:
             yield page
@@ -71,8 +73,8 @@ def starts(x: Event) -> bool:
 
 
 def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
-    """By name, each with its head. **Errors** UsageError unless these are the traces of all servers
-    of a cluster, from its first day."""
+    """Build the logs by name, each with its header. **Errors** UsageError unless these are the
+    traces of all servers of a cluster, since its creation."""
     pages = [page for trace in traces for page in happened(trace)]
     groups: dict[int, dict[NodeId, list[Event]]] = {}
     traced = {trace[0].node for trace in traces}
@@ -97,7 +99,7 @@ def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
 
 
 def write_logs(logs: Mapping[str, list[Line]], folder: Path) -> list[Path]:
-    """**Errors** OSError, also if such a file is there."""
+    """Write each log to a file. **Errors** OSError, also if a file already exists."""
     folder.mkdir(parents=True, exist_ok=True)
     files = [folder / f"{name}.ndjson" for name in logs]
     for file, log in zip(files, logs.values(), strict=True):
@@ -107,7 +109,7 @@ def write_logs(logs: Mapping[str, list[Line]], folder: Path) -> list[Path]:
 
 
 def explained(logs: Mapping[str, list[Line]]) -> Counter[str]:
-    """How often each action was taken. **Errors** Nonconforming."""
+    """Validate logs, and count how often each action was taken. **Errors** Nonconforming."""
     taken: Counter[str] = Counter()
     for name, (head, *lines) in logs.items():
         model = model_of(msgspec.convert(head, read.LogHeader), None)

@@ -1,9 +1,9 @@
-"""What the clients of a run under faults ask, and whether what they saw is right.
+"""The clients' workload for a run under faults, and the checks of what they observed.
 
-They read, write and compare-and-set a few registers, each value once, and write further keys once
-each. At the end everything is read. Three things are judged: the registers' history is
-linearizable; each key that was acknowledged is there, and none was written twice; and a watch of
-all keys was told the versions of each without a gap.
+Clients read, write and compare-and-set a few registers with unique values, and write other keys
+once each. At the end all keys are read. Three things are checked: the registers' history is
+linearizable; every acknowledged key exists, and none was written twice; and a watch of all keys
+received each key's versions without gaps.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 
 
 class Wrong(Exception):
-    """Clients saw what they must not."""
+    """The clients observed something that must not happen."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,8 @@ class Asked:
     event: dict[str, Any]
 
     def ended(self, status: int, answer: Any) -> dict[str, Any]:
-        """The event. With ``status`` 0 or 503 nobody knows what was done. **Errors** Wrong."""
+        """Return the completion event. With ``status`` 0 or 503 the outcome is unknown. **Errors**
+        Wrong."""
         event, kind = self.event | {"type": "ok"}, self.event["f"]
         if status not in (0, 200, 429, 503):
             raise Wrong(f"{self.path} {self.request} is answered with {answer}")
@@ -47,7 +48,7 @@ class Asked:
 
 
 class Workload:
-    """``events`` is the history, as ``ballotproof linearize`` reads it."""
+    """The linearizable clients. ``events`` is their history, for ``ballotproof linearize``."""
 
     def __init__(self, chance: Random) -> None:
         self.chance = chance
@@ -57,7 +58,7 @@ class Workload:
         self.asked = self.done = 0
 
     def invoke(self) -> Asked:
-        """The next request; call this before it is sent."""
+        """Generate the next request. Call this before sending it."""
         self.asked = number = self.asked + 1
         key, kind = (
             self.chance.choice(REGISTERS),
@@ -81,7 +82,7 @@ class Workload:
         return asked
 
     def answered(self, asked: Asked, status: int, answer: Any) -> None:
-        """**Errors** Wrong."""
+        """Record a response. **Errors** Wrong."""
         event, kind = asked.ended(status, answer), asked.event["f"]
         self.done += status == 200
         if kind == "once":
@@ -92,7 +93,7 @@ class Workload:
         self.events.append(event)
 
     def judge(self, everything: Any) -> None:
-        """With the answer to a read of all keys, after the last answer. **Errors** Wrong."""
+        """Check the history, given a read of all keys after the last response. **Errors** Wrong."""
         found = {b64decode(kv["key"]).decode(): kv for kv in everything.get("kvs", ())}
         if lost := self.acknowledged - found.keys():
             raise Wrong(f"writes are lost: {sorted(lost)}")
@@ -106,8 +107,8 @@ class Workload:
             raise Wrong(str(result))
 
     def watched(self, parts: Iterable[Any], everything: Any | None) -> None:
-        """What a watch of all keys was told. With ``everything`` it has lasted to the end, unless
-        it says that it was cancelled. **Errors** Wrong."""
+        """Check what a watch of all keys received. If ``everything`` is given, the watch lasted to
+        the end, unless it reports being cancelled. **Errors** Wrong."""
         last: dict[str, tuple[int, int]] = {}
         for part in parts:
             if part.get("result", {"canceled": True}).get("canceled"):

@@ -1,1 +1,1 @@
-"""The Paxos family, held against its specifications."""
+"""Refinement mappings for the Paxos implementations."""

@@ -1,11 +1,11 @@
-"""Multi-Paxos, the program, as the specification with changing groups sees it.
+"""The refinement mapping from the Multi-Paxos implementation to the reconfigurable specification.
 
-What a server has executed and its open votes are that server's state; entries that were compacted
-into a snapshot are not told apart any more, so this view is for clusters that compact nothing.
+A server's state there is its executed entries and its open votes. Entries in a snapshot can no
+longer be distinguished, so this mapping is only for clusters that do not compact.
 
-An answer to a leader is one packet, and to the specification a message for each slot. What was
-chosen is told in packets of which the specification knows nothing: there, whoever wants to execute
-what is chosen looks at the votes.
+A reply to a leader is one packet here, and one message per slot in the specification. Chosen
+entries are announced in packets that the specification does not model; there, a server looks at the
+votes to find out what is chosen.
 """
 
 from __future__ import annotations
@@ -30,11 +30,12 @@ __all__ = ["MultiCluster", "SimulatedMulti"]
 
 
 class MultiCluster:
-    """Servers 0, 1, ... of which the ``founders`` decide at first, and any of ``groups`` after a
-    change.
+    """Servers 0, 1, ..., of which the ``founders`` form the first group, and any of ``groups`` a
+    later one.
 
-    **Bounds** ``leaders`` may start ballots, each up to ``rounds``; the log ends at ``slots``;
-    ``commands`` is how many a leader is asked for at a time, each leader for one of its own.
+    **Bounds** Each of the ``leaders`` may start ballots up to round ``rounds``. The log has
+    ``slots`` slots. Each leader has its own command, of which at most ``commands`` are pending at a
+    time.
     """
 
     def __init__(
@@ -112,8 +113,8 @@ class MultiCluster:
         return program.step(core, given)
 
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
-        """Timers, while there are a slot to decide and a round above all that was seen. Wishes,
-        while a slot is left and the leader has not had its share."""
+        """Yield timeouts while a slot is undecided and a higher round is available, and client
+        requests while a slot is free and the leader is below its limit."""
         if core.executed >= self.slots or core.me not in self.leaders:
             return
         leading = core.leading
@@ -149,8 +150,8 @@ class MultiCluster:
         return None if vote is None else text.Vote(self.ballot[vote.ballot], self.entry(vote.entry))
 
     def message(self, packet: Packet) -> tuple[Any, ...] | None:
-        """The messages that a packet is. What was voted for is left open: it is what the leader
-        has proposed."""
+        """Map a packet to messages. The entry of a vote is left open: it is the leader's
+        proposal."""
         sender = self.server[packet.sender]
         match packet.message:
             case messages.Prepare(ballot):
@@ -214,8 +215,8 @@ class MultiCluster:
         after: text.Reconfigurable,
         sent: frozenset[Any],
     ) -> Iterable[Sequence[Action]]:
-        """In the order in which a server does things: it votes, executes, starts a ballot, joins
-        one, proposes."""
+        """Yield the steps in the server's order: vote, execute, start a ballot, promise,
+        propose."""
         new = [m for m in after.sent if m not in before.sent]
         n = self.server[event.node]
         votes: list[Action] = []
@@ -247,7 +248,7 @@ class MultiCluster:
             yield [*votes, *executions, *starts, *joins, *claimed]
 
     def proposal(self, m: text.Accept, after: text.Reconfigurable) -> Iterable[Action]:
-        """Which action it may be depends on what was reported."""
+        """Yield the actions that a proposal may be, which depends on the reported votes."""
         everybody = max(text.Heard, key=len)
         if any(m.entry == w.entry for w in after.reported(everybody, m.ballot, m.slot)):
             yield "repropose", (m.ballot, m.slot, m.entry)
@@ -262,16 +263,15 @@ class MultiCluster:
     def chosen(
         self, after: text.Reconfigurable, slot: multi.Slot, entry: text.Entry
     ) -> text.Accept:
-        """The proposal by which an entry was chosen; one of those for it, if by none."""
+        """Return the proposal by which an entry was chosen, or else any proposal of that entry."""
         proposals = [m for m in after.sent.of(text.Accept) if m.slot == slot and m.entry == entry]
         found = [m for m in proposals if after.is_chosen(m)]
         return (found or proposals)[0]
 
 
 class SimulatedMulti(MultiCluster):
-    """Servers of a simulated run in which nothing is compacted: all of them lead, whatever their
-    clients want, ``commands`` at most, and any of them are a group. To be judged with all
-    messages."""
+    """The servers of a simulated run without compaction. All may lead and propose up to
+    ``commands`` arbitrary commands, and any subset may be a group. Check it with all messages."""
 
     def __init__(
         self,

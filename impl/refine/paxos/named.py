@@ -1,4 +1,4 @@
-"""What clients of a simulated run ask for, as elements of a sort."""
+"""Map the values that simulated clients propose to the elements of a sort."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ Element = TypeVar("Element")
 
 
 class Named(dict[bytes, Element]):
-    """Elements, for what comes up, in the order in which it does.
+    """Assigns the next unused element to each new key.
 
     >>> named = Named(["v1", "v2"])
     >>> named[b"x"], named[b"y"], named[b"x"]
     ('v1', 'v2', 'v1')
 
-    **Errors** IndexError if more comes up than there are elements.
+    **Errors** IndexError if there are more keys than elements.
     """
 
     def __init__(self, elements: Iterable[Element]) -> None:

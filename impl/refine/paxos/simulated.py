@@ -1,7 +1,7 @@
-"""Which simulated runs of Paxos are held against a specification step by step, and against which.
+"""The kinds of simulated Paxos runs that are checked step by step, with their specifications.
 
-They are the kinds of :mod:`...host.simulator.runs`, but that nothing is compacted: to the
-specification of Multi-Paxos everything that was executed is there.
+They are the kinds of :mod:`...host.simulator.runs` without compaction, because the Multi-Paxos
+specification keeps everything that was executed.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ __all__ = ["Judged", "judged_kinds"]
 
 @dataclass(frozen=True)
 class Judged:
-    """One kind of runs, with the specification that it is held against."""
+    """One kind of run, with the specification against which it is checked."""
 
     specification: str
     kind: Kind
 
     def judge(self) -> Stepwise:
-        """For one run."""
+        """Create the checker for one run."""
         program = self.kind.program()
         match program:
             case PaxosProgram():
@@ -43,7 +43,7 @@ class Judged:
                 raise TypeError(f"{self.kind.name}: no specification is known")
 
     def run(self, seed: int) -> Stepwise:
-        """Judge one run. **Errors** Deviates."""
+        """Simulate and check one run. **Errors** Deviates."""
         judge = self.judge()
         run_of(seed, self.kind).run(judge)
         return judge

@@ -1,11 +1,12 @@
-"""Single-decree Paxos, the program, as the specification sees it.
+"""The refinement mapping from the single-decree Paxos implementation to its specification.
 
-A server is an acceptor, and what it remembers is that acceptor's state. A packet that was ordered
-is a message sent; one that was lost in a crash is a message that nobody received. Who refused and
-which timers run is of no concern to the specification. What was learned is read off the votes
-there; so the text is taken with learners, who may learn what is chosen.
+A server is an acceptor, and its durable state is that acceptor's state. Every packet that a step
+asks to send counts as sent; one lost in a crash is a message that nobody received. The
+specification does not model refusals or timers. It derives the chosen value from the votes, so it
+is extended here with learners, which may learn a chosen value.
 
-A ballot of the program is a round and a leader; the specification counts them through in order.
+The implementation's ballots are pairs of a round and a leader, which the specification numbers in
+order.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ __all__ = ["OverheardCluster", "SimulatedDecree", "SingleDecreeCluster", "divide
 
 
 class Learners(text.SingleDecree):
-    """The same text, and what was learned."""
+    """The specification, extended with the set of learned values."""
 
     learned: Set[Value]
 
@@ -43,7 +44,7 @@ class Learners(text.SingleDecree):
 
 
 class SingleDecreeCluster:
-    """Some servers, of which the first few propose, each a value of its own.
+    """A cluster in which the first few servers each propose a value of their own.
 
     **Units** ``rounds`` is the highest round that a proposer may start by itself.
     """
@@ -91,7 +92,7 @@ class SingleDecreeCluster:
     def step(
         self, core: program.Server, given: program.Input
     ) -> tuple[program.Server, Sequence[program.Effect]]:
-        """Clients are told what is learned."""
+        """Run a step, and report learned values to the clients."""
         after, effects = program.step(core, given)
         return after, [*effects, *self.told(effects)]
 
@@ -99,7 +100,7 @@ class SingleDecreeCluster:
         return [Send(CLIENTS, e.value) for e in effects if isinstance(e, Deliver)]
 
     def inputs(self, core: program.Server) -> Iterable[program.Input]:
-        """A client's wish, once; the timer, while there is a round left above all that was seen."""
+        """Yield one client proposal, and then timeouts while a higher round is available."""
         promised = core.durable.promised
         above = max(core.durable.round, core.seen, 0 if promised is None else promised.round)
         if core.me >= self.proposers or above >= self.rounds:
@@ -160,7 +161,7 @@ class SingleDecreeCluster:
         after: Learners,
         sent: frozenset[Any],
     ) -> Iterable[Sequence[Action]]:
-        """What is new among the messages says it all; they are kept in a set, in no network."""
+        """Derive the steps from the new messages, which are kept in a set rather than a network."""
         found: list[Action] = []
         for m in after.sent:
             if m in before.sent:
@@ -180,8 +181,8 @@ class SingleDecreeCluster:
 
 
 class OverheardCluster(SingleDecreeCluster):
-    """The same, and one server more that is no member, and answers all the same: what leaders ask
-    of the members reaches it too. Its promises and votes are nothing to the specification."""
+    """A cluster plus a non-member that also receives the leaders' requests, and answers them. The
+    specification ignores its promises and votes."""
 
     def __init__(
         self, servers: int = 2, proposers: int = 1, rounds: int = 1, crashes: int = 0
@@ -221,8 +222,8 @@ class OverheardCluster(SingleDecreeCluster):
 
 
 class SimulatedDecree(SingleDecreeCluster):
-    """Servers of a simulated run, which all propose, whatever their clients want: ``values`` of
-    them at most. To be judged with all messages."""
+    """The servers of a simulated run, which may all propose up to ``values`` arbitrary values.
+    Check it with all messages."""
 
     def __init__(self, servers: int = 3, rounds: int = 40, values: int = 60) -> None:
         self.most = values
@@ -234,8 +235,8 @@ class SimulatedDecree(SingleDecreeCluster):
 
 
 def divided() -> tuple[SingleDecreeCluster, list[Event]]:
-    """Three servers of which two have voted for different values, in two ballots; a third ballot
-    hears of both. 2.2: its value is that of the higher ballot among the responses (P2c)."""
+    """Build a scenario in which two of three servers voted for different values in two ballots, and
+    a third ballot hears of both. It must propose the value of the higher ballot (2.2, P2c)."""
     cluster = SingleDecreeCluster(3, 2, 2)
     a, b = cluster.values
     first, second, third = (program.Ballot(*x) for x in ((1, 0), (1, 1), (2, 0)))
@@ -244,7 +245,7 @@ def divided() -> tuple[SingleDecreeCluster, list[Event]]:
         return Event(node, Receive(sender, message))
 
     def leads(node: NodeId, ballot: program.Ballot, value: program.Value) -> list[Event]:
-        """It and server 2 promise, and it votes for the value."""
+        """Let this server and server 2 promise, and this server vote for the value."""
         return [
             Event(node, program.Propose(value)),
             hears(node, node, program.Prepare(ballot)),

@@ -1,1 +1,1 @@
-"""Raft, held against its specifications."""
+"""Refinement mappings for the Raft implementation."""

@@ -1,14 +1,13 @@
-"""Raft, the program, that sends its snapshots in chunks, held against
+"""The refinement mapping for Raft with chunked snapshots, to
 :class:`spec.raft.snapshots.SnapshotsInParts`.
 
-There, a snapshot is one message, and what comes before all of it is there says only that there is a
-leader. Here each chunk is both: whoever sees the network writes on it which snapshot it is of
-(:class:`Chunk`, with a note that no core reads), so that the first one sent is the message sent,
-and the one with which a server has all of them is the message received; the others change nothing.
+In the specification a snapshot is one message, and its earlier parts only show that there is a
+leader. Here each chunk is both. It is annotated with its whole snapshot (:class:`Chunk`), which no
+core reads. The first chunk sent counts as sending the message, and the chunk that completes the
+snapshot as receiving it; the others change nothing.
 
-Each host writes each of its snapshots in a way of its own: every byte bears a mark, of the host and
-the index. So bytes of two snapshots together are no snapshot, whichever they are. The first byte
-has no entry, so that there are at least two chunks, of a byte each.
+Every byte of a snapshot is marked with its host and index, so a mixture of two snapshots is never a
+valid one. The first byte holds no entry, so there are at least two chunks of one byte each.
 """
 
 from __future__ import annotations
@@ -32,21 +31,21 @@ from .snapshots import Entries, SnapshotCluster
 __all__ = ["ChunkCluster"]
 
 TORN = log.Entry(0, None)
-"""Stands for a byte of another snapshot; there is no such entry."""
+"""An impossible entry, which stands for a byte of another snapshot."""
 
 ENTRIES = 16
-"""So many different entries can be written, and so many marks."""
+"""The number of different entries that can be encoded, and also of marks."""
 
 
 class Chunk(messages.InstallSnapshot, frozen=True):
-    """A chunk, and all the bytes of its snapshot."""
+    """A chunk, annotated with all bytes of its snapshot."""
 
     whole: bytes = b""
 
 
 class ChunkCluster(SnapshotCluster):
-    """Figure 2 with snapshots of a few bytes, sent byte by byte. Only ``candidates`` stand for
-    election, and only they take snapshots."""
+    """Figure 2 with tiny snapshots that are sent byte by byte. Only the ``candidates`` start
+    elections and take snapshots."""
 
     protocol: ClassVar[type[Raft]] = text.SnapshotsInParts
 
@@ -115,7 +114,7 @@ class ChunkCluster(SnapshotCluster):
     def undisturbed(
         self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
-        """A chunk may be the last that was missing, or one of the others."""
+        """Yield the steps for both cases: a chunk may or may not complete its snapshot."""
         parts: list[Action] = [("send_part", (s, m.dest)) for m in sent if isinstance(m, text.Part)]
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps, *parts]
@@ -135,7 +134,7 @@ class ChunkCluster(SnapshotCluster):
 
 
 def noted(s: server.Server, effect: server.Effect) -> server.Effect:
-    """The effect, with a note on it if it is a chunk."""
+    """Annotate an effect that sends a chunk with its whole snapshot."""
     match effect:
         case Send(to, messages.InstallSnapshot() as m):
             sending = s.progress_of(to).sending

@@ -1,24 +1,24 @@
-"""Traces of Raft servers in the format that the trace specification of etcd's Raft reads.
+"""Write traces of Raft servers in the format of etcd's trace specification.
 
-So a specification that was not written here can judge the programs: ``Traceetcdraft.tla`` replays a
+This lets an independent specification validate the implementation: ``Traceetcdraft.tla`` replays a
 trace against ``etcdraft.tla``, line by line (github.com/etcd-io/raft, directory ``tla``, at
-cdfbeed3149e). :mod:`.etcd_rules` holds a trace against the same rules without TLC.
+cdfbeed3149e). :mod:`.etcd_rules` checks a trace against the same rules without TLC.
 
     ballotproof impl etcd-trace --seed 1 > trace.ndjson
     ballotproof impl etcd-check trace.ndjson
 
-**What the format asks of the program** No PreVote and no CheckQuorum, of which the specification
-knows nothing, and nothing else that it has no message for: snapshots, transfers and changes of the
-membership. Clients' reads are fine: they are appends without entries. The network makes no copies.
+**Requirements on the core** PreVote and CheckQuorum must be off, because the specification does not
+model them. Snapshots, leadership transfers and membership changes have no messages there either.
+Reads are fine, since they are appends without entries. The network must not duplicate messages.
 
-**What it asks of the host** In that specification the commit index survives a crash; here it is in
-memory (Figure 2), and :class:`StoresCommit` is a host that stores it beside each record.
+**Requirements on the host** In that specification the commit index survives a crash, but here it is
+volatile (Figure 2). :class:`StoresCommit` is a host that persists it with each record.
 
-**What is written otherwise than it is** Servers count from 1, as "0" is nobody. A candidate votes
-for itself, and a leader acknowledges its own entries, by messages to themselves, which follow the
-lines of the step that stored what they promise. The commit index of an append is that of its
-sender, or where the message ends if that is less: a follower goes no further anyway. What is empty
-in an append is its entries, so heartbeats are ``MsgApp`` here.
+**Differences in the trace** Servers count from 1, because "0" means nobody. A candidate votes for
+itself, and a leader acknowledges its own entries, by messages to themselves, which follow the lines
+of the step that persisted the promise. An append's commit index is capped at the end of the
+message, beyond which a follower does not commit anyway. Heartbeats are appends without entries, so
+they appear as ``MsgApp``.
 """
 
 from __future__ import annotations
@@ -58,11 +58,11 @@ KINDS = {
     "MsgApp": "AppendEntriesRequest",
     "MsgAppResp": "AppendEntriesResponse",
 }
-"""The types of messages, and what the events are called that send and receive them."""
+"""The message types, with the names that their send and receive events use."""
 
 FIRST_TIME = 1_000_000_000
-"""Times only order the lines. They have as many digits each, because the script that comes with the
-specification sorts the lines as text."""
+"""Timestamps only order the lines. All have the same number of digits, because the specification's
+script sorts the lines as text."""
 
 
 # -------------------------------------------------------------------------------- the host
@@ -75,8 +75,8 @@ class StoredDurable(Durable, frozen=True):
 
 
 class StoresCommit(RaftProgram):
-    """A cluster whose hosts store the commit index too, with what else a step changes, and hand it
-    back to a server that starts again. Its state machine is told everything up to there."""
+    """A cluster whose hosts persist the commit index with every record, and restore it on a
+    restart. The state machine is then given all entries up to that index."""
 
     def blank(self) -> Durable:
         return StoredDurable()
@@ -107,8 +107,8 @@ class StoresCommit(RaftProgram):
 
 
 def trimmed(s: Server, given: Input) -> Input:
-    """An append that begins before what is committed here is taken, as etcd does, for one without
-    entries that begins there: whoever leads has all that is committed (5.4.3)."""
+    """Like etcd, treat an append that starts before the commit index as an empty one at that index.
+    This is safe because a leader has all committed entries (5.4.3)."""
     match given:
         case Receive(sender, AppendEntries() as m, now):
             if m.term >= s.term and m.prev_index < s.commit:
@@ -122,9 +122,9 @@ def trimmed(s: Server, given: Input) -> Input:
 
 # ------------------------------------------------------------------------------- the trace
 class EtcdTrace:
-    """Give it to the simulator as ``observe``; ``lines`` are the trace.
+    """Records a trace in ``lines``. Pass it to the simulator as ``observe``.
 
-    **Errors** ValueError if something happens that the format cannot tell.
+    **Errors** ValueError for an event that the format cannot express.
     """
 
     def __init__(self, program: StoresCommit) -> None:
@@ -166,7 +166,7 @@ class EtcdTrace:
             self.write("InitState", x.after)
 
     def told(self, x: Observed) -> None:
-        """A step whose record, if it has one, is on the disk."""
+        """Write a step whose record, if it has one, is on disk."""
         before: Server = x.before
         after, _ = step(before, trimmed(before, x.given))
         begun = len(self.lines)
@@ -225,7 +225,7 @@ class EtcdTrace:
             self.write("Commit", after)
 
     def appended(self, before: Server, after: Server) -> Iterator[Index]:
-        """The entries that a leader has made, each with the leader's own word for it."""
+        """Write each entry that a leader appended with its own acknowledgement; yield its index."""
         if after.role is not Role.LEADER:
             return
         for n in range(before.log.last_index, after.log.last_index):
@@ -252,7 +252,7 @@ def own_entry(s: Server, n: Index) -> dict[str, Any]:
 
 
 def projected(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
-    """What the format says of a message."""
+    """Convert a message to the fields of the format."""
     told: dict[str, Any] = {
         "type": "",
         "term": m.term,
@@ -287,11 +287,11 @@ ETCD = Kind(
     lambda: StoresCommit(3, Config(pre_vote=False, check_quorum=False)),
     Dose(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
 )
-"""Elections, lost messages and crashes; no copies of messages, which the format cannot tell."""
+"""Elections, lost messages and crashes, but no duplicates, which the format cannot express."""
 
 
 def traced(seed: int, kind: Kind = ETCD) -> EtcdTrace:
-    """The trace of one simulated run. **Errors** ValueError, also if the run is a violation."""
+    """Trace one simulated run. **Errors** ValueError, also if the run violates a property."""
     program = kind.program()
     if not isinstance(program, StoresCommit):
         raise ValueError(f"the hosts of {kind.name!r} do not store the commit index")

@@ -1,13 +1,13 @@
-"""Whether a trace in the format of :mod:`.etcd` keeps the rules of that format, line by line.
+"""Check a trace in the format of :mod:`.etcd` against the rules of that format, line by line.
 
 The rules are those of ``Traceetcdraft.tla`` and of the actions of ``etcdraft.tla`` that it replays
-(github.com/etcd-io/raft, directory ``tla``, at cdfbeed3149e). Each line must be what the servers,
-as the lines before have left them, can do; logs are kept as the terms of their entries. This is
-neither TLC nor a proof: of the invariants of that specification none is checked here.
+(github.com/etcd-io/raft, directory ``tla``, at cdfbeed3149e). Each line must be a possible step
+from the state that the previous lines produced. Logs are represented by the terms of their entries.
+This is neither TLC nor a proof, and none of that specification's invariants is checked.
 
-Two rules are stricter than there. An answer to another server has to be written when it is sent,
-not only when it arrives; and times must increase, because a script sorts by them. What servers do
-about their membership after they have started, and snapshots, are refused as not judged.
+Two rules are stricter than the original. A reply to another server must be written when it is sent,
+not only when it arrives. Timestamps must increase, because a script sorts by them. Membership
+changes after startup and snapshots are refused as unsupported.
 
     ballotproof impl etcd-check trace.ndjson
 """
@@ -49,7 +49,7 @@ class Broken(Exception):
 
 
 class Rule(Exception):
-    """What is wrong with a line."""
+    """A rule is broken by the current line."""
 
 
 class State(Struct, forbid_unknown_fields=True):
@@ -71,7 +71,7 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
 
     @property
     def key(self) -> tuple[Any, ...]:
-        """What the specification compares."""
+        """The fields that the specification compares."""
         base = (self.type, self.term, self.sender, self.to)
         match self.type:
             case "MsgVote":
@@ -96,7 +96,7 @@ class Event(Struct):
 
 
 class Node(Struct):
-    """A server, as the lines so far have left it. ``durable`` is (term, vote, log, commit)."""
+    """A server's state after the lines so far. ``durable`` is (term, vote, log, commit)."""
 
     term: int
     vote: str
@@ -109,7 +109,7 @@ class Node(Struct):
     match: dict[str, int] = field(default_factory=dict)
     unsent: list[tuple[tuple[Any, ...], tuple[int, ...]]] = field(default_factory=list)
     owed: Counter[tuple[Any, ...]] = field(default_factory=Counter)
-    """Answers to what it has received, that it has not sent yet."""
+    """The replies that it still owes for received messages."""
 
     def all_six(self) -> tuple[Any, ...]:
         return self.term, self.role, self.vote, len(self.log), self.commit, self.conf
@@ -123,16 +123,16 @@ def six(e: Event) -> tuple[Any, ...]:
 
 
 def read(text: str) -> Iterator[tuple[int, float, Event]]:
-    """The lines of the format, and their numbers; others are dropped, as there."""
+    """Yield the trace lines with their numbers. As in the original, other lines are skipped."""
     for number, line in enumerate(text.splitlines(), 1):
         if not line.strip():
             continue
         try:
             raw = msgspec.json.decode(line)
         except msgspec.DecodeError as error:
-            raise Broken(number, f"this is no JSON: {error}") from error
+            raise Broken(number, f"this is not JSON: {error}") from error
         if not isinstance(raw, Mapping):
-            raise Broken(number, "this is no JSON object")
+            raise Broken(number, "this is not a JSON object")
         if raw.get("tag") != "trace":
             continue
         try:
@@ -152,7 +152,7 @@ def times_and_event(raw: Mapping[Any, Any]) -> tuple[float, Event]:
         m = e.msg
         if m is None:
             raise Rule(f"{e.name} needs a msg")
-        need(m.type in MESSAGES[e.name], f"{m.type!r} is no message of {e.name}")
+        need(m.type in MESSAGES[e.name], f"{m.type!r} is not a message of {e.name}")
         here = m.sender if e.name.startswith("Send") else m.to
         need(here == e.nid, f"{e.name} is written by {here}, not by {e.nid}")
     return ts, e
@@ -164,7 +164,7 @@ def need(holds: bool, why: str) -> None:
 
 
 def check(text: str) -> Counter[str]:
-    """How many lines there are of each event.
+    """Check a trace, and count the lines of each event.
 
     **Errors** Broken, at the first line that breaks a rule.
     """
@@ -206,7 +206,7 @@ class Judge:
         self.previous[e.nid] = e
 
     def bootstrap(self, e: Event) -> None:
-        """The last of these lines is how the server begins."""
+        """Handle a bootstrap line. The last one gives the server's initial state."""
         conf = frozenset(e.conf[0])
         if e.name == "ApplyConfChange":
             told: list[str] = ((e.prop or {}).get("cc") or {}).get("newconf") or []
@@ -219,8 +219,8 @@ class Judge:
         self.nodes[e.nid] = Node(state.term, state.vote, state.commit, e.role, log, conf, durable)
 
     def step(self, n: Node, e: Event) -> None:
-        need(e.name not in UNJUDGED, "not judged here: the membership must stay")
-        need(not e.conf[1], "not judged here: a joint configuration")
+        need(e.name not in UNJUDGED, "not supported: the membership must stay")
+        need(not e.conf[1], "not supported: a joint configuration")
         if e.name.startswith("Receive"):
             assert e.msg is not None
             self.same(n, e)
@@ -232,7 +232,7 @@ class Judge:
         for name, has, shows in zip(SIX, n.all_six(), six(e), strict=True):
             need(has == shows, f"{name} is {shown(has)}, and the line shows {shown(shows)}")
 
-    # ---------------------------------------------------------------------------- by itself
+    # -------------------------------------------------------------------------- local steps
     def init(self, n: Node, e: Event) -> None:
         n.term, n.vote, n.log, n.commit = n.durable
         n.role, n.votes = FOLLOWER, frozenset()
@@ -240,7 +240,8 @@ class Judge:
         self.same(n, e)
 
     def follower(self, n: Node, e: Event) -> None:
-        """After a receive that explains it, the step was that of the receive."""
+        """Handle BecomeFollower. If the previous receive explains it, that already made the
+        change."""
         before = self.previous[e.nid]
         m = before.msg
         if before.name.startswith("Receive") and m is not None and m.term == e.state.term:
@@ -290,7 +291,7 @@ class Judge:
     def send(self, n: Node, e: Event) -> None:
         m = e.msg
         assert m is not None
-        need(m.type not in UNJUDGED, "not judged here: snapshots")
+        need(m.type not in UNJUDGED, "not supported: snapshots")
         answers = m.type.endswith("Resp")
         entries: tuple[int, ...] = ()
         if answers and m.to != e.nid:
@@ -335,7 +336,7 @@ class Judge:
 
     # ----------------------------------------------------------------------------- receives
     def receive(self, n: Node, e: Event, m: Msg) -> None:
-        need(m.type not in UNJUDGED, "not judged here: snapshots")
+        need(m.type not in UNJUDGED, "not supported: snapshots")
         need(
             self.network[m.key] > 0,
             "no such message is under way: each one needs a send, and a Ready of the sender after",
@@ -409,8 +410,8 @@ def shown(value: Any) -> str:
 @click.command()
 @click.argument("trace", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def main(trace: Path) -> None:
-    """Hold a trace against the rules of etcd's format. Exit code 12 at a line that breaks one, 2 if
-    the file cannot be read."""
+    """Check a trace against the rules of etcd's format. Exit code 12 if a line breaks one, 2 if the
+    file cannot be read."""
     try:
         counts = check(trace.read_text(encoding="utf-8"))
     except (OSError, UnicodeDecodeError) as error:

@@ -1,17 +1,16 @@
-"""Raft, the program, that answers reads under a lease, held against :mod:`spec.raft.lease_reads`.
+"""The refinement mapping for Raft with lease reads, to :mod:`spec.raft.lease_reads`.
 
-A server is here the core and its host, which has a clock and obeys the core's election timer while
-the core counts on it: while a leader is recent. Clocks go on one by one, and differ by no more than
-the specification allows. A fresh cluster has waited for the first time already.
+A server here is a core together with its host. The host has a clock, and honours the election timer
+whenever the core relies on it, which is while a leader is recent. Clocks advance one at a time, and
+differ by no more than the specification allows. In a new cluster the first wait is already over.
 
-Messages do not say when their round began; only the leader knows. So whoever sees the network
-writes it on them, and on the answers what was written on the question: :class:`Asks` and
-:class:`Says` are what the core sends, with a note that no core reads. What is written decides what
-such a message is to the specification: a heartbeat that asks for a promise, and one on behalf of a
-read.
+Only the leader knows when a round began; its messages do not say. So requests are annotated with
+that time, and replies with their request's annotation (:class:`Asks` and :class:`Says`), which no
+core reads. The annotation determines the messages of the specification: a heartbeat that asks for a
+promise, and one on behalf of a read.
 
-Rounds that began at the same tick are one round there. A message of a round whose receiver has
-answered it already asks for nothing more.
+Rounds that began at the same tick are one round in the specification. A message asks for nothing if
+its receiver has already answered that round.
 """
 
 from __future__ import annotations
@@ -39,29 +38,32 @@ __all__ = ["Hosted", "LeaseCluster", "LoyalLeaseCluster", "Tick"]
 
 
 class Tick(Struct, frozen=True):
-    """The host's clock goes on by one."""
+    """The host's clock advances by one tick."""
 
 
 class Asks(messages.AppendEntries, frozen=True):
-    """A message of a round: when that began, if it is to bind its receiver; and whether it is on
-    behalf of the read of the term."""
+    """A message of a round. ``sent`` is the round's start time, if the message is to bind its
+    receiver. ``reads`` is true if it is on behalf of the term's read."""
 
     sent: int | None = None
     reads: bool = False
 
 
 class Says(messages.AppendReply, frozen=True):
-    """The answer, with what was written on the question."""
+    """A reply, with the annotation of its request."""
 
     sent: int | None = None
     reads: bool = False
 
 
 class Hosted(Copy, frozen=True):
-    """A server and its host. ``clock`` counts ticks; until ``waits`` the election timer does not go
-    off. What follows is known to nobody, and remembered for the specification: until when it has
-    ``promised`` to wait; when the rounds of its leadership ``began``, the ``latest`` of any, and in
-    which of them its read was ``asked``."""
+    """A server and its host. ``clock`` counts ticks, and the election timer cannot fire before
+    ``waits``.
+
+    The other fields are history variables for the specification: until when the server has
+    ``promised`` to wait, when the rounds of its leadership ``began``, the ``latest`` start of any
+    round, and the round in which its read was ``asked``.
+    """
 
     clock: int = 0
     waits: int = 0
@@ -72,7 +74,7 @@ class Hosted(Copy, frozen=True):
 
 
 class Leases(text.EarlyLeaseReads):
-    """The same text, without what is remembered for the sake of a claim, and decides nothing."""
+    """The specification without the history variables that only its properties use."""
 
     @action
     def advance_commit(self, s: Server, q: Quorum, n: int) -> None:
@@ -86,12 +88,12 @@ class Leases(text.EarlyLeaseReads):
 
 
 class LoyalLeases(Leases, text.LoyalLeaseReads):
-    """The same with leaders that look whether a quorum was heard."""
+    """The lease specification with CheckQuorum."""
 
 
 class LeaseCluster(ReadCluster):
-    """Servers with clocks, up to some tick, and a read for each leader, at any time. A leader has
-    ``rounds`` of heartbeats, and as many more as the read takes."""
+    """Servers with clocks up to ``horizon``, and one read per leader at any time. A leader runs
+    ``rounds`` heartbeat rounds, plus those that the read needs."""
 
     protocol: ClassVar[type[Raft]] = Leases
     clocks = "clock"
@@ -144,8 +146,8 @@ class LeaseCluster(ReadCluster):
         return core.told, core.clock, core.promised
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
-        """A host obeys the timer that a server sets as it starts; at the very beginning that has
-        run out."""
+        """Restart a server. The host honours its first timer, which in a new cluster has
+        expired."""
         assert isinstance(disk, Disk)
         core, effects = restart.recovered(node, self.initial, disk, self.config)
         if disk == self.blank():
@@ -189,7 +191,7 @@ class LeaseCluster(ReadCluster):
         return after, self.recorded(core, after, written)
 
     def noted(self, before: Hosted, after: Hosted, given: Any) -> Hosted:
-        """What is remembered for the specification."""
+        """Update the history variables after a step."""
         leads = server.Role.LEADER
         if after.role is leads and (before.role is not leads or before.term != after.term):
             after = replace(after, began=(), asked=0)
@@ -208,7 +210,7 @@ class LeaseCluster(ReadCluster):
         return after
 
     def written_on(self, s: Hosted, given: Any, effect: server.Effect) -> server.Effect:
-        """The effect, with a note on it if it is a message of a round."""
+        """Annotate an effect that sends a message of a round."""
         match effect:
             case Send(to, messages.AppendEntries(round=round_) as m) if round_ > 0:
                 answered = s.progress_of(to).round
@@ -245,7 +247,7 @@ class LeaseCluster(ReadCluster):
                 pass
 
     def bound(self, core: Hosted, node: NodeId) -> int | None:
-        """When the latest round began that this server has answered."""
+        """Return the start time of the latest round that this server has acknowledged."""
         round_ = min(core.progress_of(node).round, len(core.began))
         return core.began[round_ - 1] if round_ else None
 
@@ -287,7 +289,7 @@ class LeaseCluster(ReadCluster):
     def undisturbed(
         self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
-        """Questions are those of a new round, or of one under way."""
+        """Yield the steps for both cases: heartbeats may start a new round or continue one."""
         asks: list[Action] = [
             ("lease_heartbeat", (s, m.dest)) for m in sent if isinstance(m, text.LeaseHeartbeat)
         ]
@@ -307,7 +309,7 @@ class LeaseCluster(ReadCluster):
 
 
 class LoyalLeaseCluster(LeaseCluster):
-    """The same with leaders that look whether a quorum was heard, at any time."""
+    """A lease cluster whose leaders may check their quorum at any time."""
 
     protocol: ClassVar[type[Raft]] = LoyalLeases
 
@@ -349,8 +351,8 @@ HANDLERS: Mapping[type[Any], str] = {
 
 
 def waiting(s: Hosted, effects: Iterable[server.Effect]) -> Hosted:
-    """The server with what its host does about the election timer: a core that counts on it will
-    not have it early."""
+    """Record the election timer's deadline, so that it cannot fire early while the core relies on
+    it."""
     for effect in effects:
         match effect:
             case SetTimer(server.Timer.ELECTION, least, _):

@@ -1,9 +1,8 @@
-"""What a Raft server that runs writes of itself, for ``ballotproof conform``.
+"""The log that a running Raft server writes about itself, for ``ballotproof conform``.
 
-As in :mod:`.log`, with two differences. Commands are told apart, by a checksum that has so many
-values as the specification has commands; the first command is the entry without one. And a server
-that starts again says what is in its log, all of it, so that what a disk has forgotten or made up
-shows there, and not only when somebody asks for it.
+It differs from :mod:`.log` in two ways. Commands are distinguished by a checksum with as many
+values as the specification has commands, the first of which is the no-op. And a restarting server
+reports its whole log, so that entries which the disk lost or invented show up at once.
 """
 
 from __future__ import annotations
@@ -23,15 +22,15 @@ from .replication import ROLES, ReplicationCluster
 __all__ = ["Beyond", "LiveCluster", "LiveLog"]
 
 TERMS, VALUES, RESTARTS = 1_000, 16, 1_000
-"""How far a log of this form goes."""
+"""The limits of such a log."""
 
 
 class Beyond(Exception):
-    """The run is longer than its log can say: there are more terms in it."""
+    """The run has more terms than its log can express."""
 
 
 class LiveCluster(ReplicationCluster):
-    """Some servers as they run. **Shapes** ``servers`` many, TERMS terms, VALUES commands."""
+    """A running cluster. **Shapes** ``servers`` servers, TERMS terms, VALUES commands."""
 
     def __init__(self, servers: int) -> None:
         super().__init__(servers, terms=TERMS, crashes=RESTARTS)
@@ -52,19 +51,19 @@ class LiveCluster(ReplicationCluster):
 
 
 class LiveLog(RaftLog):
-    """Give it to a :class:`~ballotproof.impl.host.live.journal.Journal`."""
+    """The log format to pass to a :class:`~ballotproof.impl.host.live.journal.Journal`."""
 
     def __init__(self, servers: int) -> None:
         super().__init__(LiveCluster(servers))
 
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
-        """**Errors** Beyond."""
+        """Return the lines for one step. **Errors** Beyond."""
         if x.after.term > TERMS:
             raise Beyond(f"term {x.after.term}; a log has {TERMS} at most")
         return super().lines_of(x)
 
     def state_of(self, x: Observed) -> dict[str, Any]:
-        """**Cost** O(1), but for a start."""
+        """Return the server's state. **Cost** O(1), except at a restart."""
         cluster, after = self.cluster, x.after
         s = encode_value(cluster.server[x.node])
         voted_for = after.voted_for

@@ -1,9 +1,9 @@
-"""Logs of Raft servers, for ``ballotproof conform``: what a server can know of itself.
+"""Logs of Raft servers for ``ballotproof conform``, with only what a server knows itself.
 
-Each server writes what was given to it (a message, a timer, a command), which requests it sent, and
-what its state is after that. It does not write that it won an election, or that an entry is
-committed: whoever reads the log has to find out when that was. Nothing here looks at the other
-servers, so real ones can write the same.
+Each server writes its input (a message, a timer or a command), the requests that it sent, and its
+state afterwards. It does not write that it won an election or committed an entry; the validator has
+to infer when that happened. Nothing here looks at other servers, so real ones can write the same
+log.
 """
 
 from __future__ import annotations
@@ -26,14 +26,14 @@ from .replication import ReplicationCluster
 __all__ = ["UNSEEN", "RaftLog"]
 
 UNSEEN = ("become_leader", "client_request", "advance_commit")
-"""What a server does without writing a line. The first entry of a leader is a request, to the
-specification."""
+"""The actions for which a server writes no line. In the specification, a leader's initial no-op is
+a client request."""
 
 SEEN_OF = ("term", "voted_for", "role", "commit")
 
 
 class RaftLog:
-    """Give it to the simulator as ``observe``; ``lines`` are the log."""
+    """Records a log in ``lines``. Pass it to the simulator as ``observe``."""
 
     def __init__(self, cluster: ReplicationCluster) -> None:
         self.cluster = cluster
@@ -52,7 +52,7 @@ class RaftLog:
             self.lines.append(line)
 
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
-        """What one step adds to the log; when that was is not said."""
+        """Return the lines for one step, without timestamps."""
         lines = list(self.steps_of(x))
         if lines:
             lines[-1]["state"] = {**lines[-1].get("state", {}), **self.state_of(x)}
@@ -62,6 +62,7 @@ class RaftLog:
         return "".join(msgspec.json.encode(line).decode() + "\n" for line in self.lines)
 
     def steps_of(self, x: Observed) -> Iterator[dict[str, Any]]:
+        """Yield the lines for a step's input, the requests that it sent, and any restart."""
         cluster = self.cluster
         s = cluster.server[x.node]
         if x.given is not None and (x.crashed is None or x.crashed > 0):
@@ -70,7 +71,7 @@ class RaftLog:
                 m = cluster.message(Packet(x.node, e.to, e.message))
                 if isinstance(m, text.RequestVote | text.AppendEntries):
                     asks = isinstance(m, text.RequestVote)
-                    yield {  # answers are part of the step that they answer
+                    yield {  # replies are part of the step that handles the request
                         "step": "request_vote" if asks else "append_entries",
                         "with": {"s": encode_value(s), "r": encode_value(m.dest)},
                         "state": {"network": {"has": [encode_value(m)]}},
@@ -79,6 +80,7 @@ class RaftLog:
             yield {"step": "restart", "with": {"node": encode_value(s)}}
 
     def given(self, x: Observed) -> Iterator[dict[str, Any]]:
+        """Yield the line for a step's input, if it has one."""
         cluster = self.cluster
         s = encode_value(cluster.server[x.node])
         match x.given:
@@ -96,7 +98,7 @@ class RaftLog:
                 pass
 
     def state_of(self, x: Observed) -> dict[str, Any]:
-        """What the server knows of itself, as far as it is worth a line."""
+        """Return the fields of the server's state that the log records."""
         s = encode_value(self.cluster.server[x.node])
         known: Sequence[Any] = self.cluster.local(x.after)
         names = ("term", "voted_for", "log", "role", "commit")

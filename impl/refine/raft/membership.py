@@ -1,11 +1,11 @@
-"""Raft, the program, whose members come and go, held against :mod:`spec.raft.membership_single` and
-:mod:`spec.raft.membership_joint`; with leaders that do not wait (:mod:`spec.raft.pipelining`).
+"""The refinement mappings for Raft with membership changes, to :mod:`spec.raft.membership_single`
+and :mod:`spec.raft.membership_joint`, with pipelining (:mod:`spec.raft.pipelining`).
 
-There a leader keeps in mind how far the log of every server matches; the program knows nothing of
-servers that are no members. So the text is taken with leaders that forget it.
+In the specification a leader remembers the match index of every server, but the implementation
+tracks only members. So the specification is varied to have leaders forget the others.
 
-Left out: learners, which there are all servers outside of the configuration, so that to name one is
-no change; and clusters of one server, in which much happens in one go.
+Two things are not covered. In the specification every server outside the configuration is a
+learner, so adding one is no change. And a cluster of one server does too much in a single step.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ Group = tuple[NodeId, ...]
 
 
 class Forgetting(text.Reconfigurable, Pipelining):
-    """What a leader knows of servers that are no members is nothing."""
+    """The specification with leaders that forget the progress of non-members."""
 
     @action
     def become_leader(self, s: Server, q: Quorum) -> None:
@@ -63,8 +63,8 @@ class JointChanges(JointConsensus, Forgetting):
 
 
 class MembershipCluster(PipeliningCluster, ABC):
-    """The founders, and the groups that they may become; in each term so many changes are asked
-    for, whether they are allowed or not."""
+    """A cluster of founders that may become any of ``groups``. In each term ``changes`` changes are
+    requested, whether they are allowed or not."""
 
     def __init__(
         self,
@@ -80,7 +80,8 @@ class MembershipCluster(PipeliningCluster, ABC):
         super().__init__(1 + max(map(max, self.groups)), terms, 0, crashes)
 
     def instance(self) -> Model:
-        """The commands: none, the groups, and the groups as the new halves of joint ones."""
+        """Build the model. Its commands are the no-op, the groups, and their joint
+        configurations."""
         groups, servers, terms = self.groups, len(self.nodes), self.terms
         members = {
             (2 + i, node + 1) for i, group in enumerate((*groups, *groups)) for node in group
@@ -104,7 +105,7 @@ class MembershipCluster(PipeliningCluster, ABC):
 
     # ----------------------------------------------------------------------------- cluster
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
-        """Who joins later begins with nobody."""
+        """Restart a server. One that joins later starts with an empty configuration."""
         initial = self.founders if self.founders.votes(node) else Configuration(())
         s, _ = recovered(node, initial, disk, self.config)
         return s
@@ -123,10 +124,10 @@ class MembershipCluster(PipeliningCluster, ABC):
 
     @abstractmethod
     def asked(self, here: Configuration, group: Group) -> Iterator[requests.ChangeMembership]:
-        """The changes that lead to a group."""
+        """Yield the requests that change the configuration to a group."""
 
     def was_asked(self, c: Configuration) -> bool:
-        """Whether a configuration stands in the log because a change was asked for."""
+        """Whether a configuration is in the log because a change was requested."""
         return True
 
     # -------------------------------------------------------------------------- refinement
@@ -139,8 +140,8 @@ class MembershipCluster(PipeliningCluster, ABC):
     def undisturbed(
         self, event: Event, s: Server, before: Raft, after: Raft, sent: frozenset[Message]
     ) -> Iterator[list[Action]]:
-        """A configuration is appended when a change is asked for, or when a joint one is committed;
-        and at the end a leader that is no member may retire."""
+        """Yield the steps. A configuration is appended on a request or when a joint one is
+        committed, and finally a leader that is not a member may retire."""
         new = after.log[s][len(before.log[s]) :]
         added: list[Action] = [
             ("client_request", (s, e.value)) for e in new if e.value is not self.nothing
@@ -157,7 +158,7 @@ class MembershipCluster(PipeliningCluster, ABC):
 
 
 class SingleChangeCluster(MembershipCluster):
-    """One server comes or goes at a time."""
+    """A cluster in which one server joins or leaves at a time."""
 
     protocol: ClassVar[type[Raft]] = SingleChanges
 
@@ -168,7 +169,7 @@ class SingleChangeCluster(MembershipCluster):
 
 
 class JointCluster(MembershipCluster):
-    """Any group becomes any other, by itself and when it is told to."""
+    """A cluster that uses joint consensus, and leaves it automatically or on request."""
 
     protocol: ClassVar[type[Raft]] = JointChanges
 

@@ -1,5 +1,5 @@
-"""Raft, the program, that sends without waiting and goes back by terms, held against
-:mod:`spec.raft.pipelining`: what it believes to be next for a server is a guess."""
+"""The refinement mapping for Raft with pipelining and fast backtracking, to
+:mod:`spec.raft.pipelining`, in which a follower's next index is only a guess."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ __all__ = ["PipeliningCluster"]
 
 
 class PipeliningCluster(ReplicationCluster):
-    """The same, with messages under way up to ``window``, and refusals that say where logs part."""
+    """Figure 2 with up to ``window`` messages in flight, and rejections that carry hints."""
 
     protocol: ClassVar[type[text.Raft]] = pipelined.Pipelining
 
@@ -43,7 +43,7 @@ class PipeliningCluster(ReplicationCluster):
         after: text.Raft,
         sent: frozenset[Message],
     ) -> Iterator[list[Action]]:
-        """Before each append and at the end the leader revises what it believes."""
+        """Yield the steps. The leader revises its guesses before each append and at the end."""
         leads = after.role[s] == Role.LEADER
         for steps in super().undisturbed(event, s, before, after, sent):
             aimed = [x for x in steps if x[0] != "append_entries"]

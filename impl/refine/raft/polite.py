@@ -1,7 +1,7 @@
-"""Raft, the program, with PreVote and CheckQuorum, held against :mod:`spec.raft.check_quorum`.
+"""The refinement mapping for Raft with PreVote and CheckQuorum, to :mod:`spec.raft.check_quorum`.
 
-A server that was told of a higher term, and of no leader there, still withholds its vote until the
-least election time is over; to the specification it is one that hears from nobody, and silent.
+A server that learned of a higher term, but of no leader in it, still withholds its vote until the
+minimum election timeout is over. In the specification it hears no leader and stays silent.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ __all__ = ["PoliteCluster"]
 
 
 class PoliteCluster(ReplicationCluster):
-    """Figure 2 with both, and leaders that look whether a quorum was heard."""
+    """Figure 2 with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteRaft
 
@@ -41,7 +41,8 @@ class PoliteCluster(ReplicationCluster):
         if core.role is server.Role.LEADER:
             yield TimerExpired(server.Timer.QUORUM)
         elif core.recent and core.term == self.terms:
-            yield TimerExpired(server.Timer.ELECTION)  # it stands for nothing, but its vote is free
+            # It cannot campaign, but its vote becomes free.
+            yield TimerExpired(server.Timer.ELECTION)
 
     # -------------------------------------------------------------------------- refinement
     def message(self, packet: Packet) -> Any:

@@ -1,12 +1,12 @@
-"""Raft, the program, that answers reads without writing, held against :mod:`spec.raft.reads`.
+"""The refinement mapping for Raft with ReadIndex reads, to :mod:`spec.raft.reads`.
 
-A round of questions whether a server still leads is a number in its messages here, and a message of
-its own there; so an AppendEntries of a round is two messages, and so is the answer. A leader is
-asked for one read in its term, which makes the round that of the read. What clients were told is
-remembered beside the server that told it; it outlasts a crash, as there.
+A round of leadership confirmation is a number in the implementation's messages, and a separate
+message in the specification. So an AppendEntries of a round maps to two messages, and so does its
+reply. Each leader gets one read per term, so the round is that of the read. The responses to
+clients are history variables of the responding server, and survive a crash as in the specification.
 
-A leader takes a read before it has committed an entry of its term, and keeps it waiting. Left out
-are reads that share a round, of which the specification knows nothing. Reads under a lease are in
+A leader accepts a read before it has committed an entry of its term, and delays it. Reads that
+share a round are not covered, because the specification does not model them. For lease reads see
 :mod:`.leases`.
 """
 
@@ -33,12 +33,12 @@ from .replication import ReplicationCluster
 __all__ = ["Answer", "Copy", "ReadCluster"]
 
 ROUND = 1
-"""The round of the read of a term."""
+"""The round of a term's only read."""
 
 
 class Answer(Struct, frozen=True):
-    """What a leader told its client: of a read that was to reflect the log up to ``index``, that
-    the state machine was read at ``commit``. ``by`` had confirmed that it leads."""
+    """A leader's response to a read that had to reflect the log up to ``index``. The state machine
+    was read at ``commit``, and the servers in ``by`` had confirmed the leadership."""
 
     term: log.Term
     index: log.Index
@@ -47,7 +47,7 @@ class Answer(Struct, frozen=True):
 
 
 class Copy(server.Server, frozen=True):
-    """A server, and what it has told clients."""
+    """A server with the history of its responses to clients."""
 
     told: tuple[Answer, ...] = ()
 
@@ -56,19 +56,19 @@ C = TypeVar("C", bound=Copy)
 
 
 class Disk(records.Durable, frozen=True):
-    """A disk, and what outlasts a crash beside it."""
+    """A disk with the history variables that survive a crash."""
 
     beside: tuple[Any, ...] = ()
 
 
 class Record(records.Record, frozen=True):
-    """What a step changes of both."""
+    """A step's changes to the disk and to the history variables."""
 
     beside: tuple[Any, ...] = ()
 
 
 class Reads(text.EarlyReads):
-    """The same text, without what is remembered for the sake of a claim, and decides nothing."""
+    """The specification without the history variables that only its properties use."""
 
     @action
     def advance_commit(self, s: Server, q: Quorum, n: int) -> None:
@@ -82,7 +82,7 @@ class Reads(text.EarlyReads):
 
 
 class ReadCluster(ReplicationCluster):
-    """Figure 2 with a read for each leader, at any time."""
+    """Figure 2 with one read per leader, at any time."""
 
     protocol: ClassVar[type[Raft]] = Reads
     constants: ClassVar[Mapping[str, Any]] = {"acknowledged": 0}
@@ -92,7 +92,7 @@ class ReadCluster(ReplicationCluster):
     ) -> None:
         super().__init__(servers, terms, commands, crashes)
         self.reads: tuple[text.Read, ...] = Specification(self.model).elements(text.Read)
-        """That of each server and term."""
+        """The read of each server and term."""
         self.owners = {x: self.server[i // terms] for i, x in enumerate(self.reads)}
 
     def instance(self) -> Model:
@@ -129,21 +129,21 @@ class ReadCluster(ReplicationCluster):
     def step(
         self, core: server.Server, given: server.Input
     ) -> tuple[server.Server, Sequence[server.Effect]]:
-        """The client is told as of which entry the state machine was read."""
+        """Run a step, and record at which entry the state machine was read."""
         after, effects = program.step(core, given)
         assert isinstance(after, Copy)
         after = answering(after, effects, ROUND)
         return after, self.recorded(core, after, effects)
 
     def beside(self, core: server.Server) -> tuple[Any, ...]:
-        """What of a server outlasts a crash, and is not on its disk."""
+        """Return a server's history variables, which survive a crash without being on its disk."""
         assert isinstance(core, Copy)
         return core.told
 
     def recorded(
         self, before: server.Server, after: server.Server, effects: Iterable[server.Effect]
     ) -> list[server.Effect]:
-        """The effects, with what is to outlast a crash in the record; or in one of its own."""
+        """Add the history variables to the step's record, or to a new one if they changed."""
         kept = self.beside(after)
         found: list[server.Effect] = []
         for effect in effects:
@@ -159,7 +159,7 @@ class ReadCluster(ReplicationCluster):
 
     # -------------------------------------------------------------------------- refinement
     def owner(self, key: Any) -> Any:
-        """Reads belong to servers, too."""
+        """Return the server that owns an entry. Reads belong to servers too."""
         if isinstance(key, text.Read):
             return self.owners[key]
         return owner_of(key)
@@ -177,13 +177,13 @@ class ReadCluster(ReplicationCluster):
                 pass
 
     def reads_of(self, node: NodeId) -> Sequence[text.Read]:
-        """The reads of a server, by their terms."""
+        """Return a server's reads, by term."""
         i = self.nodes.index(node)
         return self.reads[i * self.terms : (i + 1) * self.terms]
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
-        """Also what is known of its reads: to which index each was to go, who has confirmed, and at
-        which index it was answered."""
+        """Add the state of each read: its read index, who confirmed it, and where it was
+        answered."""
         return (*super().local(core), self.known(core, ROUND))
 
     def known(self, core: server.Server, asked: int) -> tuple[Any, ...]:
@@ -231,7 +231,7 @@ class ReadCluster(ReplicationCluster):
     def explanations(
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
-        """Who leads no more abandons the read of its term."""
+        """Yield the steps. A server that loses its leadership abandons its term's read."""
         read = self.read(event.node, before.term[self.server[event.node]])
         for steps in super().explanations(event, before, after, sent):
             yield steps
@@ -241,7 +241,8 @@ class ReadCluster(ReplicationCluster):
     def undisturbed(
         self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
-        """A message of a round is two; at the end, the read may be answered."""
+        """Yield the steps. A message of a round is two messages, and finally the read may
+        complete."""
         ends: list[list[Action]] = [[]]
         read = self.read(event.node, before.term[s])
         if read is not None:
@@ -257,7 +258,7 @@ class ReadCluster(ReplicationCluster):
                     yield [*steps, *end]
 
     def heard(self, event: Event) -> list[Action]:
-        """What a message of a round says beyond what it says without."""
+        """Return the additional steps for receiving a message that belongs to a round."""
         if not isinstance(event.given, Receive):
             return []
         found: list[Action] = []
@@ -267,7 +268,7 @@ class ReadCluster(ReplicationCluster):
         return found
 
     def read(self, node: NodeId, term: Term) -> text.Read | None:
-        """The read of a server in a term; in the first nobody leads."""
+        """Return a server's read in a term. The first term has none, because nobody leads in it."""
         n = self.term.index(term)
         return self.reads_of(node)[n - 1] if n > 0 else None
 
@@ -280,7 +281,7 @@ class ReadCluster(ReplicationCluster):
 
 
 def answering(after: C, effects: Iterable[server.Effect], asked: int) -> C:
-    """The server, with what it tells the client of the read for which this round was begun."""
+    """Record the response to the read for which the round ``asked`` was begun."""
     for effect in effects:
         match effect:
             case Deliver(requests.ReadReady(term, index)):
@@ -292,8 +293,8 @@ def answering(after: C, effects: Iterable[server.Effect], asked: int) -> C:
 
 
 def confirmed(core: server.Server, asked: int) -> Iterator[NodeId]:
-    """Who has answered this round or a later one, a leader itself among them; nobody else if none
-    was begun."""
+    """Yield the leader, and the servers that acknowledged this round or a later one, if any
+    began."""
     for node, p in core.progress:
         if node == core.me or 0 < asked <= p.round:
             yield node

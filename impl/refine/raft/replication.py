@@ -1,8 +1,8 @@
-"""Raft, the program, as the specification of Figure 2 sees it.
+"""The refinement mapping from the Raft implementation to the specification of Figure 2.
 
-One input of the program is often several steps of the text: a server that stands for election also
-asks for votes, one that wins appends its first entry and sends it. The entry without a command is
-to the text a command like others.
+One input of the implementation is often several steps of the specification: a new candidate also
+requests votes, and a new leader appends its first entry and sends it. In the specification the
+no-op entry is an ordinary command.
 """
 
 from __future__ import annotations
@@ -37,10 +37,10 @@ Message = text.RequestVote | election.Vote | text.AppendEntries | text.AppendRep
 
 
 class ReplicationCluster:
-    """Some servers, up to some term.
+    """A Raft cluster with a bound on terms, and its refinement mapping.
 
-    ``commands`` is how many commands clients may ask for in one term. Entries are sent one by one,
-    as in the specification.
+    ``commands`` limits the client commands per term. Entries are sent one at a time, as in the
+    specification.
     """
 
     protocol: ClassVar[type[text.Raft]] = text.Raft
@@ -61,7 +61,7 @@ class ReplicationCluster:
         self.quorums = spec.elements(Quorum)
 
     def instance(self) -> Model:
-        """The instance of the specification that this cluster is of."""
+        """Build the instance of the specification that matches this cluster."""
         servers, terms, commands = len(self.nodes), self.terms, self.commands
         return Model(
             name=f"{servers} servers, {terms} terms, {commands} commands in each",
@@ -73,12 +73,15 @@ class ReplicationCluster:
 
     # ----------------------------------------------------------------------------- cluster
     def blank(self) -> records.Durable:
+        """Return the disk of a server that has never run."""
         return records.Durable()
 
     def written(self, disk: records.Durable, record: records.Record) -> records.Durable:
+        """Return the disk after a record is persisted."""
         return records.written(disk, record)
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
+        """Return the core of a server that starts from this disk."""
         s, _ = recovered(node, self.initial, disk, self.config)
         return s
 
@@ -88,7 +91,8 @@ class ReplicationCluster:
         return program.step(core, given)
 
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
-        """Timers, within the terms; a client's wish, while the leader has not had its share."""
+        """Yield timeouts within the bound on terms, and client commands within the limit per
+        term."""
         if core.role is server.Role.LEADER:
             yield TimerExpired(server.Timer.HEARTBEAT)
             mine = sum(e.term == core.term and e.payload is not None for e in self.entries(core))
@@ -99,14 +103,14 @@ class ReplicationCluster:
 
     # -------------------------------------------------------------------------- refinement
     def entries(self, core: server.Server) -> tuple[log.Entry, ...]:
-        """The whole log."""
+        """Return the whole log."""
         return core.log.entries
 
     def entry(self, entry: log.Entry) -> text.Entry:
         return text.Entry(self.term[entry.term], self.value(entry.payload))
 
     def value(self, payload: log.Payload) -> Value:
-        """The command of the specification that this is."""
+        """Map a payload to a command of the specification."""
         return self.nothing if payload is None else self.command
 
     def message(self, packet: Packet) -> Message:
@@ -130,7 +134,7 @@ class ReplicationCluster:
         return ()
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
-        """The fields of Figure 2, in the order of the specification."""
+        """Return the fields of Figure 2, in the order of the specification."""
         progress = [core.progress_of(n) for n in self.nodes]
         return (
             self.term[core.term],
@@ -164,8 +168,8 @@ class ReplicationCluster:
     def explanations(
         self, event: Event, before: text.Raft, after: text.Raft, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
-        """What the input is; then, in the order in which they can only happen, an election won, a
-        commit, and messages of the leader. A crash may have come after all that, or before."""
+        """Yield the sequences of steps that an event may be. A crash may come after them or
+        before."""
         s = self.server[event.node]
         for steps in self.undisturbed(event, s, before, after, sent):
             yield [*steps, ("restart", (s,))] if event.crash is not None else steps
@@ -175,6 +179,9 @@ class ReplicationCluster:
     def undisturbed(
         self, event: Event, s: Server, before: text.Raft, after: text.Raft, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
+        """Yield the sequences of steps that an event may be if there is no crash: the input's own
+        step, and then, in the only possible order, winning an election, a commit, and the leader's
+        messages."""
         if event.given is None:
             return
         new = sorted(sent, key=repr)
@@ -199,14 +206,15 @@ class ReplicationCluster:
     def committed(
         self, s: Server, before: text.Raft, after: text.Raft, sent: frozenset[Any]
     ) -> Iterable[int]:
-        """Up to where a leader may have committed, if it has: the state afterwards says so, or
-        before a crash a message."""
+        """Yield the index up to which a leader may have committed in this step. The next state
+        shows it, or a message sent before a crash."""
         commits = (m.commit for m in sent if isinstance(m, text.AppendEntries))
         highest = max(commits, default=0)
         highest = max(highest, after.commit[s])
         return [highest] if highest > before.commit[s] else []
 
     def first(self, event: Event, s: Server, before: text.Raft) -> list[Action]:
+        """Return the step that corresponds to the event's input itself."""
         match event.given:
             case TimerExpired(server.Timer.ELECTION):
                 term = self.term[self.term.index(before.term[s]) + 1]

@@ -1,10 +1,9 @@
-"""Raft, the program, with a state machine that keeps sessions, held against
-:mod:`spec.raft.sessions`.
+"""The refinement mapping for Raft with client sessions, to :mod:`spec.raft.sessions`.
 
-A server is here the core and its state machine, which is given what the core delivers; a leader
-answers the client. The state machine remembers its commands, and answers how many they were, as in
-the specification. One session is open from the beginning. The entry without a command, with which a
-leader begins its term, is to the specification the end of another session, which nobody uses.
+A server here is a core with its state machine, which applies what the core delivers. A leader
+responds to the client. As in the specification, the state machine remembers its commands and
+responds with their number. One session is open from the start. In the specification, a leader's
+initial no-op ends another session, which nobody uses.
 """
 
 from __future__ import annotations
@@ -35,7 +34,7 @@ OPEN = sessions.Sessions(open=(Session(SESSION, 0),))
 
 
 class Copy(server.Server, frozen=True):
-    """A server with its state machine: the commands that it has executed, and their sessions."""
+    """A server with its state machine: the executed commands and the session table."""
 
     table: sessions.Sessions = OPEN
     executed: tuple[bytes, ...] = ()
@@ -43,14 +42,14 @@ class Copy(server.Server, frozen=True):
 
 
 def machine(state: tuple[bytes, ...], command: bytes) -> tuple[tuple[bytes, ...], bytes]:
-    """Remembers all commands, and answers how many they are."""
+    """The state machine: append a command, and respond with the number of commands."""
     state = (*state, command)
     return state, bytes([len(state)])
 
 
 class SessionCluster(ReplicationCluster):
-    """Figure 2 with a client that asks for two commands, the second when the first was executed,
-    each as often as it likes, and may end its session."""
+    """Figure 2 with a client that submits two commands in turn, retries each any number of times,
+    and may close its session."""
 
     protocol: ClassVar[type[Raft]] = text.Sessions
 
@@ -84,7 +83,7 @@ class SessionCluster(ReplicationCluster):
 
     # ----------------------------------------------------------------------------- cluster
     def recovered(self, node: NodeId, disk: records.Durable) -> Copy:
-        """The state machine begins anew, and executes what is delivered to it again."""
+        """Restart a server with an empty state machine, which executes the entries again."""
         return Copy(**asdict(super().recovered(node, disk)))
 
     def step(
@@ -106,7 +105,7 @@ class SessionCluster(ReplicationCluster):
     def execute(
         self, core: server.Server, index: log.Index, entry: log.Entry
     ) -> tuple[Copy, tuple[bytes, int] | None]:
-        """The server with one entry more executed; and the answer, with the command."""
+        """Execute one entry. Return the server, and the response together with its command."""
         assert isinstance(core, Copy)
         core = replace(core, applied=index)
         if not isinstance(entry.payload, bytes):
@@ -148,7 +147,8 @@ class SessionCluster(ReplicationCluster):
             yield text.Answer(self.value(payload), place)
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
-        """Of a session that has ended, its commands are all that is still known."""
+        """Add the state machine's fields. Of a closed session, only its commands are still
+        known."""
         assert isinstance(core, Copy)
         session = core.table.find(SESSION)
         executed = tuple(self.values[1 + COMMANDS.index(x)] for x in core.executed)
@@ -185,8 +185,8 @@ class SessionCluster(ReplicationCluster):
     def undisturbed(
         self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
-        """What is newly committed is executed at the end; of what was executed before a crash, only
-        the answers remain."""
+        """Yield the steps. Newly committed entries are executed last. Of executions before a crash,
+        only the responses remain."""
         done = before.executed_to[s]
         for steps in super().undisturbed(event, s, before, after, sent):
             if event.crash is None:
@@ -201,7 +201,7 @@ class SessionCluster(ReplicationCluster):
             yield "execute", (s, client)
 
     def committed(self, s: Server, before: Any, after: Any, sent: frozenset[Any]) -> Iterable[int]:
-        """Answers show too that something is committed."""
+        """Yield the possible commit indices. A response to a client also reveals a commit."""
         if any(isinstance(m, text.Answer) for m in sent):
             return range(before.commit[s] + 1, len(before.log[s]) + 1)
         return super().committed(s, before, after, sent)

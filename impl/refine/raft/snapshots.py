@@ -1,8 +1,8 @@
-"""Raft, the program, that compacts its log, held against :mod:`spec.raft.snapshots`.
+"""The refinement mapping for Raft with log compaction, to :mod:`spec.raft.snapshots`.
 
-There, a snapshot *is* the entries that it stands for. So the state machine here is one that keeps
-them all, and its snapshots are lists of entries. Left out are entries that stay in the log behind a
-snapshot, which there are gone. Snapshots in several pieces are in :mod:`.chunks`.
+In the specification a snapshot *is* the entries that it replaces. So the state machine here keeps
+all entries, and its snapshots are lists of them. Entries that stay in the log although a snapshot
+covers them are not modelled. For chunked snapshots see :mod:`.chunks`.
 """
 
 from __future__ import annotations
@@ -29,8 +29,7 @@ DECODER = msgspec.msgpack.Decoder(Entries)
 
 
 class SnapshotCluster(ReplicationCluster):
-    """Figure 2 with hosts that take snapshots whenever they like, and would take them of what is
-    not committed, or was before."""
+    """Figure 2 with hosts that offer snapshots at any time, even uncommitted or outdated ones."""
 
     protocol: ClassVar[type[Raft]] = text.Snapshots
 
@@ -40,11 +39,11 @@ class SnapshotCluster(ReplicationCluster):
             yield requests.Compact(n, self.stored(core.me, self.entries(core)[:n]))
 
     def stored(self, node: NodeId, entries: Entries) -> bytes:
-        """A snapshot of these entries, as this server writes it."""
+        """Encode a snapshot of these entries as this server would."""
         return msgspec.msgpack.encode(entries)
 
     def entries_in(self, data: bytes) -> Entries:
-        """The entries in a snapshot."""
+        """Decode the entries in a snapshot."""
         return DECODER.decode(data)
 
     # -------------------------------------------------------------------------- refinement
@@ -85,7 +84,7 @@ class SnapshotCluster(ReplicationCluster):
     def explanations(
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
-        """After a crash the state machine begins with the snapshot, if there is one."""
+        """Yield the steps. After a crash the state machine loads the snapshot, if there is one."""
         s = self.server[event.node]
         for steps in super().explanations(event, before, after, sent):
             if event.crash is not None and after.snapshot[s] > 0:

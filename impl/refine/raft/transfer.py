@@ -1,7 +1,8 @@
-"""Raft, the program, that hands leadership over, held against :mod:`spec.raft.transfer`; alone, and
-with PreVote and CheckQuorum, whose loyalty an order sets aside.
+"""The refinement mapping for Raft with leadership transfer, to :mod:`spec.raft.transfer`: alone,
+and with PreVote and CheckQuorum, whose leader stickiness a transfer overrides.
 
-Which candidacies are by order is kept there beside the messages; here a request says it of itself.
+The specification records transfer candidacies in a separate set; here a vote request carries a
+flag.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ __all__ = ["PoliteTransferCluster", "TransferCluster"]
 
 
 class TransferCluster(ReplicationCluster):
-    """Figure 2, with leaders that are told to hand over, to anybody, while there is a term left."""
+    """Figure 2 with leaders that may be asked to transfer to any server while a term is left."""
 
     protocol: ClassVar[type[Raft]] = text.Transfer
 
@@ -97,6 +98,6 @@ class TransferCluster(ReplicationCluster):
 
 
 class PoliteTransferCluster(TransferCluster, PoliteCluster):
-    """The same among servers that ask first, and are loyal."""
+    """Leadership transfer together with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteTransfer

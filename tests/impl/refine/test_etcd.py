@@ -188,7 +188,7 @@ DAMAGES: list[tuple[Callable[[list[Line]], int], str]] = [
     (changed("Ready", lambda e: e.update(conf=[["1"], []], nid="9")), "begins with InitState"),
     (changed("Ready", lambda e: e["conf"][0].append("7")), "no line is of 7"),
     (changed("SendRequestVoteRequest", lambda e: e.pop("msg")), "needs a msg"),
-    (changed("SendRequestVoteRequest", message(type="MsgApp")), "is no message of"),
+    (changed("SendRequestVoteRequest", message(type="MsgApp")), "is not a message of"),
     (changed("SendRequestVoteRequest", message(**{"from": "9"})), "is written by 9"),
     (old_time, "times must increase"),
     # persist before delivery, causal order, copies
@@ -216,7 +216,7 @@ DAMAGES: list[tuple[Callable[[list[Line]], int], str]] = [
     (changed("SendAppendEntriesRequest", message(commit=1)), "commit must be 0"),
     (changed("SendAppendEntriesRequest", message(logTerm=1)), "entry 0 is of term 0"),
     (changed("SendAppendEntriesRequest", message(entries=7)), "its log ends at 1"),
-    (changed("SendAppendEntriesRequest", message(type="MsgSnap")), "not judged here: snapshots"),
+    (changed("SendAppendEntriesRequest", message(type="MsgSnap")), "not supported: snapshots"),
     (changed("SendAppendEntriesRequest", message(type="MsgHeartbeat")), "must be (0, 0, 0, 0)"),
     (changed("SendAppendEntriesResponse", message(index=5)), "its log ends at 1"),
     # restarts
@@ -260,9 +260,9 @@ def test_other_lines_are_dropped_and_no_lines_are_refused() -> None:
     for nothing in ("", '{"tag":"other"}\n'):
         with pytest.raises(Broken, match="there is no line"):
             check(nothing)
-    with pytest.raises(Broken, match="no JSON"):
+    with pytest.raises(Broken, match="not JSON"):
         check("trace\n")
-    with pytest.raises(Broken, match="no JSON object"):
+    with pytest.raises(Broken, match="not a JSON object"):
         check("[1]\n")
 
 
