@@ -1,9 +1,9 @@
-"""Whether a proof is about anything: what it assumes can be, and what its actions do happens.
+"""Vacuity checks for a proof: its assumptions are satisfiable, and each action can happen.
 
-From a contradiction everything follows, so a proof from assumptions that no instance satisfies, or
-of actions that can never be taken, proves nothing. Here finite instances are the witnesses: their
-quorums and constants satisfy the assumptions, and walks through them take each action in a state
-that satisfies all invariants.
+A proof from assumptions that no instance satisfies, or about actions that are never enabled, is
+vacuous. The proof's finite instances serve as witnesses: their quorums and constants satisfy the
+assumptions, and searches and random walks take each action in a state that satisfies all
+invariants.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ from .conditions import VerificationConditions
 __all__ = ["Broken", "Witnesses", "witnesses"]
 
 STATES = 3_000
-"""So many states are looked at breadth first, unless a few walks take every action."""
+"""This many states are searched breadth-first, unless a few random walks take every action."""
 
 LEAST = 300
-"""So many are looked at in any case: a claim that is false is often false soon."""
+"""This many states are always searched, since a false invariant often fails early."""
 
 FEW_WALKS = 20
 WALKS = 400
@@ -37,7 +37,7 @@ STEPS = 60
 
 @dataclass(frozen=True, slots=True)
 class Broken:
-    """A behaviour of an instance, and the invariants that are false of its last state."""
+    """A behaviour of an instance, and the invariants that its last state violates."""
 
     claims: tuple[str, ...]
     model: Model
@@ -46,12 +46,13 @@ class Broken:
 
 @dataclass(slots=True)
 class Witnesses:
-    """What the instances of a proof show.
+    """What the instances of a proof show about its assumptions and actions.
 
-    ``false`` are assumptions that an instance contradicts, by instance; ``fired`` says in which
-    instance an action was taken; ``dead`` are the actions never seen. ``broken`` is a reachable
-    state in which invariants are false: then these are wrong, not the proof. ``enabling`` has a
-    reachable state for each action in ``fired``, with the system that it belongs to.
+    ``false`` maps each violated assumption to an instance that violates it. ``fired`` maps each
+    action to an instance in which it was taken, and ``dead`` lists the actions never taken.
+    ``broken`` is a reachable violation, which means that the invariants are false and not merely
+    unproved. ``enabling`` has, for each action in ``fired``, a reachable state that enables it,
+    with its system.
     """
 
     instances: tuple[str, ...] = ()
@@ -63,14 +64,14 @@ class Witnesses:
 
     @property
     def convincing(self) -> bool:
-        """Whether the assumptions are satisfied and all actions happen."""
+        """Whether the assumptions hold, every action was taken, and no invariant was violated."""
         return bool(self.instances) and not (self.false or self.dead or self.broken)
 
 
 def witnesses(conditions: VerificationConditions) -> Witnesses:
-    """Look for everything in the instances of the proof, smallest first.
+    """Check the assumptions and look for each action in the proof's instances, in their order.
 
-    **Errors** SpecError when an instance makes a mistake at run time.
+    **Errors** SpecError when an instance raises an error at run time.
     """
     proof = conditions.proof
     wanted = {a.name for a in conditions.spec.actions}
@@ -91,12 +92,13 @@ def witnesses(conditions: VerificationConditions) -> Witnesses:
 
 
 def _unbounded(model: Model, *, restarts: bool) -> Model:
-    """The instance without the bounds that engines need to lay out a state: walks go beyond."""
+    """Remove the bounds that engines need to encode a state, which random walks may exceed."""
     free = replace(model, lengths=None, integers=None)
     return replace(free, restarts=max(1, model.restarts)) if restarts else free
 
 
 class _Walker:
+    """Searches one instance until every action was taken or an invariant is violated."""
     def __init__(
         self,
         system: Interpreter,
@@ -124,10 +126,10 @@ class _Walker:
             for _ in range(walks):
                 if not self.done:
                     self.random_walk(chance)
-            if self.found.broken and states < STATES:  # there may be a shorter way
-                anew = _Walker(self.system, self.model, self.wanted, self.claims, Witnesses())
-                anew.breadth_first(STATES, every=True)
-                self.found.broken = anew.found.broken or self.found.broken
+            if self.found.broken and states < STATES:  # there may be a shorter counterexample
+                again = _Walker(self.system, self.model, self.wanted, self.claims, Witnesses())
+                again.breadth_first(STATES, every=True)
+                self.found.broken = again.found.broken or self.found.broken
             if self.done:
                 return
 
@@ -142,7 +144,7 @@ class _Walker:
                 self.note(visit.state, step)
 
     def random_walk(self, chance: random.Random) -> None:
-        """A walk that takes what was not taken yet where it can, and else any action alike."""
+        """Take a random walk that picks an enabled action uniformly, and then its arguments."""
         path = Path(chance.choice(list(self.system.initial())))
         for _ in range(STEPS):
             if self.done or self.judged(path) or not self.system.within(path.last):
@@ -162,7 +164,7 @@ class _Walker:
             self.found.enabling[step.action] = self.system, source
 
     def judged(self, path: Path) -> bool:
-        """Whether a state breaks invariants; then it is kept with the way there."""
+        """Record the path if its last state violates an invariant; return whether any path has."""
         false = self.system.broken_invariants(path.last)
         claims = tuple(name for name in false if name in self.claims)  # the others are candidates
         if claims and self.found.broken is None:

@@ -1,4 +1,4 @@
-"""States of small instances that behaviours reach: what a lemma has to be true of."""
+"""Sample the reachable states of small instances, in all of which a lemma must hold."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ STEPS = 40
 
 @dataclass(frozen=True, slots=True)
 class Met:
-    """States of one instance, as plain Python has them; ``complete`` if these are all there are.
+    """Reachable states of one instance, as plain Python snapshots.
 
-    ``broken`` are the invariants that one of them breaks.
+    ``complete`` is true if these are all reachable states. ``broken`` lists the invariants that one
+    of them violates.
     """
 
     model: Model
@@ -36,10 +37,10 @@ class Met:
 
 
 def states_of(conditions: VerificationConditions, model: Model, most: int, seed: int = 0) -> Met:
-    """All states, if there are not more; else half of them breadth first, the others from random
-    walks, which go deeper.
+    """Return all reachable states if there are fewer than ``most``. Otherwise take half of the
+    sample breadth-first and half from random walks, which go deeper.
 
-    **Errors** SpecError when a step reads something that is not there.
+    **Errors** SpecError when a step reads an undefined value.
     """
     kept = {p.name for p in conditions.invariants}
     properties = tuple(p for p in conditions.spec.properties if p.name in kept)
@@ -64,7 +65,7 @@ def _breadth_first(system: Interpreter, most: int) -> tuple[dict[State, None], b
 
 
 def _walked(system: Interpreter, seed: int, steps: int) -> Iterator[State]:
-    """So many steps at random, from an initial state now and then."""
+    """Yield the states of ``steps`` random steps, restarting regularly from an initial state."""
     chance = random.Random(seed)
     initial = system.initial()
     state, length = chance.choice(initial), 0
