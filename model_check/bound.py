@@ -44,9 +44,9 @@ def check_bounded(
     """Check the invariants and step invariants in every behaviour of at most ``steps`` steps.
 
     ``solver`` is z3 or cadical. ``resources`` limits Z3's work per query, in Z3's resource units;
-    CaDiCaL has no such limit. After ``seconds``, the formula is not extended and no further query
-    is started; the verdict then covers the steps that were completed. The same happens when the
-    process uses ``memory_bytes``, by default three quarters of the machine's memory.
+    CaDiCaL has no such limit. After ``seconds``, building and solving the formula stop, and the
+    verdict covers the steps that were completed. The same happens when the process uses
+    ``memory_bytes``, by default three quarters of the machine's memory.
 
     **Errors** SpecError when the specification cannot be read or raises an error at run time;
     Unsupported when it cannot be encoded as a formula.
@@ -85,6 +85,8 @@ def check_bounded(
                 spare=lambda: most - process_bytes(),
                 report=report_progress,
             )
+        except TimeoutError:  # keep the depths that were completed, and validate them below
+            result = replace(made[0], seconds=time.monotonic() - start_s)
         except MemoryError:
             by = (
                 f"the formula of {count(made[0].steps + 1, 'step')} needs more than "

@@ -67,10 +67,12 @@ def bounded(
     """Check invariants and step invariants of every behaviour of at most ``depth`` steps, or of
     what follows ``after`` a path, in so many.
 
-    Past ``seconds`` no further question is asked. ``spare`` tells how many bytes are left.
+    After ``seconds``, the check stops, but never before the initial states are checked. ``spare``
+    returns the number of bytes that are left.
 
     **Errors** Unsupported when the specification cannot be made a formula; SpecError when a
-    behaviour within the bound makes a mistake at run time; MemoryError when no bytes are left.
+    behaviour within the bound makes a mistake at run time; MemoryError when no bytes are left;
+    TimeoutError when time runs out within a depth (``report`` has had the completed ones).
     """
     start_s = time.monotonic()
     plain = inline(inline_effects(spec))
@@ -119,8 +121,10 @@ def bounded(
         result.steps = step
         if report is not None:
             report(result)
-        if seconds is not None and result.seconds >= seconds:
-            return result
+        if seconds is not None:
+            if result.seconds >= seconds:
+                return result
+            solver.circuit.deadline_s = start_s + seconds
     return result
 
 

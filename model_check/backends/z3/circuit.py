@@ -6,6 +6,7 @@ the next odd number is its negation.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 __all__ = ["FALSE", "TRUE", "Circuit", "Literal", "at_most_one"]
@@ -32,6 +33,8 @@ class Circuit:
     def __init__(self, spare: Callable[[], int] | None = None) -> None:
         """``spare`` tells how many bytes the circuit and its solver may still take."""
         self._spare = spare
+        self.deadline_s: float | None = None
+        """The value of ``time.monotonic()`` after which building and solving must stop."""
         self._gates: list[tuple[Literal, ...] | None] = [None]
         self._shared: dict[tuple[Literal, ...], Literal] = {}
 
@@ -76,8 +79,17 @@ class Circuit:
         """The literals that a gate conjoins, all smaller than its own; None for an input."""
         return self._gates[literal >> 1]
 
+    def check_deadline(self) -> None:
+        """Raise TimeoutError if the deadline has passed."""
+        if self.deadline_s is not None and time.monotonic() >= self.deadline_s:
+            raise TimeoutError
+
     def room(self) -> int | None:
-        """The bytes that are left, if there is a limit. **Errors** MemoryError when none are."""
+        """Check the limits, and return the bytes that are left if memory is limited.
+
+        **Errors** MemoryError when none are left; TimeoutError after the deadline.
+        """
+        self.check_deadline()
         left = None if self._spare is None else self._spare()
         if left is not None and left <= 0:
             raise MemoryError

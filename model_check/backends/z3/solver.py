@@ -6,6 +6,8 @@ cannot be told to give up.
 
 from __future__ import annotations
 
+import math
+import time
 import weakref
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
@@ -129,6 +131,9 @@ class Z3(Solver):
         if (room := self.circuit.room()) is not None:
             megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
             self._solver.set("max_memory", min(megabytes, 1 << 31))
+        if self.circuit.deadline_s is not None:
+            left_ms = math.ceil(1000 * (self.circuit.deadline_s - time.monotonic()))
+            self._solver.set("timeout", max(1, min(left_ms + 1, 1 << 31)))
         # `check` of the wrapper casts each assumption, which takes longer than most questions.
         given = (z3.Ast * len(assumptions))(*[self._symbol(x).ast for x in assumptions])
         context, solver = self._solver.ctx.ref(), self._solver.solver
@@ -144,6 +149,7 @@ class Z3(Solver):
             self.reason = str(self._solver.reason_unknown())
             if room is not None and "memory" in self.reason:
                 raise MemoryError
+            self.circuit.check_deadline()
         return Answer(str(answer))
 
     _model: Any = None
@@ -182,7 +188,8 @@ class Cadical(Solver):
 
     def _check(self, assumptions: Sequence[Literal]) -> Answer:
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
-        found = self._solver.solve(given) if self.circuit.room() is None else None
+        unlimited = self.circuit.room() is None and self.circuit.deadline_s is None
+        found = self._solver.solve(given) if unlimited else None
         while found is None:  # it has no limit of its own, and keeps what it has learnt
             self.circuit.room()
             self._solver.conf_budget(CONFLICTS_A_LOOK)

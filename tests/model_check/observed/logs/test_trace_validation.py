@@ -200,8 +200,8 @@ def test_what_is_no_log(tmp_path: Path, lines: list[dict[str, Any]], said: str) 
         ({"size": {"Server": 3}}, {}, ":1: the header line has no key "
          "`size`; did you mean `sizes`?"),
         ({"sizes": {"Serve": 3}}, {}, ":1: Election has no sort Serve; did you mean Server?"),
-        ({}, {"state": {"network": {"haz": []}}}, ":2: network is a set, and haz says nothing of "
-         "it; did you mean `has`?"),
+        ({}, {"state": {"network": {"haz": []}}}, ":2: network is a set, and has no key haz; "
+         "did you mean `has`?"),
         ({}, {"state": {"network": {"has": 3}}}, ":2: network: has is a list, not 3"),
         ({}, {"state": {"network": []}}, ":2: network is a set, "),
         ({}, {"state": {"term": {"s9": "t1"}}}, ":2: term has no key s9; there are s1, s2, s3"),
@@ -218,7 +218,7 @@ def test_what_is_no_log(tmp_path: Path, lines: list[dict[str, Any]], said: str) 
         ({}, {"step": "timeout", "with": {"server": "s1"}}, ":2: timeout has no argument server; "
          "there are s, t"),
         ({}, {"step": "handle_vote", "with": {"m": {**vote(), "is": "Wote"}}},
-         ":2: m is no Wote; did you mean `Vote`?"),
+         ":2: m cannot be a Wote; did you mean `Vote`?"),
         ({}, {"step": "handle_vote", "with": {"m": {"sauce": "s1"}}},
          ":2: m: a Vote has no sauce; did you mean `source`?"),
         ({}, {"step": "handle_vote", "with": {"m": {"granted": 1}}},
