@@ -50,7 +50,7 @@ def run_conform(
         warn([*overridden(model), *left_out(model.protocol), *_false_assumptions(model)])
     found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
-    click.echo(f"{shown}: {count(len(lines), 'line')}, held against {model.protocol.__name__}")
+    click.echo(f"{shown}: {count(len(lines), 'line')}, validated against {model.protocol.__name__}")
     click.echo(f"  {_instance(model, head)}{_properties(model, invariants)}")
     for place in logs.cut:
         click.echo(f"  {place}: the last line is cut off, and not read")
@@ -65,7 +65,7 @@ def run_conform(
             click.echo(f"    {reason}")
         return int(ExitCode.SAFETY)
     if not lines:
-        click.echo("  nothing to explain: the log tells of no step and no state")
+        click.echo("  nothing to explain: the log has no step and no state")
         return int(ExitCode.HOLDS)
     click.echo(
         f"  explained: {count(sum(found.taken.values()), 'step')}, {found.unseen} of them unseen; "
@@ -110,20 +110,20 @@ def _instance(model: Model, head: LogHeader) -> str:
     silent = [s.__name__ for s in model.sizes if s.__name__ not in head.sizes]
     if not silent:
         return said
-    return f"{said} ({', '.join(silent)} as in the first model, which the log does not say)"
+    return f"{said} ({', '.join(silent)} as in the first model, since the log omits them)"
 
 
 def model_of(head: LogHeader, spec: str | None) -> Model:
     """Return the first model of the specification, with the sizes that the log declares."""
     target = spec or head.spec
     if not target:
-        raise UsageError("the log names no specification; --spec does")
+        raise UsageError("the log names no specification; give one with --spec")
     found = find(target)
     modules = list(dict.fromkeys(f.module for f in found))
     if len(modules) > 1:  # a folder: what the log says of itself decides
         own = [f for f in (find(head.spec) if head.spec else ()) if f.module in modules]
         if not own:
-            raise UsageError(f"{target} is several specifications: {', '.join(modules)}; name one")
+            raise UsageError(f"{target} has several specifications: {', '.join(modules)}; name one")
         found = own
     model = found[0].model
     model = replace(model, network=None, lengths=None, integers=None)

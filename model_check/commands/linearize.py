@@ -38,9 +38,7 @@ def run_linearize(
         click.echo(f"  {file}:{found.cut}: the last event is cut off, and not read")
     click.echo()
     if not any(op.returned for op in history):
-        click.echo(
-            "  inconclusive: no operation was done and answered, so there is nothing to judge"
-        )
+        click.echo("  inconclusive: no operation completed, so there is nothing to check")
         return int(ExitCode.INCONCLUSIVE)
     if model != "linearizable":
         judgement = check_consistency(history, shared, model, budget)

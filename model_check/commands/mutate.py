@@ -93,8 +93,8 @@ def run_mutate(options: MutateOptions) -> int:
         codes.append(attempt.code)
         if isinstance(made, ProofResult):
             click.echo(
-                f"{found.identity}: the proof does not hold as it is, and mutants are compared "
-                f"with it; `ballotproof prove {found.identity}` says what is open",
+                f"{found.identity}: the unmutated proof does not hold; "
+                f"`ballotproof prove {found.identity}` shows why",
                 err=True,
             )
         elif made is not None:
@@ -118,7 +118,7 @@ def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> R
     jobs = options.jobs or processors()
     proved = prove(
         found.proof, ProverSettings(jobs=jobs), cache=options.cache,
-        report=lambda done, of, name: progress.text(lambda: f"{done} of {of} conditions: {name}"),
+        report=lambda done, of, name: progress.text(lambda: f"{done} of {of} obligations: {name}"),
     )  # fmt: skip
     if proved.code is not ExitCode.HOLDS:
         return proved
@@ -179,7 +179,7 @@ def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
     yield f"  {duration(r.seconds)} of processor time"
     if counted[MutantOutcome.UNDECIDED]:
         said = count(counted[MutantOutcome.UNDECIDED], "mutant")
-        yield f"  {said} undecided; --states and --resources look further"
+        yield f"  {said} undecided; raise --states or --resources"
 
 
 def _counts(judged: Iterable[MutantResult]) -> str:

@@ -18,14 +18,15 @@ from .shell import main
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
 @click.option("--all", "every_model", is_flag=True, help="Slow proofs too.")
 @click.option(
-    "--bounded", is_flag=True, help="On the finite instances of the proof, with counterexamples."
+    "--bounded", is_flag=True, help="Check the proof's finite instances, with counterexamples."
 )
 @click.option(
     "--cell",
     "cells",
     metavar="NAME",
     multiple=True,
-    help="Only this condition, as accept/agreement; or all of an action or of a claim. Repeatable.",
+    help="Only this proof obligation, as accept/agreement, or all those of an action or a "
+    "property. May be repeated.",
 )
 @click.option(
     "--solver",
@@ -39,7 +40,7 @@ from .shell import main
     "--resources",
     type=POSITIVE,
     metavar="N",
-    help="Most work for one question, in Z3's own unit; about a million is a second.",
+    help="Z3's resource limit for one query; a million is about a second.",
 )
 @click.option(
     "--ctis",
@@ -47,14 +48,14 @@ from .shell import main
     default=3,
     show_default=True,
     metavar="N",
-    help="With --bounded: show so many counterexamples to induction, of different claims first.",
+    help="With --bounded: show N counterexamples to induction, one per property first.",
 )
 @click.option(
     "--candidate",
     "candidates",
     metavar="NAME",
     multiple=True,
-    help="With --bounded: hold this invariant back, and say which counterexamples it would "
+    help="With --bounded: do not assume this invariant, and say which counterexamples it would "
     "exclude. May be repeated.",
 )
 @click.option(
@@ -62,8 +63,8 @@ from .shell import main
     "max_states",
     type=POSITIVE,
     metavar="N",
-    help="With --bounded: explore so many states at most to see whether the first one of a "
-    "counterexample can be reached. [default: a million]",
+    help="With --bounded: search at most N states to decide whether the first state of a "
+    "counterexample is reachable. [default: a million]",
 )
 @click.option(
     "--depth",
@@ -72,7 +73,7 @@ from .shell import main
     default=10,
     show_default=True,
     metavar="K",
-    help="With --bounded: where that leaves it open, ask for all behaviours of at most K steps.",
+    help="With --bounded: if that search is undecided, use bounded model checking up to K steps.",
 )
 @JOBS
 @click.option(
@@ -80,14 +81,14 @@ from .shell import main
     type=click.IntRange(min=0),
     default=0,
     metavar="N",
-    help="Not with --bounded: prove each condition with N seeds more, and say how often it "
+    help="Not with --bounded: prove each obligation with N more random seeds, and say how often it "
     "succeeds.",
 )
 @click.option(
     "--smtlib",
     type=click.Path(file_okay=False, writable=True),
     metavar="DIR",
-    help="Not with --bounded: write every question as a file in SMT-LIB 2.6.",
+    help="Not with --bounded: write every solver query as an SMT-LIB 2.6 file.",
 )
 @click.option(
     "--certify",
@@ -99,52 +100,50 @@ from .shell import main
 @click.option(
     "--cache/--no-cache",
     default=True,
-    help="Not with --bounded: whether a condition whose text has not changed is taken as proved. "
+    help="Not with --bounded: reuse the proofs of obligations that have not changed. "
     "[default: cache]",
 )
 @click.option(
     "--minimise",
     is_flag=True,
-    help="Not with --bounded: which lemmas can be left out, and what is lost without others.",
+    help="Not with --bounded: find the redundant lemmas, and say why the others are needed.",
 )
 @file_to_write(
     "--graph",
-    "Not with --bounded: write which lemma supports which; .svg draws one proof, .dot, .json "
+    "Not with --bounded: write the lemmas' dependency graph; .svg draws one proof, .dot, .json "
     "and .txt take several.",
 )
 @click.option(
     "--details",
     is_flag=True,
-    help="Not with --bounded: each condition with its strategy, lemmas, time.",
+    help="Not with --bounded: show each obligation's strategy, lemmas and time.",
 )
 @JSON
 @click.option("--quiet", "-q", is_flag=True, help="One line for each proof or instance.")
 @DEBUG
 def prove(**given: Any) -> int:
-    """Prove that a protocol is safe whatever the number of nodes, ballots, terms, values, entries.
+    """Prove a protocol safe for any number of nodes, ballots, terms, values and entries.
 
-    A proof is a class that extends the protocol by invariants and ghost fields, and is listed in
-    PROOFS of its file. Its invariants must hold initially and be kept by every action. Each pair of
-    an action and a claim is a condition, a question to Z3 in first-order logic, and all must be
-    answered.
+    A proof is a class that extends the protocol with invariants and ghost fields, and is listed in
+    PROOFS in its file. The invariants must be inductive: they hold initially, and every action
+    preserves them. Each pair of an action and a property is a proof obligation, which Z3 must prove
+    in first-order logic.
 
-    With --bounded the same is asked of the finite instances of the proof: every state that the
-    types allow is considered at once, reachable or not, and a condition that fails is shown as a
-    counterexample to induction: a state, a step, and what it breaks. Then it is looked whether that
-    state can be reached: if so, the way there is shown, and the protocol or the claim is wrong; if
-    not, a lemma is missing.
+    With --bounded, the obligations are checked on the proof's finite instances, over all states
+    that the types allow, reachable or not. A failure is shown as a counterexample to induction: a
+    state, a step, and the violated property. If that state is reachable, the path to it is shown,
+    and the protocol or the property is wrong. If it is not, a lemma is missing.
 
-    Without a TARGET: all shipped proofs that are quick. A TARGET is a module or folder of proofs, a
-    protocol class, or a file with or without ::Class.
+    A TARGET is a module or folder of proofs, a protocol class, or a file with or without ::Class.
+    The default is all shipped proofs that are not slow.
 
-    With --json the answer is one document in both cases: each condition by name with how it stands,
-    and each behaviour, step and state shown as an ITF trace.
+    With --json, the output is one document, with the status of each obligation and every behaviour
+    as an ITF trace.
 
     \b
-    Exit codes: 0 proved; 12 an invariant is false in a reachable state; 10 an instance contradicts
-    an assumption; 14 a condition is open, was not asked about, or is not certified; 15 proved of
-    nothing: an action never happens; 64 wrong usage; 65 a mistake in the proof; 70 solvers
-    disagree.
+    Exit codes: 0 proved; 12 an invariant is false in a reachable state; 10 an instance violates an
+    assumption; 14 an obligation is open, was not selected, or is not certified; 15 the proof may be
+    vacuous: an action never happens; 64 wrong usage; 65 an error in the proof; 70 solvers disagree.
 
     \b
     Examples:
@@ -152,7 +151,7 @@ def prove(**given: Any) -> int:
       ballotproof prove paxos.single_decree --solver both --details
       ballotproof prove mine.py::MyProof --cell accept
       ballotproof prove --bounded mine.py --cell accept/agreement
-      ballotproof prove voting --smtlib questions
+      ballotproof prove voting --smtlib queries
       ballotproof prove paxos.single_decree --certify certificates
       ballotproof prove raft.election --minimise --graph election.svg
     """
@@ -175,29 +174,29 @@ def prove(**given: Any) -> int:
 
 
 FINITE = {
-    "ctis": "--ctis is of finite instances; add --bounded",
-    "candidates": "--candidate is of finite instances; add --bounded, or list the invariant in "
-    "candidates of the Proof",
-    "max_states": "--states is of finite instances; add --bounded",
-    "steps": "--depth is of finite instances; add --bounded",
+    "ctis": "--ctis applies only to finite instances; add --bounded",
+    "candidates": "--candidate applies only to finite instances; add --bounded, or list the "
+    "invariant in candidates of the Proof",
+    "max_states": "--states applies only to finite instances; add --bounded",
+    "steps": "--depth applies only to finite instances; add --bounded",
 }
 """The options of ``prove`` that need ``--bounded``, each with its error message."""
 
 EVERY_SIZE = {
-    "seeds": "--seeds is of proofs for every size; leave out --bounded",
-    "smtlib": "--smtlib writes questions about every size; leave out --bounded",
+    "seeds": "--seeds is for proofs for every size; leave out --bounded",
+    "smtlib": "--smtlib is for proofs for every size; leave out --bounded",
     "certify": "--certify is for proofs for every size; leave out --bounded",
-    "cache": "finite instances are asked about anew each time; leave out --cache and --no-cache, "
+    "cache": "results on finite instances are not cached; leave out --cache and --no-cache, "
     "or --bounded",
-    "minimise": "--minimise is of proofs for every size; leave out --bounded",
-    "graph": "--graph is of proofs for every size; leave out --bounded",
-    "details": "--details is of proofs for every size; leave out --bounded, or ask for --json, "
-    "which has each condition by name",
+    "minimise": "--minimise is for proofs for every size; leave out --bounded",
+    "graph": "--graph is for proofs for every size; leave out --bounded",
+    "details": "--details is for proofs for every size; leave out --bounded, or ask for --json, "
+    "which has each proof obligation by name",
 }
 """The options that ``--bounded`` excludes, each with its error message."""
 
 
-@main.command(short_help="Take out or alter one thing of a proof after another: what is needed?")
+@main.command(short_help="Mutation testing: find what a protocol and its proof do not need.")
 @click.argument("targets", nargs=-1, required=True, metavar="TARGET...")
 @click.option(
     "--action",
@@ -211,33 +210,35 @@ EVERY_SIZE = {
     "--states",
     type=POSITIVE,
     metavar="N",
-    help="So many states of each instance are explored at most. [default: 5000; 300000 by machine "
-    "code, where that shows nothing and the invariant is broken]",
+    help="Search at most N states of each instance. [default: 5000; then 300000 in native "
+    "code if the invariant is not inductive]",
 )
 @RESOURCES
 @JOBS
 @click.option(
     "--cache/--no-cache",
     default=True,
-    help="Whether a mutant whose text has not changed is judged as before. [default: cache]",
+    help="Reuse the results of mutants that have not changed. [default: cache]",
 )
-@click.option("--details", is_flag=True, help="The behaviour that kills a mutant, step by step.")
+@click.option(
+    "--details", is_flag=True, help="Show the behaviour that kills a mutant, step by step."
+)
 @JSON
 @click.option("--quiet", "-q", is_flag=True, help="No progress, and one line for each proof.")
 @DEBUG
 def mutate(**given: Any) -> int:
-    """Ask of each initial value, guard, condition, update, message, invariant and law of quorums
-    whether it is needed: leave it out, or alter it, and see what becomes of the proof.
+    """Drop or alter each initial value, guard, condition, update, message, invariant and assumption
+    in turn, and check whether the proof notices (mutation testing).
 
-    A mutant is killed if a behaviour of a small instance breaks a claim; CTI only if none was
-    found, but a step from some state breaks the invariant; dead if an action can no longer happen;
-    still proved if the proof does without, for every size: then what was left out is redundant, or
-    no claim speaks of it. The proof must hold as it is.
+    A mutant is "killed" if a behaviour of a small instance violates a property; "CTI only" if there
+    is just a counterexample to induction; "dead" if an action can no longer happen; and "still
+    proved" if the proof holds for every size, so that the dropped part is redundant or no property
+    depends on it. The unmutated proof must hold.
 
     \b
-    Exit codes: 0 every mutant has a class; 14 some are undecided, or a condition of the proof is
-    open; 10, 12, 15 the proof does not hold as it is, as of prove; 64 wrong usage; 65 a mistake in
-    the proof.
+    Exit codes: 0 every mutant is classified; 14 some are undecided, or an obligation of the proof
+    is open; 10, 12, 15 the unmutated proof does not hold (see prove); 64 wrong usage; 65 an error
+    in the proof.
 
     \b
     Examples:
@@ -256,7 +257,7 @@ def mutate(**given: Any) -> int:
     "--states",
     type=POSITIVE,
     metavar="N",
-    help="So many states of each instance must have what is proposed. [default: 1000]",
+    help="Test the candidates on N reachable states of each instance. [default: 1000]",
 )
 @RESOURCES
 @JSON
@@ -265,17 +266,16 @@ def mutate(**given: Any) -> int:
 def suggest(**given: Any) -> int:
     """Propose lemmas for a proof, or for a protocol without one, whose induction fails.
 
-    A lemma that is missing is false of the state of a counterexample to induction, and true of all
-    that can be reached. Candidates say of messages, nodes and entries of maps what their fields and
-    sorts allow: equal, at most, a member of, None, so for all of a quorum, one under the condition
-    of another. Those that are true of states met in small instances, exclude counterexamples and
-    are kept by every action of the instance are tried for every size. What is shown is text to
-    paste, and says how far it was proved.
+    A missing lemma excludes a counterexample to induction and holds in all reachable states.
+    Candidates are short clauses about messages, nodes and map entries: comparisons, membership,
+    tests for None, and statements about all members of a quorum. Those that hold in sampled states,
+    exclude counterexamples and are inductive on the instance (Houdini) are tried for every size.
+    The output is source code to paste, and says how far it was proved.
 
     \b
-    Exit codes: 0 nothing fails in the instance, or all is proved with what is proposed; 14 some
-    conditions stay open; 12 an invariant is false in a reachable state; 64 wrong usage; 65 a
-    mistake in the proof.
+    Exit codes: 0 nothing fails in the instance, or the lemmas complete the proof; 14 some proof
+    obligations stay open; 12 an invariant is false in a reachable state; 64 wrong usage; 65 an
+    error in the proof.
 
     \b
     Examples:

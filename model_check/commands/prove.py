@@ -44,7 +44,7 @@ def run_prove(options: ProveOptions) -> int:
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
-        raise UsageError("--minimise is of a whole proof; leave out --cell")
+        raise UsageError("--minimise needs the whole proof; leave out --cell")
     if options.certify is not None and options.cells:
         raise UsageError("--certify needs every proof obligation; leave out --cell")
     graph = graph_file(options, len(found))
@@ -152,7 +152,7 @@ def make_folder(folder: Path) -> None:
         with TemporaryFile(dir=folder):
             pass
     except OSError as error:
-        raise UsageError(f"nothing can be written to {folder}: {error.strerror}") from error
+        raise UsageError(f"cannot write to {folder}: {error.strerror}") from error
 
 
 def support(one: FoundProof, p: ProofResult) -> LemmaGraph:
@@ -212,22 +212,26 @@ def headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
         case ExitCode.HOLDS:
             what = paint("good", f"proved for {p.scope}")
         case ExitCode.SAFETY:
-            what = paint("bad", "false: a reachable state breaks " + said_broken(p))
+            what = paint("bad", "false: a reachable state violates " + said_broken(p))
         case ExitCode.ASSUMPTION:
-            what = paint("bad", "assumes what is not so: " + ", ".join(p.witnesses.false))
+            what = paint("bad", "an assumption is false: " + ", ".join(p.witnesses.false))
         case ExitCode.VACUOUS if not p.conditions.goals:
-            what = paint("open", "nothing is claimed, and so nothing is proved")
+            what = paint("open", "no properties, so nothing is proved")
         case ExitCode.VACUOUS:
-            what = paint("open", f"proved, but perhaps of nothing (for {p.scope})")
+            what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
         case _ if not p.unproved:
-            what = paint("open", "in part: the conditions asked for are proved")
+            what = paint("open", "in part: the selected proof obligations are proved")
         case _:
-            what = paint("open", f"open: {count(len(p.unproved), 'condition')} not proved")
-    goals = f"{done} of {count(len(p.results), 'condition')}" if p.results else "nothing was asked"
+            what = paint("open", f"open: {count(len(p.unproved), 'proof obligation')} not proved")
+    goals = (
+        f"{done} of {count(len(p.results), 'proof obligation')}"
+        if p.results
+        else "nothing was checked"
+    )
     said = f"{one.identity} of {of}: {what}; {goals}, {duration(p.seconds)}"
     if p.scope is not None and p.scope.left_out:
         apart = ", ".join(f"{name} ({kind})" for name, kind in p.scope.left_out.items())
-        said += f"; no part of it: {apart}"
+        said += f"; not proved: {apart}"
     return said
 
 
@@ -245,13 +249,15 @@ def witnessed(p: ProofResult, paint: Paint) -> Iterator[str]:
         if p.conditions.proof.goals is None:
             yield paint("open", f"  {of} has no invariant and no step invariant")
         else:
-            yield paint("open", f"  `goals` names no claim of {of}; leave it out to prove them all")
+            yield paint(
+                "open", f"  `goals` names no property of {of}; leave it out to prove them all"
+            )
     for name, instance in w.false.items():
         yield paint("bad", f"  the assumption {name} is false in the instance `{instance}`")
     if w.broken is not None:
         are = "are" if len(w.broken.claims) > 1 else "is"
         where = f"this behaviour of the instance `{w.broken.model.name}`"
-        yield paint("bad", f"  {said_broken(p)} {are} broken by {where}:")
+        yield paint("bad", f"  {said_broken(p)} {are} violated by {where}:")
         yield from w.broken.behaviour.text(paint)
     if not w.instances:
         yield paint("open", "  no instance shows that the assumptions can hold; give `instances`")
@@ -285,7 +291,7 @@ MARKS = {
 }
 LEGEND = (
     (ProofStatus.PROVED, "proved"),
-    (ProofStatus.UNCHANGED, "nothing it reads is written"),
+    (ProofStatus.UNCHANGED, "the action writes nothing it reads"),
     (ProofStatus.IMPLIED, "follows from others"),
     (ProofStatus.UNKNOWN, "open"),
     (ProofStatus.UNSUPPORTED, "no first-order form"),
@@ -350,9 +356,9 @@ def figures(p: ProofResult) -> Iterator[str]:
     asked = [r for r in results if r.status is ProofStatus.PROVED]
     known = sum(r.status is ProofStatus.KNOWN for r in results)
     solvers = f"Z3 {z3_version()}"
-    said = [f"{count(len(asked), 'condition')} proved by {solvers}"]
+    said = [f"{count(len(asked), 'proof obligation')} proved by {solvers}"]
     if known:
-        said.append(f"{known} known from before")
+        said.append(f"{known} from the cache")
     seconds = sum(r.seconds for r in results)
     said.append(f"{duration(seconds)} of processor time")
     yield "  " + ", ".join(said)
@@ -366,7 +372,7 @@ def figures(p: ProofResult) -> Iterator[str]:
     if p.solver == "both":
         confirmed = [r for r in results if r.confirmed is not None]
         agreed = sum(bool(r.confirmed) for r in confirmed)
-        yield f"  cvc5 {cvc5_version()} comes to the same answer on {agreed} of {len(confirmed)}"
+        yield f"  cvc5 {cvc5_version()} confirms {agreed} of {len(confirmed)}"
         missing = [r.name for r in confirmed if not r.confirmed]
         if missing:
             yield from wrapped("    and gives up on ", missing)
@@ -392,10 +398,10 @@ def minimal(m: MinimalProof) -> Iterator[str]:
     else:
         yield (
             f"  proved without {count(len(m.removed_lemmas), 'lemma')}: "
-            f"{count(len(m.results), 'condition')} are left, all proved"
+            f"{count(len(m.results), 'proof obligation')} are left, all proved"
         )
     for name, others in m.dropped.items():
-        with_it = f", nor {', '.join(others)}, lost with it" if others else ""
+        with_it = f", nor {', '.join(others)}, which cannot be proved without it" if others else ""
         yield f"    {name} is not needed{with_it}"
     for name, lost in m.needed.items():
         yield f"    {name} is needed: without it {lost}"
@@ -413,7 +419,7 @@ def stability(results: Sequence[ObligationResult]) -> Iterator[str]:
     """Report how often each proof obligation is proved with other seeds."""
     seeds = max(r.stable[1] for r in results if r.stable is not None)
     always = sum(r.stable is not None and r.stable[0] == r.stable[1] for r in results)
-    yield f"  with {seeds} other seeds: {always} of {len(results)} conditions proved every time"
+    yield f"  with {seeds} other seeds: {always} of {len(results)} obligations proved every time"
     for r in results:
         if r.stable is not None and r.stable[0] < r.stable[1]:
             yield f"    {r.name}: {r.stable[0]} of {r.stable[1]} times ({r.strategy})"
@@ -426,13 +432,13 @@ def open_cells(p: ProofResult, paint: Paint) -> Iterator[str]:
     yield ""
     for r in p.unproved:
         yield f"  {paint('open', r.name)}: {r.reason}"
-    yield "  An open condition is neither proved nor refuted."
-    yield "  `prove --bounded` looks for a step that breaks it, and `suggest` for a lemma."
+    yield "  An open proof obligation is neither proved nor refuted."
+    yield "  `prove --bounded` looks for a counterexample to induction, and `suggest` for a lemma."
 
 
 def details(results: Iterable[ObligationResult]) -> Iterator[str]:
     """Format one line per proof obligation."""
-    rows = [("condition", "verdict", "time", "work", "cvc5", "strategy")]
+    rows = [("obligation", "verdict", "time", "work", "cvc5", "strategy")]
     lemmas = [""]
     for r in results:
         time = f"{r.seconds:.2f} s" if r.seconds else ""
@@ -450,7 +456,7 @@ def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list
     """Tabulate all proofs: obligations proved, time taken, and logical fragment."""
     asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
     seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())
-    head = ["proof", "conditions", "closed", "Z3 asked"]
+    head = ["proof", "obligations", "proved", "by Z3"]
     head += ["cvc5 agrees"] * asked + ["every seed"] * seeded + ["CPU", "verdict"]
     rows = [head]
     fragments = ["  quantifiers"]
@@ -479,7 +485,7 @@ def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list
         whole = not any(
             s and (s.limits or s.absences or s.network or s.is_restricted) for s in scopes
         )
-        how = "for every size" if whole else "as far as each of them says"
+        how = "for every size" if whole else "within the scope that each states"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
     else:
         code = worst(a.code for a in attempts)
@@ -496,8 +502,8 @@ def verdict_word(code: ExitCode, p: ProofResult) -> str:
 WORDS = {
     ExitCode.HOLDS: "proved",
     ExitCode.SAFETY: "false",
-    ExitCode.ASSUMPTION: "assumes what is false",
-    ExitCode.VACUOUS: "perhaps of nothing",
+    ExitCode.ASSUMPTION: "false assumption",
+    ExitCode.VACUOUS: "possibly vacuous",
 }
 """A verdict in a word or two; any other is open."""
 

@@ -121,7 +121,7 @@ def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
     every = found.proof.instances
     if not every:
         raise UsageError(
-            f"the proof {found.identity} names no instances to look at; "
+            f"the proof {found.identity} has no instances to check; "
             "add `instances=[Model(...)]` to it"
         )
     return [m for m in every if options.every_model or not m.slow] or every

@@ -109,20 +109,20 @@ def text(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     instance = f"`{min(one.proof.instances, key=lambda m: m.slow).name}`"
     head = f"{one.identity} ({one.proof.protocol.__name__})"
     if not made.failing:
-        yield f"{head}: no condition fails in {instance}, so no lemma is missing there"
+        yield f"{head}: no proof obligation fails in {instance}, so no lemma is missing there"
         yield "  `ballotproof prove` says what is proved for every size"
         return
     some = ", ".join(made.failing[:4]) + (", ..." if len(made.failing) > 4 else "")
-    fail = "condition fails" if len(made.failing) == 1 else "conditions fail"
+    fail = "proof obligation fails" if len(made.failing) == 1 else "proof obligations fail"
     yield f"{paint('action', head)}: {len(made.failing)} {fail} in {instance}: {some}"
     if made.broken:
-        yield paint("bad", f"  a state that can be reached breaks {', '.join(made.broken)}")
+        yield paint("bad", f"  a reachable state violates {', '.join(made.broken)}")
         yield "  no lemma repairs that; `ballotproof check` shows the behaviour"
         return
     states = sum(len(m.states) for m in made.met)
-    every = ", all there are" * all(m.complete for m in made.met)
+    every = " (all reachable states)" * all(m.complete for m in made.met)
     yield (
-        f"  {count(made.candidates, 'candidate')} true of {states:,} states of "
+        f"  {count(made.candidates, 'candidate')} true in {states:,} states of "
         f"{count(len(made.met), 'instance')}{every}"
     )
     yield ""
@@ -133,13 +133,13 @@ def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """List the lemmas, starting with those that close a proof obligation."""
     if made.closing:
         if made.unproved_obligations:
-            yield paint("open", "with these no condition fails in the instance")
+            yield paint("open", "with these lemmas no proof obligation fails in the instance")
         else:
-            yield paint("good", "with these every condition is proved for every size")
+            yield paint("good", "with these lemmas every proof obligation is proved for every size")
         yield ""
         yield from pasted(one, made, made.closing)
     if made.left:
-        yield paint("open", f"no candidates close {', '.join(made.left)}")
+        yield paint("open", f"no candidates prove {', '.join(made.left)}")
     elif made.unproved_obligations:
         some = ", ".join(made.unproved_obligations[:6]) + (
             ", ..." if len(made.unproved_obligations) > 6 else ""
@@ -149,7 +149,7 @@ def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     bounded = {x: c for x, c in made.others.items() if not made.proved[x]}
     for said, chosen in (
         ("invariants for every size, which may help", certain),
-        ("kept by every action in the instance, if the invariants hold", bounded),
+        ("inductive in the instance, relative to the invariants", bounded),
     ):
         if chosen:
             yield ""

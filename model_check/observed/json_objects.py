@@ -80,7 +80,7 @@ class JsonObjectReader(Generic[T]):
         if line.endswith(b"\n") or not (
             _is_truncated_json(whole) or _is_truncated_json(whole + b"0")
         ):
-            raise self._decoding_error(number, whole, "what begins here has no end")
+            raise self._decoding_error(number, whole, "the value that begins here is unterminated")
         self.cut = number
         return b"", 0
 

@@ -56,7 +56,7 @@ class HistoryResult:
         elif self.ok:
             lines.append("  linearizable")
         elif isinstance(self.verdict, Linearizable):
-            lines.append("  inconclusive: no call was answered, so there is nothing to judge")
+            lines.append("  inconclusive: no call was answered, so there is nothing to check")
         else:
             lines.append("  undecided: gave up before every order was tried")
         return "\n".join(lines)

@@ -78,7 +78,7 @@ def test_objects_stand_as_they_like(tmp_path: Path, text: str, lines: list[int])
             b'{"a": 1}\n{"a": 1,}\n',
             ":2: not a valid JSON object: JSON is malformed: trailing comma",
         ),
-        (b'{"a": 1}\n{"a": [1\n{"a": 1}\n', ":2: not a valid JSON object: what begins here has no"),
+        (b'{"a": 1}\n{"a": [1\n{"a": 1}\n', ":2: not a valid JSON object: the value that begins"),
         (b'{"a": 1}\n7\n', ":2: not a valid JSON object: Expected `object`, got `int`"),
         (b"\x1f\x8b\x08", ": this is packed by gzip; unpack it first"),
         (codecs.BOM_UTF16_LE + b'{\0"\0a\0"\0\0\xd8}\0', ": this is no text in UTF-16"),

@@ -113,7 +113,7 @@ class EdnMapReader:
                 elif token[0] == '"':
                     if not _is_terminated_string(token):
                         if line.endswith("\n"):
-                            raise EdnSyntaxError(number, "a string has no end")
+                            raise EdnSyntaxError(number, "a string is unterminated")
                         stack.append(_OpenCollection(token, number, [], '"'))
                         break
                     value = _parse_string(token, number)
@@ -126,7 +126,7 @@ class EdnMapReader:
         if len(stack) > len(around):
             begun = stack[len(around)].line
             if line.endswith("\n"):
-                raise EdnSyntaxError(begun, "what begins here has no end")
+                raise EdnSyntaxError(begun, "the value that begins here is unterminated")
             self.cut = begun
 
 

@@ -59,7 +59,9 @@ class SharedObject:
             known = ", ".join(sorted(self.names))
             raise UnknownOperation(f"a {self.name} has no operation {op.name}; it has {known}")
         if op.name == "cas" and not (isinstance(op.argument, tuple) and len(op.argument) == 2):
-            raise UnknownOperation("the argument of cas is a pair: what is expected, what to write")
+            raise UnknownOperation(
+                "the argument of cas must be a pair: the expected and the new value"
+            )
         if op.name == "append" and not isinstance(op.argument, str):
             raise UnknownOperation("the argument of append must be a string")
         if op.name == "cas" and not op.pending and not isinstance(op.result, bool):

@@ -133,17 +133,17 @@ class _HistoryBuilder:
         call = self.open.pop(process, None)
         if call is None:
             if event.type != "info" or type(process) is not str or process in self.clients:
-                raise self.error_at(line, f"process {process} is answered, and has called nothing")
+                raise self.error_at(line, f"process {process} has a response but no open call")
             self.silent.setdefault(process, line)  # a nemesis, if it goes on so
             return
         if call.f != event.f:
             raise self.error_at(
                 line,
-                f"process {process} gets an answer to {event.f}, and has called {call.f} on line "
+                f"process {process} gets a response to {event.f}, but called {call.f} on line "
                 f"{call.line}",
             )
         if event.type != "ok" and event.result is not msgspec.UNSET:
-            raise self.error_at(line, f"only what is done has a result, and this is {event.type}")
+            raise self.error_at(line, f"only an ok event has a result, but this is {event.type}")
         if event.type == "fail":
             self.operations[call.number] = None
         elif event.type == "info":
@@ -173,12 +173,12 @@ class _HistoryBuilder:
         if process in self.given_up:
             raise self.error_at(
                 line,
-                f"process {process} did not learn what became of its call on line "
-                f"{self.given_up[process]}: from there on it is to be another process",
+                f"process {process} does not know the outcome of its call on line "
+                f"{self.given_up[process]}: it must continue as another process",
             )
         if process in self.silent:
             at = self.silent[process]
-            raise self.error_at(at, f"process {process} is answered, and has called nothing")
+            raise self.error_at(at, f"process {process} has a response but no open call")
         if type(process) is str:
             self.clients.add(process)
         key, value = self.key_and_value(line, event)
@@ -215,7 +215,9 @@ class _HistoryBuilder:
         if what in TAKE_VALUE and event.value is msgspec.UNSET:
             raise self.error_at(line, f"{what} is called without a value")
         if what == "cas" and not is_pair(value):
-            raise self.error_at(line, "the value of cas is a pair: what is expected, what to write")
+            raise self.error_at(
+                line, "the value of cas must be a pair: the expected and the new value"
+            )
         if what in GIVE_BACK and value is not None:
             raise self.error_at(
                 line, f"{what} is called with a value, {format_value(value)}; it takes none"
@@ -225,18 +227,18 @@ class _HistoryBuilder:
         self, line: int, event: Event, call: _OpenCall, key: Value, value: Value
     ) -> None:
         """Check that the key and value of a response, where given, match those of its call."""
-        called = f"and process {event.process} has called {event.f}"
+        called = f"but process {event.process} called {event.f}"
         if key is not None and not values_equal(key, call.key):
             of = "no key" if call.key is None else f"key {format_value(call.key)}"
             raise self.error_at(
                 line,
-                f"the answer is of key {format_value(key)}, {called} of {of} on line {call.line}",
+                f"the response has key {format_value(key)}, {called} with {of} on line {call.line}",
             )
         if event.f in TAKE_VALUE and value is not None and not values_equal(value, call.value):
             hint = "; whether it wrote is its `result`" if event.f == "cas" else ""
             raise self.error_at(
                 line,
-                f"the answer is of value {format_value(value)}, {called} with "
+                f"the response has value {format_value(value)}, {called} with "
                 f"{format_value(call.value)} on line {call.line}{hint}",
             )
 
@@ -255,7 +257,7 @@ class _HistoryBuilder:
                 )
             return value
         if what != "cas" and result is not msgspec.UNSET:
-            raise self.error_at(line, f"{what} gives nothing back, and has no result")
+            raise self.error_at(line, f"{what} returns nothing, so it has no result")
         if what == "cas" and result is not msgspec.UNSET and not isinstance(result, bool):
             raise self.error_at(line, f"the result of cas is true or false, not {result}")
         return result is not False if what == "cas" else None

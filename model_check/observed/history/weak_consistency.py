@@ -76,7 +76,7 @@ def check_consistency(
     for op in history:
         shared.check(op)
     if all(op.pending for op in history):
-        return ConsistencyVerdict(None, "no operation was done and answered")
+        return ConsistencyVerdict(None, "no operation completed")
     try:
         return _ConsistencyChecker(history, shared, budget).check_model(model)
     except BudgetExhausted:

@@ -320,8 +320,8 @@ def _advance_states(
                     further[new] = seen[new] = (name, True, way)
         if len(seen) > MOST_STATES:
             raise UsageError(
-                f"{line.place}: more than {MOST_STATES:,} states are possible here; say more in "
-                "the log, or let fewer actions go unseen"
+                f"{line.place}: more than {MOST_STATES:,} states are possible here; log more "
+                "details, or list fewer actions as unseen"
             )
         level = list(further.items())
     return [], list(seen)

@@ -116,7 +116,7 @@ def test_a_class_that_there_is_not_is_told_from_those_there_are(tmp_path: Path) 
 def test_a_proof_that_claims_nothing_is_none(proof: str, tmp_path: Path) -> None:
     code, text = run(written(tmp_path, proof))
     assert code == ExitCode.VACUOUS
-    assert "nothing is claimed" in text
+    assert "no properties, so nothing is proved" in text
     assert "proved for every size" not in text
 
 

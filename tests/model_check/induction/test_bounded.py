@@ -272,12 +272,12 @@ def test_what_fails_and_is_not_shown_is_named() -> None:
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        (["--seeds", "2"], "--seeds is of proofs for every size"),
-        (["--smtlib", "questions"], "--smtlib writes questions about every size"),
+        (["--seeds", "2"], "--seeds is for proofs for every size"),
+        (["--smtlib", "questions"], "--smtlib is for proofs for every size"),
         (["--no-cache"], "leave out --cache and --no-cache, or --bounded"),
         (["--cache"], "leave out --cache and --no-cache, or --bounded"),
-        (["--minimise"], "--minimise is of proofs for every size"),
-        (["--graph", "x.svg"], "--graph is of proofs for every size"),
+        (["--minimise"], "--minimise is for proofs for every size"),
+        (["--graph", "x.svg"], "--graph is for proofs for every size"),
         (["--details"], "ask for --json"),
         (["--solver", "both"], "there are z3 and cadical"),
     ],
@@ -292,10 +292,10 @@ def test_what_bounded_does_not_do_is_refused(given: list[str], said: str) -> Non
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        (["--ctis", "3"], "--ctis is of finite instances; add --bounded"),
+        (["--ctis", "3"], "--ctis applies only to finite instances; add --bounded"),
         (["--candidate", "holder_asked"], "candidates of the Proof"),
-        (["--states", "10"], "--states is of finite instances; add --bounded"),
-        (["--depth", "10"], "--depth is of finite instances; add --bounded"),
+        (["--states", "10"], "--states applies only to finite instances; add --bounded"),
+        (["--depth", "10"], "--depth applies only to finite instances; add --bounded"),
         (["--solver", "cadical"], "--solver cadical is for --bounded"),
     ],
     ids=str,

@@ -137,7 +137,7 @@ def test_an_invariant_that_needs_every_message_is_no_part_of_the_verdict(tmp_pat
         return self.clock == 0 or Ping(0) in self.network"""
     code, output = prove(tmp_path, more=more)
     assert code == 0, output
-    assert "no part of it: sent (invariant)" in output
+    assert "not proved: sent (invariant)" in output
 
 
 def test_a_field_declared_again_does_not_hide_that_crashes_are_left_out(tmp_path: Path) -> None:

@@ -22,7 +22,7 @@ from .helpers import certify, check, example
 def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
     code, text = certify(tmp_path, "paxos.single_decree")
     assert code == ExitCode.HOLDS, text
-    assert "79 of 79 conditions" in text
+    assert "79 of 79 proof obligations" in text
     assert f"certified: 79 proof obligations; to check again: python -I -S {tmp_path}" in text
     assert (tmp_path / "check.py").read_bytes() == Path(checker.__file__).read_bytes()
     code, text = check(tmp_path)
@@ -61,7 +61,7 @@ def test_answers_from_the_cache_are_certified_too(
     certify(tmp_path / "first", example("Mutex"))
     code, text = certify(tmp_path / "second", example("Mutex"))
     assert code == ExitCode.HOLDS, text
-    assert "0 conditions proved by Z3" in text
+    assert "0 proof obligations proved by Z3" in text
     assert check(tmp_path / "second") == check(tmp_path / "first")
 
 

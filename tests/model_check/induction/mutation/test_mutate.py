@@ -467,7 +467,7 @@ def test_a_proof_that_does_not_hold_has_no_mutants(
     file.write_text(BROKEN.format(guard=guard, law=law, claim=claim), encoding="utf-8")
     made = mutate(str(file), "--no-cache")
     assert made.exit_code == code, made.stdout + made.stderr
-    assert "the proof does not hold as it is" in made.stderr
+    assert "the unmutated proof does not hold" in made.stderr
     assert not made.stdout
 
 

@@ -163,7 +163,7 @@ def test_each_lemma_is_found(
 
 def test_a_proof_that_lacks_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     assert run_suggest(SuggestOptions(targets=("commit.two_phase",), quiet=True)) == 0
-    assert "no condition fails in `3 resource managers`" in capsys.readouterr().out
+    assert "no proof obligation fails in `3 resource managers`" in capsys.readouterr().out
 
 
 WRONG = '''

@@ -73,13 +73,13 @@ def test_lines_become_operations(written: Written) -> None:
         (
             '{"process": 0, "type": "invoke", "f": "read"}\n'
             '{"process": 0, "type": "ok", "f": "write"}\n',
-            ":2: process 0 gets an answer to write, and has called read on line 1",
+            ":2: process 0 gets a response to write, but called read on line 1",
         ),
         (
             '{"process": 0, "type": "invoke", "f": "write", "value": 1}\n'
             '{"process": 0, "type": "info", "f": "write"}\n'
             '{"process": 0, "type": "invoke", "f": "read"}\n',
-            ":3: process 0 did not learn what became of its call on line 1",
+            ":3: process 0 does not know the outcome of its call on line 1",
         ),
     ],
 )
@@ -100,15 +100,15 @@ def line(process: int | str, kind: str, f: str, **more: object) -> str:
     [
         (
             line(0, "invoke", "read", key="x") + line(0, "ok", "read", key="y", value=1),
-            ":2: the answer is of key y, and process 0 has called read of key x on line 1",
+            ":2: the response has key y, but process 0 called read with key x on line 1",
         ),
         (
             line(0, "invoke", "read") + line(0, "ok", "read", key="y", value=1),
-            ":2: the answer is of key y, and process 0 has called read of no key on line 1",
+            ":2: the response has key y, but process 0 called read with no key on line 1",
         ),
         (
             line(0, "invoke", "write", value=1) + line(0, "ok", "write", value=2),
-            ":2: the answer is of value 2, and process 0 has called write with 1 on line 1",
+            ":2: the response has value 2, but process 0 called write with 1 on line 1",
         ),
         (line(0, "invoke", "write"), ":1: write is called without a value"),
         (line(0, "invoke", "enqueue", key="x"), ":1: enqueue is called without a value"),
@@ -128,7 +128,7 @@ def line(process: int | str, kind: str, f: str, **more: object) -> str:
         ),
         (
             line(0, "invoke", "cas", value=[1, 2]) + line(0, "ok", "cas", value=False),
-            ":2: the answer is of value false, and process 0 has called cas with [1, 2] on line 1; "
+            ":2: the response has value false, but process 0 called cas with [1, 2] on line 1; "
             "whether it wrote is its `result`",
         ),
         (
@@ -137,13 +137,13 @@ def line(process: int | str, kind: str, f: str, **more: object) -> str:
         ),
         (
             line(0, "invoke", "write", value=1) + line(0, "ok", "write", result=True),
-            ":2: write gives nothing back, and has no result",
+            ":2: write returns nothing, so it has no result",
         ),
         (
             line(0, "invoke", "cas", value=[1, 2]) + line(0, "fail", "cas", result=False),
-            ":2: only what is done has a result, and this is fail",
+            ":2: only an ok event has a result, but this is fail",
         ),
-        (line(0, "info", "kill"), ":1: process 0 is answered, and has called nothing"),
+        (line(0, "info", "kill"), ":1: process 0 has a response but no open call"),
         ('{"process": [], "type": "info", "f": "kill"}', ":1: not a valid event of a history"),
         ("[1]", ":1: not a valid event of a history"),
         ("{:process 0, :type :invoke, :f :read]}\n", ":1: invalid EDN: ] closes nothing; { of"),
@@ -239,7 +239,7 @@ def test_nothing_done_is_no_verdict(written: Written) -> None:
     path = written(line(1, "invoke", "write", value=1) + line(1, "fail", "write", value=1))
     run = CliRunner().invoke(main, ["linearize", str(path)])
     assert run.exit_code == 14
-    assert "inconclusive: no operation was done and answered" in run.output
+    assert "inconclusive: no operation completed" in run.output
 
 
 EDN = """\

@@ -55,10 +55,10 @@ def test_a_family_of_specifications(tmp_path: Path) -> None:
     path = str(tmp_path / "trace.ndjson")
     result = CliRunner().invoke(main, ["conform", path, "--spec", "raft"])
     assert result.exit_code == 0, result.output
-    assert "held against Election\n" in result.output
+    assert "validated against Election\n" in result.output
     result = CliRunner().invoke(main, ["conform", path, "--spec", "paxos"])
     assert result.exit_code == 64
-    assert "paxos is several specifications: paxos.cas, paxos.crash, " in result.output
+    assert "paxos has several specifications: paxos.cas, paxos.crash, " in result.output
     assert "; name one" in result.output
 
 
