@@ -27,7 +27,7 @@ from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSetti
 from .induction.queries import is_trivially_preserved
 from .induction.scope import Scope, scope_of
 from .induction.strategies import alternative_styles, first_style
-from .induction.witnesses import Witnesses, witnesses
+from .induction.witnesses import VacuityWitnesses, find_witnesses
 from .validation.proofs.instances import Validated, validate_proof
 
 __all__ = ["ProofResult", "cpu_time_s", "prove"]
@@ -54,7 +54,7 @@ class ProofResult:
 
     conditions: VerificationConditions
     results: Mapping[str, ObligationResult]
-    witnesses: Witnesses
+    witnesses: VacuityWitnesses
     fragment: Fragment | None
     seconds: float
     partial: bool = False
@@ -113,7 +113,7 @@ class ProofResult:
             return ExitCode.ASSUMPTION
         if self.unproved or self.partial:
             return ExitCode.INCONCLUSIVE
-        if not self.witnesses.convincing or not self.conditions.goals:
+        if not self.witnesses.rule_out_vacuity or not self.conditions.goals:
             return ExitCode.VACUOUS
         return ExitCode.HOLDS
 
@@ -137,7 +137,7 @@ def prove(
     start_s, before_s = time.monotonic(), cpu_time_s()
     conditions = conditions_of(proof)
     cells = conditions.select_obligations(selection)
-    found = witnesses(conditions)
+    found = find_witnesses(conditions)
     store = ProofCache(conditions, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
     prover = Prover(conditions, settings, store.read(), cores)
@@ -188,7 +188,7 @@ def prove(
 
 
 def _validate_encodings(
-    prover: Prover, results: Collection[ObligationResult], found: Witnesses
+    prover: Prover, results: Collection[ObligationResult], found: VacuityWitnesses
 ) -> Validated:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.
 

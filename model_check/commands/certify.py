@@ -57,12 +57,14 @@ class Certifier:
         from ..induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
-            self.refuse(name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})")
+            self.record_refusal(
+                name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})"
+            )
             return
         try:
             made = produce_certificate(name, p.conditions, p.results, p.scope, settings, report)
         except Unsupported as error:
-            self.refuse(name, str(error))
+            self.record_refusal(name, str(error))
             return
         # The statement has its own formulas, so they are compared with plain Python as well.
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
@@ -76,12 +78,12 @@ class Certifier:
             reason=lacking if made.missing else "",
         )
 
-    def refuse(self, name: str, reason: str) -> None:
+    def record_refusal(self, name: str, reason: str) -> None:
         self.directory.record_failure(name, reason)
         place = str(self.directory.path)
         self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
 
-    def lines(self, name: str, paint: Paint) -> Iterator[str]:
+    def report_lines(self, name: str, paint: Paint) -> Iterator[str]:
         """Describe the certificate of a proof."""
         answer = self.answers[name]
         if answer.verified:

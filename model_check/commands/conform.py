@@ -24,7 +24,7 @@ from ..observed.logs.read import LogHeader, read_logs
 from ..observed.logs.trace_validation import TraceRejected, check_unseen, validate_trace
 from .common import warn
 
-__all__ = ["model_of", "run_conform"]
+__all__ = ["model_for_log", "run_conform"]
 
 
 def run_conform(
@@ -38,7 +38,7 @@ def run_conform(
     logs = read_logs([Path(f) for f in files])
     head, lines = logs.head, logs.lines
     try:
-        model = model_of(head, spec)
+        model = model_for_log(head, spec)
         check_unseen(model, head.unseen)
     except UsageError as error:
         said = str(error).removeprefix("--size ").removeprefix("--const ")
@@ -47,11 +47,13 @@ def run_conform(
         module = model.protocol.__module__
         invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
     if invariants:
-        warn([*overridden(model), *left_out(model.protocol), *_false_assumptions(model)])
+        warn([*overridden(model), *left_out(model.protocol), *_false_assumption_warnings(model)])
     found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, validated against {model.protocol.__name__}")
-    click.echo(f"  {_instance(model, head)}{_properties(model, invariants)}")
+    click.echo(
+        f"  {_describe_instance(model, head)}{_describe_checked_properties(model, invariants)}"
+    )
     for place in logs.cut:
         click.echo(f"  {place}: the last line is cut off, and not read")
     click.echo()
@@ -59,7 +61,7 @@ def run_conform(
         what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
         click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
         click.echo(
-            f"    {' or '.join(found.line.steps) or 'a state'} {_said(found.line.arguments)}"
+            f"    {' or '.join(found.line.steps) or 'a state'} {_format_arguments(found.line.arguments)}"
         )
         for reason in found.why:
             click.echo(f"    {reason}")
@@ -78,7 +80,7 @@ def run_conform(
     return int(ExitCode.HOLDS)
 
 
-def _properties(model: Model, invariants: bool) -> str:
+def _describe_checked_properties(model: Model, invariants: bool) -> str:
     """Say which of the protocol's properties are checked along the log."""
     kinds = ("invariant", "step_invariant")
     names = [name for kind in kinds for name in methods_of(model.protocol, kind)]
@@ -90,7 +92,7 @@ def _properties(model: Model, invariants: bool) -> str:
     return "".join(said)
 
 
-def _false_assumptions(model: Model) -> Iterator[NoEffect]:
+def _false_assumption_warnings(model: Model) -> Iterator[NoEffect]:
     declared = methods_of(model.protocol, "assumption")
     for name, holds in laws_of(model.protocol, model.universe()).items():
         if model.assume and not holds:
@@ -99,11 +101,11 @@ def _false_assumptions(model: Model) -> Iterator[NoEffect]:
             yield NoEffect(said, at, "what was checked under it does not carry over to this run")
 
 
-def _said(arguments: dict[str, object]) -> str:
+def _format_arguments(arguments: dict[str, object]) -> str:
     return ", ".join(f"{name}={x}" for name, x in arguments.items())
 
 
-def _instance(model: Model, head: LogHeader) -> str:
+def _describe_instance(model: Model, head: LogHeader) -> str:
     """Describe the checked instance, and which sizes the log omits. Search bounds do not apply."""
     bounds = replace(bounds_of(model, model.universe()), constraints=(), fairness=(), only=None)
     said = "; ".join(bounds.phrases())
@@ -113,7 +115,7 @@ def _instance(model: Model, head: LogHeader) -> str:
     return f"{said} ({', '.join(silent)} as in the first model, since the log omits them)"
 
 
-def model_of(head: LogHeader, spec: str | None) -> Model:
+def model_for_log(head: LogHeader, spec: str | None) -> Model:
     """Return the first model of the specification, with the sizes that the log declares."""
     target = spec or head.spec
     if not target:
@@ -129,19 +131,19 @@ def model_of(head: LogHeader, spec: str | None) -> Model:
     model = replace(model, network=None, lengths=None, integers=None)
     overrides = Overrides(
         sizes=tuple(f"{name}={n}" for name, n in head.sizes.items()),
-        constants=tuple(f"{name}={_text(x)}" for name, x in head.constants.items()),
+        constants=tuple(f"{name}={_format_constant(x)}" for name, x in head.constants.items()),
         network=head.network or None,
         restarts=head.restarts,
     )
     return apply(model, overrides)
 
 
-def _text(constant: object) -> str:
+def _format_constant(constant: object) -> str:
     """Format a constant as the command line takes it."""
     match constant:
         case None | bool():
             return {None: "none", True: "true", False: "false"}[constant]
         case list():
-            return ",".join(map(_text, constant))
+            return ",".join(map(_format_constant, constant))
         case _:
             return str(constant)

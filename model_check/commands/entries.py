@@ -115,7 +115,7 @@ def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
 def _proved(found: FoundProof, at: Place, options: Options) -> Entry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
-    from .prove import told as told_of_proof  # noqa: PLC0415  # likewise
+    from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise
 
     answer = prove(found.proof, ProverSettings(jobs=options.jobs or 1), cache=options.cache)
     said = list(told_of_proof(found, answer, ProveOptions(), PLAIN))

@@ -51,7 +51,7 @@ def run_linearize(
             click.echo(f"  linearizable: {len(order)} operations in an order that fits")
             code = ExitCode.HOLDS
         case NotLinearizable():
-            click.echo("\n".join(_told(verdict, shared)))
+            click.echo("\n".join(_describe_violation(verdict, shared)))
             code = ExitCode.SAFETY
         case Undecided(key, configurations):
             where = "" if key is None else f" at key {format_value(key)}"
@@ -68,7 +68,7 @@ def run_linearize(
     return int(code)
 
 
-def _told(found: NotLinearizable, shared: SharedObject) -> list[str]:
+def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[str]:
     where = "" if found.key is None else f"key {format_value(found.key)}: "
     lines = [
         f"  not linearizable: {where}client {format_value(found.last.client)} gets {found.last},",

@@ -65,7 +65,7 @@ class MutateOptions:
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class MutationResult:
     """The mutants of one proof with their outcomes. ``every`` is the number before selection."""
 
     found: FoundProof
@@ -85,8 +85,8 @@ def run_mutate(options: MutateOptions) -> int:
     progress = Progress(sys.stderr, quiet=options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
-    results: list[Result] = []
-    work = partial(_mutated, options=options, progress=progress)
+    results: list[MutationResult] = []
+    work = partial(_classify_mutants, options=options, progress=progress)
     attempts = attempted(named_proofs(options.targets), work, lambda made: made.code, progress)
     for number, attempt in enumerate(attempts):
         found, made = attempt.found, attempt.made
@@ -100,19 +100,26 @@ def run_mutate(options: MutateOptions) -> int:
         elif made is not None:
             results.append(made)
             if not options.json:
-                say([*[""] * bool(number and not options.quiet), *_text(made, paint, options)])
+                say(
+                    [
+                        *[""] * bool(number and not options.quiet),
+                        *_format_result(made, paint, options),
+                    ]
+                )
     code = worst(codes)
     if options.json:
         answer = MutateAnswer(
             exit_code=int(code),
-            proofs=[_answer(r) for r in results],
+            proofs=[_json_answer(r) for r in results],
             versions={"z3": z3_version()},
         )
         say_json(answer)
     return int(code)
 
 
-def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> Result | ProofResult:
+def _classify_mutants(
+    found: FoundProof, options: MutateOptions, progress: Progress
+) -> MutationResult | ProofResult:
     """Classify the mutants of one proof. If the proof itself fails, return its result instead."""
     start_s = cpu_time_s()
     jobs = options.jobs or processors()
@@ -131,16 +138,18 @@ def _mutated(found: FoundProof, options: MutateOptions, progress: Progress) -> R
         proved.conditions, effort=effort, settings=settings, memory=memory, results=proved.results
     )
     every = list(generate_mutants(proved.conditions))
-    mutants = _selected(every, proved, options)
+    mutants = _select_mutants(every, proved, options)
     done: list[MutantResult] = []
     remembered = CachingClassifier(judge, settings, enabled=options.cache)
     for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
-        progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_counts(done)}")
-    return Result(found, mutants, done, len(every), cpu_time_s() - start_s)
+        progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_format_counts(done)}")
+    return MutationResult(found, mutants, done, len(every), cpu_time_s() - start_s)
 
 
-def _selected(every: Sequence[Mutant], proved: ProofResult, options: MutateOptions) -> list[Mutant]:
+def _select_mutants(
+    every: Sequence[Mutant], proved: ProofResult, options: MutateOptions
+) -> list[Mutant]:
     """Apply --action and --limit. **Errors** UsageError for an unknown action."""
     mutants = list(every)
     if options.actions:
@@ -156,17 +165,17 @@ def _selected(every: Sequence[Mutant], proved: ProofResult, options: MutateOptio
 
 
 # ----------------------------------------------------------------------------------------- text
-def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
+def _format_result(r: MutationResult, paint: Paint, options: MutateOptions) -> Iterator[str]:
     """Describe each mutant, then count the mutants of each class."""
     counted = Counter(j.outcome for j in r.judged)
     of = f" of {r.every:,}" if len(r.mutants) < r.every else ""
     head = f"{r.found.identity}: {len(r.mutants):,}{of} mutants"
     if options.quiet:
-        yield f"{head}: {_counts(r.judged)}"
+        yield f"{head}: {_format_counts(r.judged)}"
         return
     yield paint("action", head)
     for m, j in zip(r.mutants, r.judged, strict=True):
-        yield f"  {m.location}: {m.kind.value} in {_places(m)}{_what(m)}"
+        yield f"  {m.location}: {m.kind.value} in {_affected_definitions(m)}{_describe_mutation(m)}"
         if m.source_line:
             yield f"      {m.source_line}"
         yield f"      {paint(ROLES[j.outcome], j.outcome.value)}: {j.reason}"
@@ -175,30 +184,30 @@ def _text(r: Result, paint: Paint, options: MutateOptions) -> Iterator[str]:
             yield from (f"      {line}".rstrip() for line in j.broken.text)
             yield ""
     yield ""
-    yield from (f"  {line}" for line in _table(r))
+    yield from (f"  {line}" for line in _summary_table(r))
     yield f"  {duration(r.seconds)} of processor time"
     if counted[MutantOutcome.UNDECIDED]:
         said = count(counted[MutantOutcome.UNDECIDED], "mutant")
         yield f"  {said} undecided; raise --states or --resources"
 
 
-def _counts(judged: Iterable[MutantResult]) -> str:
+def _format_counts(judged: Iterable[MutantResult]) -> str:
     """Count the mutants of each class, in words."""
     counted = Counter(j.outcome for j in judged)
     return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
 
 
-def _places(m: Mutant) -> str:
+def _affected_definitions(m: Mutant) -> str:
     """Name the mutated action, invariant or law, and the others that change with it."""
     others = sorted(m.actions - {m.place}) + sorted(m.claims - {m.place})
     return ", ".join([m.place, *others])
 
 
-def _what(m: Mutant) -> str:
+def _describe_mutation(m: Mutant) -> str:
     return "" if m.kind in WHOLE and m.source_line else f": {m.what}"
 
 
-def _table(r: Result) -> list[str]:
+def _summary_table(r: MutationResult) -> list[str]:
     """Tabulate the mutants, with a row per kind and a column per class."""
     cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.judged, strict=True))
     classes = [c for c in MutantOutcome if any(cells[k, c] for k in MutationKind)]
@@ -234,7 +243,7 @@ class MutantAnswer(msgspec.Struct, frozen=True, kw_only=True):
     cell: str | None
 
 
-class MutatedAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProofMutantsAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """The mutants of one proof. **Units** ``seconds`` is processor time."""
 
     module: str
@@ -250,13 +259,13 @@ class MutateAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """The whole answer of ``ballotproof mutate --json``."""
 
     exit_code: int
-    proofs: list[MutatedAnswer]
+    proofs: list[ProofMutantsAnswer]
     versions: dict[str, str]
 
 
-def _answer(r: Result) -> MutatedAnswer:
+def _json_answer(r: MutationResult) -> ProofMutantsAnswer:
     counted = Counter(j.outcome.value for j in r.judged)
-    return MutatedAnswer(
+    return ProofMutantsAnswer(
         module=r.found.module,
         proof=r.found.proof.name,
         exit_code=int(r.code),

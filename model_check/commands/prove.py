@@ -32,7 +32,7 @@ from .certify import CertificateAnswer, Certifier
 from .common import note_slow, say, say_json, warn
 from .options import ProveOptions
 
-__all__ = ["headline", "proving", "run_prove", "told"]
+__all__ = ["format_headline", "format_proof_report", "run_proofs", "run_prove"]
 
 SLOW = 5
 """The number of slowest proof obligations to show."""
@@ -47,7 +47,7 @@ def run_prove(options: ProveOptions) -> int:
         raise UsageError("--minimise needs the whole proof; leave out --cell")
     if options.certify is not None and options.cells:
         raise UsageError("--certify needs every proof obligation; leave out --cell")
-    graph = graph_file(options, len(found))
+    graph = validate_graph_file(options, len(found))
     certifier = None if options.certify is None else Certifier(Path(options.certify), found)
     if options.smtlib is not None:
         make_folder(Path(options.smtlib))
@@ -61,19 +61,19 @@ def run_prove(options: ProveOptions) -> int:
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     attempts: list[Attempt[ProofResult]] = []
-    for attempt in proving(found, settings, options, progress, certifier):
+    for attempt in run_proofs(found, settings, options, progress, certifier):
         if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
                 say("")
-            say(list(told(attempt.found, attempt.made, options, paint)))
+            say(list(format_proof_report(attempt.found, attempt.made, options, paint)))
             if certifier is not None:
-                say(list(certifier.lines(attempt.found.identity, paint)))
+                say(list(certifier.report_lines(attempt.found.identity, paint)))
         attempts.append(attempt)
     code = worst(a.code for a in attempts)
     if graph is not None:
-        write(graph, [support(a.found, a.made) for a in attempts if a.made is not None])
+        write_graphs(graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
-        answers = [answer(a.found, a.made) for a in attempts if a.made is not None]
+        answers = [json_answer(a.found, a.made) for a in attempts if a.made is not None]
         if certifier is not None:
             tried = [a for a in attempts if a.made is not None]
             answers = [
@@ -93,7 +93,7 @@ def run_prove(options: ProveOptions) -> int:
     return int(code)
 
 
-def proving(
+def run_proofs(
     found: Sequence[FoundProof],
     settings: ProverSettings,
     options: ProveOptions,
@@ -103,28 +103,30 @@ def proving(
     """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
     certified is inconclusive."""
 
-    def report(done: int, of: int, name: str) -> None:
+    def report_progress(done: int, of: int, name: str) -> None:
         progress.text(lambda: f"{done} of {of}: {name}")
 
-    def work(one: FoundProof) -> ProofResult:
+    def prove_one(one: FoundProof) -> ProofResult:
         made = prove(
-            one.proof, settings_for(settings, one, found),
-            selection=options.cells, cache=options.cache, least=options.minimise, report=report,
+            one.proof, settings_for_proof(settings, one, found),
+            selection=options.cells, cache=options.cache, least=options.minimise, report=report_progress,
         )  # fmt: skip
         warn(left_out(one.proof.protocol))
         if one.proof.span is not None:
             warn(replaced_list(one.proof.span.file, "PROOFS"))
         if certifier is not None:
-            certifier.certify(one.identity, made, settings, report)
+            certifier.certify(one.identity, made, settings, report_progress)
         return made
 
-    for a in attempted(found, work, lambda made: made.code, progress, keep_errors=options.json):
+    for a in attempted(
+        found, prove_one, lambda made: made.code, progress, keep_errors=options.json
+    ):
         held = a.code is ExitCode.HOLDS
         lacking = held and certifier and not certifier.answers[a.found.identity].verified
         yield replace(a, code=ExitCode.INCONCLUSIVE) if lacking else a
 
 
-def graph_file(options: ProveOptions, proofs: int) -> Path | None:
+def validate_graph_file(options: ProveOptions, proofs: int) -> Path | None:
     """Return the path of --graph. **Errors** UsageError for an unknown format, or for several
     proofs in a format that takes one."""
     if options.graph is None:
@@ -155,7 +157,7 @@ def make_folder(folder: Path) -> None:
         raise UsageError(f"cannot write to {folder}: {error.strerror}") from error
 
 
-def support(one: FoundProof, p: ProofResult) -> LemmaGraph:
+def lemma_graph(one: FoundProof, p: ProofResult) -> LemmaGraph:
     """Build the dependency graph of the lemmas, after minimisation if that was requested."""
     conditions, results = p.conditions, p.results
     if p.minimal is not None:
@@ -164,7 +166,7 @@ def support(one: FoundProof, p: ProofResult) -> LemmaGraph:
     return LemmaGraph.from_lemmas(one.identity, conditions, lemmas)
 
 
-def write(file: Path, graphs: Sequence[LemmaGraph]) -> None:
+def write_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
     """Write the dependency graphs. **Errors** UsageError if the file cannot be written."""
     try:
         file.write_text("\n".join([*render_file(graphs, file.suffix), ""]), encoding="utf-8")
@@ -172,7 +174,7 @@ def write(file: Path, graphs: Sequence[LemmaGraph]) -> None:
         raise UsageError(f"{file} cannot be written: {error.strerror}") from error
 
 
-def settings_for(
+def settings_for_proof(
     settings: ProverSettings, one: FoundProof, found: Sequence[FoundProof]
 ) -> ProverSettings:
     """Give each of several proofs its own folder for SMT-LIB queries."""
@@ -183,27 +185,29 @@ def settings_for(
 
 
 # ----------------------------------------------------------------------------------------- text
-def told(one: FoundProof, p: ProofResult, options: ProveOptions, paint: Paint) -> Iterator[str]:
+def format_proof_report(
+    one: FoundProof, p: ProofResult, options: ProveOptions, paint: Paint
+) -> Iterator[str]:
     """Format the full report of a proof."""
-    yield headline(one, p, paint)
+    yield format_headline(one, p, paint)
     if options.quiet:
         if p.minimal is not None:
-            yield minimal_in_a_line(p.minimal)
+            yield summarise_minimisation(p.minimal)
         return
-    yield from witnessed(p, paint)
+    yield from format_vacuity_check(p, paint)
     if not p.results:
         return
     yield ""
-    yield from matrix(p, paint)
+    yield from format_obligation_matrix(p, paint)
     yield ""
-    yield from figures(p)
-    yield from open_cells(p, paint)
+    yield from format_statistics(p)
+    yield from format_open_obligations(p, paint)
     if options.details:
         yield ""
-        yield from details(p.results.values())
+        yield from format_obligation_details(p.results.values())
 
 
-def headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
+def format_headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
     """Format the verdict as one line."""
     proof = one.proof
     of = proof.of.__name__
@@ -212,7 +216,7 @@ def headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
         case ExitCode.HOLDS:
             what = paint("good", f"proved for {p.scope}")
         case ExitCode.SAFETY:
-            what = paint("bad", "false: a reachable state violates " + said_broken(p))
+            what = paint("bad", "false: a reachable state violates " + violated_invariant_names(p))
         case ExitCode.ASSUMPTION:
             what = paint("bad", "an assumption is false: " + ", ".join(p.witnesses.false))
         case ExitCode.VACUOUS if not p.conditions.goals:
@@ -235,13 +239,13 @@ def headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
     return said
 
 
-def said_broken(p: ProofResult) -> str:
+def violated_invariant_names(p: ProofResult) -> str:
     """The invariants that are false in a reachable state, by name."""
     broken = p.witnesses.broken
     return "" if broken is None else ", ".join(broken.claims)
 
 
-def witnessed(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_vacuity_check(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Report whether the assumptions are satisfiable and every action is enabled somewhere."""
     w = p.witnesses
     if not p.conditions.goals:
@@ -257,14 +261,14 @@ def witnessed(p: ProofResult, paint: Paint) -> Iterator[str]:
     if w.broken is not None:
         are = "are" if len(w.broken.claims) > 1 else "is"
         where = f"this behaviour of the instance `{w.broken.model.name}`"
-        yield paint("bad", f"  {said_broken(p)} {are} violated by {where}:")
+        yield paint("bad", f"  {violated_invariant_names(p)} {are} violated by {where}:")
         yield from w.broken.behaviour.text(paint)
     if not w.instances:
         yield paint("open", "  no instance shows that the assumptions can hold; give `instances`")
     elif w.dead and not w.false and not w.broken:
         names = ", ".join(w.dead)
         yield paint("open", f"  no instance was seen to take {names}; a larger one may")
-    elif w.convincing:
+    elif w.rule_out_vacuity:
         yield (
             f"  assumptions hold and every action happens in "
             f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"
@@ -298,7 +302,7 @@ LEGEND = (
 )
 
 
-def matrix(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_obligation_matrix(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Tabulate properties by actions, with one mark per proof obligation."""
     column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
     rows: dict[str, dict[str, ProofStatus]] = {}
@@ -330,13 +334,13 @@ def matrix(p: ProofResult, paint: Paint) -> Iterator[str]:
                 marks.append(paint(mark[2], mark[column]))
         yield f"  {claim:{size}}  {' '.join(marks)}".rstrip()
     legend = [f"{x} {a}" for x, a in zip(letters, order, strict=True)]
-    yield from wrapped("  ", legend)
+    yield from wrap_list("  ", legend)
     there = {r.status for r in p.results.values()}
     there |= {ProofStatus.PROVED} if ProofStatus.KNOWN in there else set()
     yield "  " + "; ".join(f"{MARKS[s][column]} {text}" for s, text in LEGEND if s in there)
 
 
-def wrapped(indent: str, words: Sequence[str]) -> Iterator[str]:
+def wrap_list(indent: str, words: Sequence[str]) -> Iterator[str]:
     """Join words with commas, wrapped to the terminal's width."""
     line = ""
     for word in words:
@@ -350,7 +354,7 @@ def wrapped(indent: str, words: Sequence[str]) -> Iterator[str]:
         yield f"{indent}{line}"
 
 
-def figures(p: ProofResult) -> Iterator[str]:
+def format_statistics(p: ProofResult) -> Iterator[str]:
     """Report the cost of the proof, and what it relies on."""
     results = p.results.values()
     asked = [r for r in results if r.status is ProofStatus.PROVED]
@@ -375,7 +379,7 @@ def figures(p: ProofResult) -> Iterator[str]:
         yield f"  cvc5 {cvc5_version()} confirms {agreed} of {len(confirmed)}"
         missing = [r.name for r in confirmed if not r.confirmed]
         if missing:
-            yield from wrapped("    and gives up on ", missing)
+            yield from wrap_list("    and gives up on ", missing)
     if p.fragment is not None:
         yield f"  quantifiers: {p.fragment.text()}"
     slow = sorted((r for r in results if r.seconds >= 0.5), key=lambda r: -r.seconds)[:SLOW]
@@ -384,14 +388,14 @@ def figures(p: ProofResult) -> Iterator[str]:
         yield f"  slowest: {shown}"
     stable = [r for r in results if r.stable is not None]
     if stable:
-        yield from stability(stable)
+        yield from format_seed_stability(stable)
     if p.unused_lemmas:
-        yield from wrapped("  true, and not needed for the goals: ", p.unused_lemmas)
+        yield from wrap_list("  true, and not needed for the goals: ", p.unused_lemmas)
     if p.minimal is not None:
-        yield from minimal(p.minimal)
+        yield from format_minimisation(p.minimal)
 
 
-def minimal(m: MinimalProof) -> Iterator[str]:
+def format_minimisation(m: MinimalProof) -> Iterator[str]:
     """Which lemmas are not needed, and why the others are."""
     if not m.dropped:
         yield "  every lemma is needed"
@@ -407,7 +411,7 @@ def minimal(m: MinimalProof) -> Iterator[str]:
         yield f"    {name} is needed: without it {lost}"
 
 
-def minimal_in_a_line(m: MinimalProof) -> str:
+def summarise_minimisation(m: MinimalProof) -> str:
     """Which lemmas are needed, and which not, without the reasons."""
     kept = ", ".join(m.needed) or "none"
     if not m.dropped:
@@ -415,7 +419,7 @@ def minimal_in_a_line(m: MinimalProof) -> str:
     return f"  not needed: {', '.join(m.removed_lemmas)}; needed: {kept}"
 
 
-def stability(results: Sequence[ObligationResult]) -> Iterator[str]:
+def format_seed_stability(results: Sequence[ObligationResult]) -> Iterator[str]:
     """Report how often each proof obligation is proved with other seeds."""
     seeds = max(r.stable[1] for r in results if r.stable is not None)
     always = sum(r.stable is not None and r.stable[0] == r.stable[1] for r in results)
@@ -425,7 +429,7 @@ def stability(results: Sequence[ObligationResult]) -> Iterator[str]:
             yield f"    {r.name}: {r.stable[0]} of {r.stable[1]} times ({r.strategy})"
 
 
-def open_cells(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_open_obligations(p: ProofResult, paint: Paint) -> Iterator[str]:
     """Explain why proof obligations are open."""
     if not p.unproved:
         return
@@ -436,7 +440,7 @@ def open_cells(p: ProofResult, paint: Paint) -> Iterator[str]:
     yield "  `prove --bounded` looks for a counterexample to induction, and `suggest` for a lemma."
 
 
-def details(results: Iterable[ObligationResult]) -> Iterator[str]:
+def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[str]:
     """Format one line per proof obligation."""
     rows = [("obligation", "verdict", "time", "work", "cvc5", "strategy")]
     lemmas = [""]
@@ -449,7 +453,7 @@ def details(results: Iterable[ObligationResult]) -> Iterator[str]:
     for line, used in zip(columns(rows), lemmas, strict=True):
         yield f"  {line}"
         if used:
-            yield from wrapped("      from ", used.split(", "))
+            yield from wrap_list("      from ", used.split(", "))
 
 
 def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list[str]:
@@ -509,7 +513,7 @@ WORDS = {
 
 
 # ----------------------------------------------------------------------------------------- JSON
-class CellAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ObligationAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """One proof obligation. ``work`` is in Z3's resource units; ``seconds`` is processor time."""
 
     name: str
@@ -536,7 +540,7 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     goals: list[str]
     exit_code: int
     proved: bool
-    conditions: list[CellAnswer]
+    conditions: list[ObligationAnswer]
     fired: dict[str, str]
     false_assumptions: dict[str, str]
     broken: list[str]
@@ -563,11 +567,11 @@ class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):
     versions: Mapping[str, str]
 
 
-def answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
+def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
     """Convert the result of a proof for ``--json``."""
     broken = p.witnesses.broken
-    said = f"breaks {said_broken(p)}"
-    cells = msgspec.convert(list(p.results.values()), list[CellAnswer], from_attributes=True)
+    said = f"breaks {violated_invariant_names(p)}"
+    cells = msgspec.convert(list(p.results.values()), list[ObligationAnswer], from_attributes=True)
     return ProofAnswer(
         module=one.module,
         proof=one.proof.name,

@@ -60,7 +60,7 @@ CODES = {
 
 
 @dataclass(frozen=True, slots=True)
-class _Looked:
+class _InstanceResult:
     """The result for one instance: its report or error message, and the same for ``--json``."""
 
     proof: str
@@ -75,15 +75,15 @@ def run_bounded(options: Options) -> int:
     errors: list[FailedAnswer] = []
     for found in named_proofs(options.targets, slow=options.every_model):
         try:
-            proofs.append((found, _taken_apart(found, options)))
+            proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:
             errors.append(failure_answer(found, error, complain(error)))
     tasks = [
-        partial(_look, found, conditions, model, options)
+        partial(_check_instance, found, conditions, model, options)
         for found, conditions in proofs
-        for model in _instances(found, options)
+        for model in _select_instances(found, options)
     ]
-    looked: list[_Looked] = []
+    looked: list[_InstanceResult] = []
     for one in run_in_parallel(tasks, options.jobs):
         looked.append(one)
         if isinstance(one.answer, FailedAnswer):
@@ -92,7 +92,7 @@ def run_bounded(options: Options) -> int:
             click.echo(one.text, err=isinstance(one.answer, FailedAnswer))
     code = worst([*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)])
     if options.json:
-        answers = [_answer(found, conditions, looked) for found, conditions in proofs]
+        answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
         tools = {**versions(), options.solver: version(Name(options.solver))}
         say_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
     elif options.targets:
@@ -100,7 +100,7 @@ def run_bounded(options: Options) -> int:
     return int(code)
 
 
-def _taken_apart(found: FoundProof, options: Options) -> VerificationConditions:
+def _build_obligations(found: FoundProof, options: Options) -> VerificationConditions:
     """Generate the proof obligations. **Errors** UsageError for an unknown obligation or candidate;
     SpecError."""
     proof = found.proof
@@ -116,7 +116,7 @@ def _taken_apart(found: FoundProof, options: Options) -> VerificationConditions:
     return conditions
 
 
-def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
+def _select_instances(found: FoundProof, options: Options) -> Sequence[Model]:
     """Select the instances to check. **Errors** UsageError if the proof has none."""
     every = found.proof.instances
     if not every:
@@ -127,9 +127,9 @@ def _instances(found: FoundProof, options: Options) -> Sequence[Model]:
     return [m for m in every if options.every_model or not m.slow] or every
 
 
-def _look(
+def _check_instance(
     found: FoundProof, conditions: VerificationConditions, model: Model, options: Options
-) -> _Looked:
+) -> _InstanceResult:
     """Check one instance. **Errors** InternalError if engines disagree."""
     start_s = time.process_time()
     try:
@@ -140,13 +140,15 @@ def _look(
             resources=options.resources,
             cells=tuple(conditions.select_obligations(options.cells)) if options.cells else None,
             ctis=options.ctis,
-            effort=_effort(options),
+            effort=_reachability_limits(options),
         )
         if made.outcome is InstanceOutcome.INDUCTIVE:
             _cross_check(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = describe(error)
-        return _Looked(found.identity, code, said, failure_answer(found, error, code, model))
+        return _InstanceResult(
+            found.identity, code, said, failure_answer(found, error, code, model)
+        )
     code = CODES[made.outcome]
     seconds = time.process_time() - start_s
     head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
@@ -154,7 +156,7 @@ def _look(
     text = "\n".join([paint("action", head), *made.text(paint), ""])
     if options.quiet:
         text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.proviso}"
-    return _Looked(found.identity, code, text, instance_answer(found, made, code, seconds))
+    return _InstanceResult(found.identity, code, text, instance_answer(found, made, code, seconds))
 
 
 def _cross_check(conditions: VerificationConditions, made: BoundedProof) -> None:
@@ -179,8 +181,8 @@ def _cross_check(conditions: VerificationConditions, made: BoundedProof) -> None
         )
 
 
-def _answer(
-    found: FoundProof, conditions: VerificationConditions, looked: list[_Looked]
+def _json_answer(
+    found: FoundProof, conditions: VerificationConditions, looked: list[_InstanceResult]
 ) -> BoundedProofAnswer:
     own = [one for one in looked if one.proof == found.identity]
     return BoundedProofAnswer(
@@ -193,7 +195,7 @@ def _answer(
     )
 
 
-def _effort(options: Options) -> ReachabilityLimits:
+def _reachability_limits(options: Options) -> ReachabilityLimits:
     """The limits of the search for the states of counterexamples to induction."""
     made = ReachabilityLimits(solver=Name(options.solver), steps=options.steps)
     if options.max_states is not None:

@@ -23,7 +23,7 @@ from ..induction.suggestion.houdini import InferenceLimits, LemmaSuggester, Sugg
 from .attempts import attempted
 from .common import say, say_json
 
-__all__ = ["SuggestOptions", "run_suggest", "text"]
+__all__ = ["SuggestOptions", "format_suggestions", "run_suggest"]
 
 RESOURCES = 2_000_000
 """Z3's resource limit for one query: about two seconds."""
@@ -45,25 +45,27 @@ class SuggestOptions:
 
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
-    found = {f.identity: f for target in options.targets for f in proofs_of(target)}
+    found = {f.identity: f for target in options.targets for f in proofs_or_defaults(target)}
     effort = InferenceLimits() if options.states is None else InferenceLimits(states=options.states)
     settings = ProverSettings(resources=options.resources or RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
-    answers: list[SuggestedAnswer] = []
+    answers: list[ProofSuggestionsAnswer] = []
 
-    def work(one: FoundProof) -> Suggestions:
+    def suggest_for(one: FoundProof) -> Suggestions:
         return LemmaSuggester(one.proof, effort, settings, lambda x: progress.text(lambda: x)).run()
 
-    for number, attempt in enumerate(attempted(list(found.values()), work, code_of, progress)):
+    for number, attempt in enumerate(
+        attempted(list(found.values()), suggest_for, exit_code_of, progress)
+    ):
         codes.append(attempt.code)
         if attempt.made is None:
             continue
         if options.json:
-            answers.append(answer(attempt.found, attempt.made))
+            answers.append(json_answer(attempt.found, attempt.made))
         else:
-            say([*[""] * bool(number), *text(attempt.found, attempt.made, paint)])
+            say([*[""] * bool(number), *format_suggestions(attempt.found, attempt.made, paint)])
     code = worst(codes)
     if options.json:
         whole = SuggestAnswer(exit_code=int(code), proofs=answers, versions={"z3": z3_version()})
@@ -71,7 +73,7 @@ def run_suggest(options: SuggestOptions) -> int:
     return int(code)
 
 
-def proofs_of(target: str) -> list[FoundProof]:
+def proofs_or_defaults(target: str) -> list[FoundProof]:
     """Return the proofs that a target names; a protocol without one gets a proof with no lemmas.
 
     **Errors** UsageError if the target names neither.
@@ -94,7 +96,7 @@ def proofs_of(target: str) -> list[FoundProof]:
         return list(made.values())
 
 
-def code_of(made: Suggestions) -> ExitCode:
+def exit_code_of(made: Suggestions) -> ExitCode:
     """The exit code for one proof."""
     if made.broken:
         return ExitCode.SAFETY
@@ -104,7 +106,7 @@ def code_of(made: Suggestions) -> ExitCode:
 
 
 # ----------------------------------------------------------------------------------------- text
-def text(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
+def format_suggestions(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """Report the failing obligations, the proposed lemmas, and how far these were proved."""
     instance = f"`{min(one.proof.instances, key=lambda m: m.slow).name}`"
     head = f"{one.identity} ({one.proof.protocol.__name__})"
@@ -126,10 +128,10 @@ def text(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
         f"{count(len(made.met), 'instance')}{every}"
     )
     yield ""
-    yield from proposal(one, made, paint)
+    yield from format_lemmas(one, made, paint)
 
 
-def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
+def format_lemmas(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """List the lemmas, starting with those that close a proof obligation."""
     if made.closing:
         if made.unproved_obligations:
@@ -137,7 +139,7 @@ def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
         else:
             yield paint("good", "with these lemmas every proof obligation is proved for every size")
         yield ""
-        yield from pasted(one, made, made.closing)
+        yield from format_lemma_source(one, made, made.closing)
     if made.left:
         yield paint("open", f"no candidates prove {', '.join(made.left)}")
     elif made.unproved_obligations:
@@ -155,10 +157,12 @@ def proposal(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
             yield ""
             yield said
             yield ""
-            yield from pasted(one, made, dict(list(chosen.items())[:SHOWN]))
+            yield from format_lemma_source(one, made, dict(list(chosen.items())[:SHOWN]))
 
 
-def pasted(one: FoundProof, made: Suggestions, chosen: dict[str, Candidate]) -> Iterator[str]:
+def format_lemma_source(
+    one: FoundProof, made: Suggestions, chosen: dict[str, Candidate]
+) -> Iterator[str]:
     """Format lemmas as methods of the proof's class, preceded by the imports that they need."""
     helpers = {h.name: h for c in chosen.values() for h in c.helpers}
     lines = [line for h in helpers.values() for line in (*h.source_lines(), "")]
@@ -186,7 +190,7 @@ class LemmaAnswer(msgspec.Struct, frozen=True, kw_only=True):
     proved: bool
 
 
-class SuggestedAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProofSuggestionsAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """One proof. ``failing`` are the obligations that fail in its instance, ``left`` those that
     still fail with the lemmas, and ``open`` those that are then not proved for every size."""
 
@@ -206,11 +210,11 @@ class SuggestAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """The whole answer of ``ballotproof suggest --json``."""
 
     exit_code: int
-    proofs: list[SuggestedAnswer]
+    proofs: list[ProofSuggestionsAnswer]
     versions: dict[str, str]
 
 
-def answer(one: FoundProof, made: Suggestions) -> SuggestedAnswer:
+def json_answer(one: FoundProof, made: Suggestions) -> ProofSuggestionsAnswer:
     """Convert the suggestions for ``--json``."""
     lemmas = [
         LemmaAnswer(
@@ -225,10 +229,10 @@ def answer(one: FoundProof, made: Suggestions) -> SuggestedAnswer:
         )
         for name, c in {**made.closing, **made.others}.items()
     ]
-    return SuggestedAnswer(
+    return ProofSuggestionsAnswer(
         module=one.module,
         proof=one.proof.name,
-        exit_code=int(code_of(made)),
+        exit_code=int(exit_code_of(made)),
         failing=made.failing,
         left=made.left,
         open=made.unproved_obligations,

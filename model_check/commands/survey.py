@@ -39,7 +39,7 @@ from .abreast import Judged, judged
 from .attempts import Attempt
 from .common import note_slow, say
 from .options import Options, ProveOptions
-from .prove import headline, proving, told
+from .prove import format_headline, format_proof_report, run_proofs
 from .run import bounding, searching, selected
 
 __all__ = ["run_survey"]
@@ -130,7 +130,7 @@ def row_of(one: FoundProof) -> str:
 def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt[ProofResult]]:
     quiet = ProveOptions(cache=options.cache, quiet=True)
     progress = Progress(sys.stderr, quiet=options.quiet)
-    return proving(proofs, ProverSettings(jobs=processors()), quiet, progress)
+    return run_proofs(proofs, ProverSettings(jobs=processors()), quiet, progress)
 
 
 def interrupted(table: Mapping[str, Row]) -> bool:
@@ -166,9 +166,9 @@ def tell(attempt: Attempt[ProofResult], options: Options, paint: Paint) -> None:
     if attempt.made is None:
         return
     if attempt.code is not ExitCode.HOLDS:
-        say(["", *told(attempt.found, attempt.made, ProveOptions(), paint), ""])
+        say(["", *format_proof_report(attempt.found, attempt.made, ProveOptions(), paint), ""])
     elif not options.quiet:
-        say(f"{paint('good', 'ok   ')}  {headline(attempt.found, attempt.made, paint)}")
+        say(f"{paint('good', 'ok   ')}  {format_headline(attempt.found, attempt.made, paint)}")
 
 
 # -------------------------------------------------------------------------------- the one table

@@ -22,12 +22,12 @@ from ..explore.system import State, Transition
 from ..frontend.read import read
 from .conditions import VerificationConditions
 
-__all__ = ["Broken", "Witnesses", "witnesses"]
+__all__ = ["InvariantViolation", "VacuityWitnesses", "find_witnesses"]
 
-STATES = 3_000
+MAX_SEARCHED_STATES = 3_000
 """This many states are searched breadth-first, unless a few random walks take every action."""
 
-LEAST = 300
+MIN_SEARCHED_STATES = 300
 """This many states are always searched, since a false invariant often fails early."""
 
 FEW_WALKS = 20
@@ -36,7 +36,7 @@ STEPS = 60
 
 
 @dataclass(frozen=True, slots=True)
-class Broken:
+class InvariantViolation:
     """A behaviour of an instance, and the invariants that its last state violates."""
 
     claims: tuple[str, ...]
@@ -45,7 +45,7 @@ class Broken:
 
 
 @dataclass(slots=True)
-class Witnesses:
+class VacuityWitnesses:
     """What the instances of a proof show about its assumptions and actions.
 
     ``false`` maps each violated assumption to an instance that violates it. ``fired`` maps each
@@ -59,24 +59,24 @@ class Witnesses:
     false: dict[str, str] = field(default_factory=dict)
     fired: dict[str, str] = field(default_factory=dict)
     dead: tuple[str, ...] = ()
-    broken: Broken | None = None
+    broken: InvariantViolation | None = None
     enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
 
     @property
-    def convincing(self) -> bool:
+    def rule_out_vacuity(self) -> bool:
         """Whether the assumptions hold, every action was taken, and no invariant was violated."""
         return bool(self.instances) and not (self.false or self.dead or self.broken)
 
 
-def witnesses(conditions: VerificationConditions) -> Witnesses:
+def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
     """Check the assumptions and look for each action in the proof's instances, in their order.
 
     **Errors** SpecError when an instance raises an error at run time.
     """
     proof = conditions.proof
     wanted = {a.name for a in conditions.spec.actions}
-    found = Witnesses()
-    models = [_unbounded(m, restarts=proof.restarts) for m in proof.instances]
+    found = VacuityWitnesses()
+    models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
     found.instances = tuple(m.name for m in models)
     for model in models:
         for name, holds in laws_of(model.protocol, model.universe()).items():
@@ -86,26 +86,27 @@ def witnesses(conditions: VerificationConditions) -> Witnesses:
         if wanted <= found.fired.keys() or found.false or found.broken:
             break
         system = Interpreter(read(model.protocol, model), model)
-        _Walker(system, model, wanted, frozenset(conditions.invariants_by_name), found).walk()
+        _WitnessSearch(system, model, wanted, frozenset(conditions.invariants_by_name), found).run()
     found.dead = tuple(sorted(wanted - found.fired.keys()))
     return found
 
 
-def _unbounded(model: Model, *, restarts: bool) -> Model:
+def _without_encoding_bounds(model: Model, *, restarts: bool) -> Model:
     """Remove the bounds that engines need to encode a state, which random walks may exceed."""
     free = replace(model, lengths=None, integers=None)
     return replace(free, restarts=max(1, model.restarts)) if restarts else free
 
 
-class _Walker:
+class _WitnessSearch:
     """Searches one instance until every action was taken or an invariant is violated."""
+
     def __init__(
         self,
         system: Interpreter,
         model: Model,
         wanted: set[str],
         claims: frozenset[str],
-        found: Witnesses,
+        found: VacuityWitnesses,
     ) -> None:
         self.system = system
         self.model = model
@@ -114,59 +115,65 @@ class _Walker:
         self.found = found
 
     @property
-    def done(self) -> bool:
+    def is_done(self) -> bool:
         return self.wanted <= self.found.fired.keys() or bool(self.found.broken)
 
-    def walk(self) -> None:
+    def run(self) -> None:
         if not self.system.initial():
             return
         chance = random.Random(0)
-        for states, walks in ((LEAST, FEW_WALKS), (STATES, WALKS)):
-            self.breadth_first(states)
+        for states, walks in ((MIN_SEARCHED_STATES, FEW_WALKS), (MAX_SEARCHED_STATES, WALKS)):
+            self.search_breadth_first(states)
             for _ in range(walks):
-                if not self.done:
+                if not self.is_done:
                     self.random_walk(chance)
-            if self.found.broken and states < STATES:  # there may be a shorter counterexample
-                again = _Walker(self.system, self.model, self.wanted, self.claims, Witnesses())
-                again.breadth_first(STATES, every=True)
+            if (
+                self.found.broken and states < MAX_SEARCHED_STATES
+            ):  # there may be a shorter counterexample
+                again = _WitnessSearch(
+                    self.system, self.model, self.wanted, self.claims, VacuityWitnesses()
+                )
+                again.search_breadth_first(MAX_SEARCHED_STATES, every=True)
                 self.found.broken = again.found.broken or self.found.broken
-            if self.done:
+            if self.is_done:
                 return
 
-    def breadth_first(self, most: int, *, every: bool = False) -> None:
+    def search_breadth_first(self, most: int, *, every: bool = False) -> None:
         states = ReachableStates(self.system.initial(), self.system.successors)
         for visit in islice(states, max(most, len(states))):
-            if self.done and visit.number >= LEAST and not every:
+            if self.is_done and visit.number >= MIN_SEARCHED_STATES and not every:
                 return
-            if self.judged(states.path_to(visit)):
+            if self.check_invariants(states.path_to(visit)):
                 return
             for step in states.expand(visit):
-                self.note(visit.state, step)
+                self.record_action(visit.state, step)
 
     def random_walk(self, chance: random.Random) -> None:
         """Take a random walk that picks an enabled action uniformly, and then its arguments."""
         path = Path(chance.choice(list(self.system.initial())))
         for _ in range(STEPS):
-            if self.done or self.judged(path) or not self.system.within(path.last):
+            if self.is_done or self.check_invariants(path) or not self.system.within(path.last):
                 return
             by_action: dict[str, list[Transition]] = {}
             for step in self.system.successors(path.last):
                 if step.target != path.last:
                     by_action.setdefault(step.action, []).append(step)
-                self.note(path.last, step)
+                self.record_action(path.last, step)
             if not by_action:
                 return
             path = path.then(chance.choice(by_action[chance.choice(sorted(by_action))]))
 
-    def note(self, source: State, step: Transition) -> None:
+    def record_action(self, source: State, step: Transition) -> None:
         if step.action not in self.found.fired:
             self.found.fired[step.action] = self.model.name
             self.found.enabling[step.action] = self.system, source
 
-    def judged(self, path: Path) -> bool:
+    def check_invariants(self, path: Path) -> bool:
         """Record the path if its last state violates an invariant; return whether any path has."""
         false = self.system.broken_invariants(path.last)
         claims = tuple(name for name in false if name in self.claims)  # the others are candidates
         if claims and self.found.broken is None:
-            self.found.broken = Broken(claims, self.model, behaviour_of(self.system, path))
+            self.found.broken = InvariantViolation(
+                claims, self.model, behaviour_of(self.system, path)
+            )
         return self.found.broken is not None

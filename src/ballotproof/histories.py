@@ -5,7 +5,7 @@ from __future__ import annotations
 from os import PathLike
 from pathlib import Path
 
-from .model_check.commands.linearize import _told
+from .model_check.commands.linearize import _describe_violation
 from .model_check.files import write_text
 from .model_check.observed.history.linearize import Linearizable, NotLinearizable, Verdict
 from .model_check.observed.history.objects import SharedObject
@@ -52,7 +52,7 @@ class HistoryResult:
         if isinstance(self.verdict, ConsistencyVerdict):
             lines += self.verdict.report_lines(self.consistency)
         elif isinstance(self.verdict, NotLinearizable):
-            lines += _told(self.verdict, self.shared)
+            lines += _describe_violation(self.verdict, self.shared)
         elif self.ok:
             lines.append("  linearizable")
         elif isinstance(self.verdict, Linearizable):

@@ -190,10 +190,10 @@ class ProofItem(_Item):
     def runtest(self) -> None:
         from .model_check.answers.paint import PLAIN  # noqa: PLC0415  # see above
         from .model_check.commands.options import ProveOptions  # noqa: PLC0415  # likewise
-        from .model_check.commands.prove import told  # noqa: PLC0415  # likewise
+        from .model_check.commands.prove import format_proof_report  # noqa: PLC0415  # likewise
         from .model_check.induction.prover import ProverSettings  # noqa: PLC0415  # likewise
         from .model_check.prove import prove  # noqa: PLC0415  # likewise
 
         proved = prove(self.proof.proof, ProverSettings())
         if proved.code:
-            raise Refuted("\n".join(told(self.proof, proved, ProveOptions(), PLAIN)))
+            raise Refuted("\n".join(format_proof_report(self.proof, proved, ProveOptions(), PLAIN)))

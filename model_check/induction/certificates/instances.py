@@ -28,7 +28,7 @@ from .checker import TRUE
 from .formulas import FormulaTranslator
 from .ground_prover import Instance
 
-__all__ = ["Instantiator"]
+__all__ = ["QuantifierInstantiator"]
 
 TUNINGS = ((2, 5.0), (6, 10.0), (2, 10.0))
 """By seed: Z3's arithmetic solver, and up to which generation of terms it instantiates eagerly. The
@@ -53,7 +53,7 @@ class _QuantifierRule:
     mentioned: tuple[Term, ...]
 
 
-class Instantiator:
+class QuantifierInstantiator:
     """Finds quantifier instances for the queries of one encoding style."""
 
     def __init__(self, translate: FormulaTranslator) -> None:
@@ -233,7 +233,7 @@ class Instantiator:
 class _Z3TermReader:
     """Translates the terms of one Z3 proof to terms of the checker."""
 
-    def __init__(self, owner: Instantiator, functions: Mapping[str, Function]) -> None:
+    def __init__(self, owner: QuantifierInstantiator, functions: Mapping[str, Function]) -> None:
         self.owner, self.functions = owner, functions
         self._done: dict[int, int] = {}
 

@@ -23,7 +23,7 @@ from ..worker_pool import run_in_parallel
 from .checker import TRUE, Obligation, Premises, System, title
 from .formulas import FormulaTranslator
 from .ground_prover import Instance, Step, refute
-from .instances import Instantiator
+from .instances import QuantifierInstantiator
 from .system import CertifiedSystem
 
 __all__ = ["Certificate", "produce_certificate"]
@@ -96,7 +96,7 @@ class _RefutationProducer:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
-        self._instantiators: dict[Style, Instantiator] = {}
+        self._instantiators: dict[Style, QuantifierInstantiator] = {}
 
     def refute_obligation(
         self, cell: ProofObligation, result: ObligationResult | None, cases: Sequence[Premises]
@@ -174,12 +174,12 @@ class _RefutationProducer:
                     yield style, limit, 0, False
             yield own, limit, 0, True
 
-    def instantiator(self, style: Style) -> Instantiator:
+    def instantiator(self, style: Style) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if style not in self._instantiators:
             lowering = QueryEncoder(self.statement.conditions, style)
             translator = FormulaTranslator(self.statement.vocabulary, lowering)
-            self._instantiators[style] = Instantiator(translator)
+            self._instantiators[style] = QuantifierInstantiator(translator)
         return self._instantiators[style]
 
     def term_for_number(self, number: int) -> int:

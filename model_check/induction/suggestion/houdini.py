@@ -32,7 +32,7 @@ from ..minimise import LemmaMinimiser
 from ..mutation.search import search_instances, shrink_instance
 from ..prover import ObligationResult, Prover, ProverSettings
 from .candidates import Candidate, add_candidate_lemmas
-from .states import Met, states_of
+from .state_samples import StateSample, sample_states
 from .truth_tables import Row, TruthTables
 
 __all__ = ["InferenceLimits", "LemmaSuggester", "Suggestions"]
@@ -71,7 +71,7 @@ class Suggestions:
     proved: dict[str, bool] = field(default_factory=dict)
     needed: dict[str, str] = field(default_factory=dict)
     results: Mapping[str, ObligationResult] = field(default_factory=dict)
-    met: list[Met] = field(default_factory=list)
+    met: list[StateSample] = field(default_factory=list)
     candidates: int = 0
     broken: tuple[str, ...] = ()
 
@@ -154,7 +154,7 @@ class LemmaSuggester:
             and finite.check_obligation(c, names) is ObligationStatus.FAILS
         ]
 
-    def sample_reachable_states(self) -> list[Met]:
+    def sample_reachable_states(self) -> list[StateSample]:
         """Sample states of the proof's instance, of a smaller one that may be searched
         exhaustively, and of the protocol's first model that is not slow."""
         models = search_instances(self.proof) or [self.model]
@@ -162,7 +162,7 @@ class LemmaSuggester:
         least = shrink_instance(models[-1])
         if least is not None:
             chosen[least.name] = least
-        return [states_of(self.conditions, m, self.effort.states) for m in chosen.values()]
+        return [sample_states(self.conditions, m, self.effort.states) for m in chosen.values()]
 
     def build_candidate_pool(self) -> list[_PoolEntry]:
         """Return all candidates that hold in every sampled state, simplest first."""

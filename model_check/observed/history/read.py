@@ -47,7 +47,7 @@ TAKE_VALUE = RETURN_NOTHING | {"cas"}
 MOST_EVENTS = 10_000_000
 """A longer history is refused."""
 
-TOO_MANY = f"a history has {MOST_EVENTS:,} events at most; check the keys one by one"
+TOO_MANY_EVENTS = f"a history has {MOST_EVENTS:,} events at most; check the keys one by one"
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ def read_history_file(path: Path, shared: SharedObject | None = None) -> History
     """
     found = EventReader(path)
     if found.has_more_events_than(MOST_EVENTS):
-        raise UsageError(f"{path}: {TOO_MANY}")
+        raise UsageError(f"{path}: {TOO_MANY_EVENTS}")
     events = iter(found)
     try:
         ahead, paired = detect_keyed_values(events, MOST_EVENTS)
@@ -124,7 +124,7 @@ class _HistoryBuilder:
     def add_event(self, line: int, event: Event) -> None:
         self.events += 1
         if self.events > MOST_EVENTS:
-            raise self.error_at(line, TOO_MANY)
+            raise self.error_at(line, TOO_MANY_EVENTS)
         self.place = max(line, self.place + 1)
         process = _normalise_name(event.process)
         if event.type == "invoke":

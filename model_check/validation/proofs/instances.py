@@ -20,7 +20,7 @@ from ...explore.system import State as Cells
 from ...induction.conditions import VerificationConditions
 from ...induction.finite_instance import proof_instance
 from ...induction.queries import QueryEncoder
-from ...induction.witnesses import Witnesses
+from ...induction.witnesses import VacuityWitnesses
 from ...ir import nodes as n
 from ..reference import Arguments, Reference
 from .arbitrary import ArbitraryStates
@@ -57,7 +57,7 @@ def validate_proof(
     conditions: VerificationConditions,
     lowering: Callable[[Style], QueryEncoder],
     styles: Sequence[Style],
-    witnesses: Witnesses,
+    witnesses: VacuityWitnesses,
     solver_work: int,
 ) -> Validated:
     """Compare a complete proof's formulas, in each of the ``styles`` it used, with plain Python.

@@ -8,7 +8,7 @@ import pytest
 from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.check import Mistake, check
-from ballotproof.model_check.commands.prove import matrix
+from ballotproof.model_check.commands.prove import format_obligation_matrix
 from ballotproof.model_check.induction.bounded import check_proof_on_instance
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.message_absence import find_absence_dependencies
@@ -122,7 +122,7 @@ class Named(Protocol):
 def test_claims_may_be_named_like_other_conditions():
     made = proved(Named, restarts=True)
     assert [r.name for r in made.unproved] == ["grow/defined", "claim restart/defined_"]
-    rows = [line.split()[0] for line in matrix(made, PLAIN)]
+    rows = [line.split()[0] for line in format_obligation_matrix(made, PLAIN)]
     assert rows[1:4] == ["defined", "restart", "defined_"]
 
 

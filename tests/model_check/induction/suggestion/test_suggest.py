@@ -14,7 +14,7 @@ import pytest
 
 from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.commands.suggest import SuggestOptions, run_suggest, text
+from ballotproof.model_check.commands.suggest import SuggestOptions, format_suggestions, run_suggest
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.cores import OnDemand
@@ -26,7 +26,7 @@ from ballotproof.model_check.induction.suggestion.houdini import (
     LemmaSuggester,
     Suggestions,
 )
-from ballotproof.model_check.induction.suggestion.states import states_of
+from ballotproof.model_check.induction.suggestion.state_samples import sample_states
 from ballotproof.model_check.induction.suggestion.truth_tables import TruthTables
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
@@ -94,7 +94,7 @@ def test_what_is_true_of_every_state_met_is_true_in_plain_python() -> None:
     """Every candidate, read and run as an invariant, in all states of an instance."""
     found = proof_of("commit.two_phase")
     conditions = conditions_of(found.proof)
-    met = states_of(conditions, search_instances(found.proof)[-1], 1_000)
+    met = sample_states(conditions, search_instances(found.proof)[-1], 1_000)
     assert met.complete
     assert len(met.states) == 288
     tables = TruthTables(found.proof.protocol, conditions.spec)
@@ -114,7 +114,7 @@ def test_a_literal_more_says_less() -> None:
     """No candidate has all literals of another: that one says the same, and more."""
     found = proof_of("commit.two_phase")
     conditions = conditions_of(found.proof)
-    met = states_of(conditions, search_instances(found.proof)[-1], 1_000)
+    met = sample_states(conditions, search_instances(found.proof)[-1], 1_000)
     tables = TruthTables(found.proof.protocol, conditions.spec)
     for state in met.states:
         tables.add_reachable_state(met.execution, state)
@@ -135,7 +135,7 @@ def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
     conditions = conditions_of(add_candidate_lemmas(found.proof, made.closing))
     prover = Prover(conditions, SETTINGS, {}, OnDemand(conditions, cache=False))
     assert all(r.status.holds for r in prover.prove(conditions.obligations).values())
-    assert "    @invariant" in list(text(found, made, PLAIN))
+    assert "    @invariant" in list(format_suggestions(found, made, PLAIN))
 
 
 SINGLE = [
@@ -209,7 +209,7 @@ def test_what_is_proposed_can_be_pasted(
     leave_out(TwoPhaseProof, "heard_have_agreed")
     found = proof_of("commit.two_phase")
     made = suggested("commit.two_phase")
-    shown = list(text(found, made, PLAIN))
+    shown = list(format_suggestions(found, made, PLAIN))
     start = shown.index("    @invariant")
     names = ("ResourceManager", "Status", "Decision", "Outcome", "Prepared")
     imports = [

@@ -15,14 +15,14 @@ from ...explore.reachable import ReachableStates
 from ...explore.system import State
 from ..conditions import VerificationConditions
 
-__all__ = ["Met", "states_of"]
+__all__ = ["StateSample", "sample_states"]
 
 STEPS = 40
 """The length of a random walk."""
 
 
 @dataclass(frozen=True, slots=True)
-class Met:
+class StateSample:
     """Reachable states of one instance, as plain Python snapshots.
 
     ``complete`` is true if these are all reachable states. ``broken`` lists the invariants that one
@@ -36,7 +36,9 @@ class Met:
     broken: tuple[str, ...]
 
 
-def states_of(conditions: VerificationConditions, model: Model, most: int, seed: int = 0) -> Met:
+def sample_states(
+    conditions: VerificationConditions, model: Model, most: int, seed: int = 0
+) -> StateSample:
     """Return all reachable states if there are fewer than ``most``. Otherwise take half of the
     sample breadth-first and half from random walks, which go deeper.
 
@@ -46,25 +48,25 @@ def states_of(conditions: VerificationConditions, model: Model, most: int, seed:
     properties = tuple(p for p in conditions.spec.properties if p.name in kept)
     spec = replace(conditions.spec, properties=properties, refinements=())
     system = Interpreter(spec, replace(model, lengths=None, integers=None))
-    found, complete = _breadth_first(system, most)
+    found, complete = _search_breadth_first(system, most)
     if not complete:
         found = dict.fromkeys(list(found)[: most // 2])
-        for state in _walked(system, seed, 4 * most):
+        for state in _random_walk_states(system, seed, 4 * most):
             found.setdefault(state)
             if len(found) >= most:
                 break
     broken = dict.fromkeys(x for state in found for x in system.broken_invariants(state))
     execution = execution_of(model.protocol, system.model, system.codec.universe)
-    return Met(model, execution, [system.decode(s) for s in found], complete, tuple(broken))
+    return StateSample(model, execution, [system.decode(s) for s in found], complete, tuple(broken))
 
 
-def _breadth_first(system: Interpreter, most: int) -> tuple[dict[State, None], bool]:
+def _search_breadth_first(system: Interpreter, most: int) -> tuple[dict[State, None], bool]:
     states = ReachableStates(system.initial(), system.successors)
     complete = all(len(states) < most for _ in states)
     return dict.fromkeys(visit.state for visit in states.visits), complete
 
 
-def _walked(system: Interpreter, seed: int, steps: int) -> Iterator[State]:
+def _random_walk_states(system: Interpreter, seed: int, steps: int) -> Iterator[State]:
     """Yield the states of ``steps`` random steps, restarting regularly from an initial state."""
     chance = random.Random(seed)
     initial = system.initial()
