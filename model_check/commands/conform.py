@@ -60,9 +60,8 @@ def run_conform(
     if isinstance(found, TraceRejected):
         what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
         click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
-        click.echo(
-            f"    {' or '.join(found.line.steps) or 'a state'} {_format_arguments(found.line.arguments)}"
-        )
+        steps = " or ".join(found.line.steps) or "a state"
+        click.echo(f"    {steps} {_format_arguments(found.line.arguments)}")
         for reason in found.why:
             click.echo(f"    {reason}")
         return int(ExitCode.SAFETY)

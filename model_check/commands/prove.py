@@ -109,7 +109,8 @@ def run_proofs(
     def prove_one(one: FoundProof) -> ProofResult:
         made = prove(
             one.proof, settings_for_proof(settings, one, found),
-            selection=options.cells, cache=options.cache, least=options.minimise, report=report_progress,
+            selection=options.cells, cache=options.cache, least=options.minimise,
+            report=report_progress,
         )  # fmt: skip
         warn(left_out(one.proof.protocol))
         if one.proof.span is not None:

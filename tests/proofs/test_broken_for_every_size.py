@@ -46,7 +46,7 @@ def run(*arguments: str) -> tuple[int, str]:
 def test_to_vote_twice_is_refuted_by_a_behaviour() -> None:
     code, text = run(f"{HERE}::VotesTwice", "--no-cache", "--jobs", "1")
     assert code == ExitCode.SAFETY
-    assert "false: a reachable state breaks votes_given, votes_counted" in text
+    assert "false: a reachable state violates votes_given, votes_counted" in text
     assert "4  handle_request_vote(RequestVote(s1, s2, t1, 0, t0))" in text
 
 

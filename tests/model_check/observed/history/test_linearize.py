@@ -214,7 +214,7 @@ def test_the_budget_ends_the_search() -> None:
 def test_operations_that_an_object_does_not_have_are_refused() -> None:
     with pytest.raises(UnknownOperation, match="it has append, cas, read, write"):
         linearize(History.of([Operation(0, "pop", None, 1, 2)]), REGISTER)
-    with pytest.raises(UnknownOperation, match="is a pair"):
+    with pytest.raises(UnknownOperation, match="must be a pair"):
         linearize(History.of([Operation(0, "cas", 1, 1, 2, True)]), REGISTER)
 
 

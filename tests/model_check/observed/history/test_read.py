@@ -65,7 +65,7 @@ def test_lines_become_operations(written: Written) -> None:
     [
         ("nonsense", ":1: not a valid event of a history"),
         ('{"process": 0, "type": "begin", "f": "read"}', ":1: not a valid event of a history"),
-        ('{"process": 0, "type": "ok", "f": "read"}', ":1: process 0 is answered, and has called"),
+        ('{"process": 0, "type": "ok", "f": "read"}', ":1: process 0 has a response but no"),
         (
             '{"process": 0, "type": "invoke", "f": "read"}\n' * 2,
             ":2: process 0 calls read while its call of read on line 1 is open",
@@ -112,7 +112,7 @@ def line(process: int | str, kind: str, f: str, **more: object) -> str:
         ),
         (line(0, "invoke", "write"), ":1: write is called without a value"),
         (line(0, "invoke", "enqueue", key="x"), ":1: enqueue is called without a value"),
-        (line(0, "invoke", "cas", value=3), ":1: the value of cas is a pair"),
+        (line(0, "invoke", "cas", value=3), ":1: the value of cas must be a pair"),
         (line(0, "invoke", "read", result=3), ":1: read is called with a result"),
         (
             line(0, "invoke", "read", value=["x", 1]),
