@@ -1,1 +1,1 @@
-"""What is made of the IR: a function to run, a formula, another language."""
+"""The backends, which translate the IR to Python code, Boolean circuits and first-order logic."""

@@ -1,7 +1,7 @@
-"""The bounds of a model on the values of a state: how long sequences and how large ints may be.
+"""Check a state against the model's bounds on sequence lengths and ints.
 
-They are no guards: a step beyond them is a mistake, which plain Python explains. Here is only the
-question whether there was one, quick enough to be asked of every step.
+The bounds are not guards: a step that exceeds them is an error, which plain Python then explains.
+This module only detects it, fast enough to be called on every step.
 """
 
 from __future__ import annotations
@@ -49,14 +49,15 @@ class Bounds:
 
     @cached_property
     def any(self) -> bool:
-        """Whether there is anything to ask."""
+        """Whether any field is subject to a bound."""
         return bool(self._tests)
 
     def hold(self, state: State) -> bool:
         return all(test(state[number]) for number, test in self._tests)
 
     def test(self, sort: Sort) -> Test | None:
-        """Whether a value of this sort lies within the bounds; None if it always does."""
+        """Return a predicate that a value of this sort is within bounds, or None if it always
+        is."""
         match sort:
             case IntSort() if self._integers is not None:
                 low, high = self._integers
@@ -114,7 +115,7 @@ def _of_class(tests: dict[int, Test | None]) -> Test | None:
 
 
 def _remembering(test: Test) -> Test:
-    """The same test, asked once for each value: most steps leave most cells alone."""
+    """Memoise the values that pass a test, since most steps leave most cells unchanged."""
     good: set[Value] = set()
 
     def ask(value: Value) -> bool:

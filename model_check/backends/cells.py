@@ -1,8 +1,8 @@
-"""How the interpreter cuts a state into cells: a flat tuple that is quick to take apart.
+"""The interpreter's state layout: a flat tuple of *cells* that is fast to unpack.
 
-A field is one cell, but a Set or Bag of several record classes (the messages of a protocol) has one
-cell for each class: asking for all promises, or whether one was sent, then looks at nothing else,
-and the cells of the other classes are shared between the states before and after.
+A field is one cell, except that a Set or Bag of several record classes (the messages of a protocol)
+has one cell for each class. A query for one class then reads only that cell, and the cells of the
+other classes are shared between a state and its successor.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Cell:
 
 
 class Cells:
-    """The cells of one specification, in order."""
+    """The cells of one specification, in order, and the conversion between fields and cells."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
         self.spec = spec
@@ -57,13 +57,13 @@ class Cells:
         return self.all_so_far()
 
     def split(self, field: str) -> bool:
-        """Whether a field has one cell for each record class."""
+        """Return whether a field has one cell for each record class."""
         return self.of_field[field][0].record is not None
 
     # --------------------------------------------------------------------------- conversion
     @cached_property
     def _splits(self) -> list[tuple[int, bool, list[int]]]:
-        """Of each field that is split: its first cell, whether it is a bag, and the tags."""
+        """For each split field: its first cell, whether it is a bag, and the record tags."""
         found = []
         for f in self.spec.fields:
             cells = self.of_field[f.name]
@@ -72,7 +72,7 @@ class Cells:
         return found
 
     def cut(self, state: State) -> State:
-        """The values of the fields, as cells."""
+        """Convert a tuple of field values to a tuple of cells."""
         made = list(state)
         for first, bag, tags in self._splits:
             parts: dict[int, list[Value]] = {tag: [] for tag in tags}
@@ -82,7 +82,7 @@ class Cells:
         return tuple(made)
 
     def whole(self, state: State) -> State:
-        """Cells as the values of the fields."""
+        """Convert a tuple of cells to a tuple of field values."""
         made = list(state)
         for first, _, tags in reversed(self._splits):
             its = slice(first, first + len(tags))

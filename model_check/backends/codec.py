@@ -1,4 +1,4 @@
-"""Values of the interpreter, and the Python objects they stand for.
+"""Convert between the interpreter's values and the specification's Python objects.
 
 ========================================  ==================================================
 sort                                      value
@@ -13,8 +13,8 @@ Bag                                       frozenset of ``(element, copies)``
 Map                                       tuple in key order; the last part of a key runs fastest
 ========================================  ==================================================
 
-Numbers keep the order of a total order, and equal values are equal objects, so that comparing and
-hashing need to know nothing of sorts.
+The numbering preserves total orders, and the representation is canonical, so comparison and hashing
+do not depend on the sort.
 """
 
 from __future__ import annotations
@@ -54,14 +54,14 @@ from ..ir.sorts import (
 __all__ = ["Codec", "State", "Value", "all_records"]
 
 Value = Any
-"""A value of the interpreter, as the table above has it."""
+"""A value of the interpreter; see the table above."""
 
 State = tuple[Value, ...]
 """The values of the fields, in order of declaration."""
 
 
 def all_records(spec: n.Spec) -> tuple[RecordSort, ...]:
-    """The record classes of a specification and then those of what it refines, each once."""
+    """Return the record classes of a specification and then those of what it refines, each once."""
     found = dict.fromkeys(spec.records)
     for r in spec.refinements:
         found.update(dict.fromkeys(all_records(r.abstract)))
@@ -69,7 +69,7 @@ def all_records(spec: n.Spec) -> tuple[RecordSort, ...]:
 
 
 class Codec:
-    """Translates the values of one specification in one universe.
+    """Encodes and decodes the values of one specification in one universe.
 
     ``records`` gives the tags: all classes of the specification, in the order of ``Spec.records``.
     An abstract specification shares the tags of the one that refines it, and the universe.
@@ -102,11 +102,11 @@ class Codec:
 
     # ---------------------------------------------------------------------------- universe
     def size(self, sort: Sort) -> int:
-        """How many values a finite sort has."""
+        """Return the number of values of a finite sort."""
         return len(self.values(sort))
 
     def values(self, sort: Sort) -> tuple[Value, ...]:
-        """All values of a finite sort, in order."""
+        """Return all values of a finite sort, in order."""
         match sort:
             case BoolSort():
                 return (False, True)
@@ -119,24 +119,24 @@ class Codec:
             case TupleSort():
                 return tuple(itertools.product(*map(self.values, sort.items)))
             case _:
-                raise InternalError(f"the sort {sort} is not finite by itself")
+                raise InternalError(f"the sort {sort} is not enumerable")
 
     def pool(self, sort: ElementSort | SubsetSort) -> tuple[Any, ...]:
-        """The elements of a sort in this universe, as Python objects."""
+        """Return the elements of a sort in this universe, as Python objects."""
         if sort.name not in self._elements:
             raise InternalError(f"the model {self.model.name} gives no size to {sort}")
         return self._elements[sort.name]
 
     def members(self, sort: SubsetSort) -> tuple[tuple[int, ...], ...]:
-        """For each element of a subset sort, the numbers of its members."""
+        """Return the indices of the members of each element of a subset sort."""
         return tuple(tuple(x.index for x in subset) for subset in self.pool(sort))
 
     def constant(self, name: str, sort: Sort) -> Value:
-        """The value of a constant in this universe."""
+        """Return the value of a constant in this universe."""
         return self.encode(sort, self.universe.constants[name])
 
     def key_number(self, sort: Sort, key: Value) -> int:
-        """The place of a key in a map."""
+        """Return the index of a key in the tuple that represents a map."""
         if isinstance(sort, TupleSort):
             number = 0
             for part, x in zip(sort.items, key, strict=True):
@@ -146,7 +146,7 @@ class Codec:
 
     # ------------------------------------------------------------------------------ values
     def encode(self, sort: Sort, x: Any) -> Value:
-        """A Python object as a value."""
+        """Encode a Python object as a value."""
         match sort:
             case BoolSort() | IntSort():
                 return x
@@ -177,8 +177,8 @@ class Codec:
                 assert_never(sort)
 
     def decode(self, sort: Sort, v: Value) -> Any:
-        """A value as the Python object that a specification sees inside other values: sets are
-        frozensets, bags frozensets of pairs, maps tuples of values in key order."""
+        """Decode a value to the Python object that a specification sees inside other values: sets
+        are frozensets, bags frozensets of pairs, maps tuples of values in key order."""
         match sort:
             case BoolSort():
                 return bool(v)
@@ -208,13 +208,13 @@ class Codec:
                 assert_never(sort)
 
     def enum(self, sort: EnumSort) -> type[Enum]:
-        """The enumeration that a sort stands for."""
+        """Return the Python enumeration of a sort."""
         if sort.name not in self._enums:
             raise InternalError(f"no enumeration {sort} is known")
         return self._enums[sort.name]
 
     def record(self, sort: RecordSort) -> type[Any]:
-        """The record class that a sort stands for."""
+        """Return the Python record class of a sort."""
         if sort.name not in self._classes:
             raise InternalError(f"no record class {sort} is known")
         return self._classes[sort.name]
@@ -227,18 +227,18 @@ class Codec:
         return ((k, entries[k]) for k in self.keys(sort))
 
     def keys(self, sort: MapSort) -> list[Any]:
-        """The keys of a map as Python objects, in order."""
+        """Return the keys of a map as Python objects, in order."""
         return [self.decode(sort.key, k) for k in self.values(sort.key)]
 
     # ------------------------------------------------------------------------------ states
     def encode_state(self, snapshot: Snapshot) -> State:
-        """A snapshot of plain Python as a state."""
+        """Encode a snapshot of plain Python as a state."""
         return tuple(
             self.encode_field(f, x) for f, x in zip(self.spec.fields, snapshot, strict=True)
         )
 
     def encode_field(self, f: n.FieldDecl, x: Any) -> Value:
-        """One field of a snapshot as a value."""
+        """Encode one field of a snapshot."""
         match f.network:
             case None:
                 return self.encode(f.sort, x)
@@ -253,11 +253,11 @@ class Codec:
                 return tuple(self.encode(f.sort.value, q) for q in waiting)
 
     def decode_state(self, state: State) -> Snapshot:
-        """A state as the snapshot that plain Python would have of it."""
+        """Decode a state to a snapshot of plain Python."""
         return tuple(self.decode_field(f, v) for f, v in zip(self.spec.fields, state, strict=True))
 
     def decode_field(self, f: n.FieldDecl, v: Value) -> Any:
-        """The value of one field as it stands in a snapshot."""
+        """Decode one field to its form in a snapshot."""
         x = self.decode(f.sort, v)
         match f.network:
             case None:
@@ -272,7 +272,7 @@ class Codec:
                 return (frozenset(), frozenset((k, q) for k, q in queues if q))
 
     def show_state(self, state: State) -> Mapping[str, Any]:
-        """The state as the objects that fields of a protocol hold: Map, Set, Bag, Network."""
+        """Decode a state to the objects that a protocol's fields hold: Map, Set, Bag, Network."""
         with self.universe:
             fields_ = zip(self.spec.fields, state, strict=True)
             return {f.name: self._field_object(f, v) for f, v in fields_}
@@ -295,14 +295,14 @@ class Codec:
                 return x
 
     def _declared_as(self, field: str) -> Any:
-        """The generic type in a field's annotation: Set or frozenset, which are one sort."""
+        """Return the generic type in a field's annotation: Set or frozenset, which are one sort."""
         annotation, _ = persistence(fields_of(self.protocol).get(field))
         return get_origin(annotation)
 
 
 # ------------------------------------------------------------------------------- Python classes
 def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
-    """The record classes and enumerations that a protocol mentions anywhere."""
+    """Return the record classes and enumerations that a protocol mentions anywhere."""
     found: dict[type[Any], None] = {}
 
     def visit(annotation: Any) -> None:
@@ -338,7 +338,7 @@ def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
 
 
 def _globals_used(code: Any, namespace: Mapping[str, Any]) -> Iterator[Any]:
-    """The objects that a function names, those inside its comprehensions included."""
+    """Yield the objects that a function names, those inside its comprehensions included."""
     yield from (namespace[name] for name in code.co_names if name in namespace)
     for constant in code.co_consts:
         if inspect.iscode(constant):

@@ -1,8 +1,8 @@
-"""The reference engine: a model as a transition system, run by Python generated from its IR.
+"""The interpreter engine: a model as a transition system, run by Python generated from its IR.
 
-Source is generated and compiled once for each model (:mod:`.python`); from then on a state is
-a tuple of cells and every question about it a call of a generated function. A mistake that such a
-function meets is explained by running the same state as the plain Python it is.
+The source is generated and compiled once for each model (:mod:`.python`). A state is a tuple of
+cells, and every query about it is a call of a generated function. A run-time error in such a
+function is explained by running the same state in plain Python.
 """
 
 from __future__ import annotations
@@ -48,16 +48,16 @@ Kind = n.PropertyKind
 
 
 def source(spec: n.Spec, model: Model) -> str:
-    """The Python text that the interpreter runs for this model."""
+    """Return the Python source that the interpreter runs for this model."""
     return Interpreter(spec, model).source
 
 
 class Interpreter:
     """A :class:`~..explore.system.System`: the transition system of one model.
 
-    **In** a specification as the front end reads it, and the model it was read for. States are
-    tuples of cells, made and understood here only; :meth:`encode` and :meth:`decode` translate
-    snapshots of plain Python.
+    **In** a specification from the front end, and the model it was translated for. States are
+    opaque tuples of cells; :meth:`encode` and :meth:`decode` convert from and to snapshots of plain
+    Python.
     """
 
     def __init__(
@@ -130,22 +130,22 @@ class Interpreter:
 
     @property
     def source(self) -> str:
-        """The Python text that runs, as it is shown to people."""
+        """The generated Python source, tidied for display."""
         return self._emit(counting=True).shown()
 
     @property
     def text(self) -> str:
-        """The same as it runs: with all its brackets, and without the counters of guards."""
+        """The generated source as it runs: with all its parentheses, and without guard counters."""
         return self._emitted.text
 
     @cached_property
     def inlined(self) -> n.Spec:
-        """The specification with only those helpers that are too large to be expanded."""
+        """The specification with all helpers inlined, except those that are too large."""
         return inline(self.spec, sparing=True)
 
     def _compiled(self, emitted: Emitted) -> dict[str, Any]:
-        """The functions of a module. A helper is a function of the few cells that it is given, so
-        one with a loop keeps its latest answers."""
+        """Compile a generated module. A helper depends only on the few cells that it is given, so
+        one with a loop gets an LRU cache."""
         made = compiled(
             emitted.text, self.spec, self.model.name + ", counted" * bool(emitted.counters)
         )
@@ -154,7 +154,7 @@ class Interpreter:
         return made
 
     def replace_helper(self, name: str, function: Callable[..., Any]) -> None:
-        """Call this in the place of a helper that reads no state."""
+        """Replace a helper that reads no state by ``function``."""
         if name in self._emitted.helpers:
             self._functions[self._emitted.helpers[name].name] = function
 
@@ -176,7 +176,7 @@ class Interpreter:
         return cast("Callable[..., Any]", self._functions[routine.name])
 
     def _interpreter_of(self, r: n.Refinement) -> Interpreter:
-        """The system that a refinement refers to, over the same elements and records."""
+        """Build the interpreter of a refinement's abstract protocol, with the same universe."""
         method = getattr(self.protocol, r.name)
         abstract: type[Protocol] = method.__abstract__
         steps = replace(r.abstract, properties=(), refinements=())
@@ -184,11 +184,11 @@ class Interpreter:
 
     # ------------------------------------------------------------------------------ states
     def encode(self, snapshot: Snapshot) -> State:
-        """The state that plain Python has as this snapshot."""
+        """Convert a snapshot of plain Python to a state."""
         return self.cells.encode(snapshot)
 
     def decode(self, state: State) -> Snapshot:
-        """The snapshot that plain Python would have of a state."""
+        """Convert a state to a snapshot of plain Python."""
         return self.cells.decode(_cells(state))
 
     def show(self, state: State) -> Mapping[str, Any]:
@@ -202,8 +202,8 @@ class Interpreter:
         }
 
     def symmetry(self) -> Symmetry:
-        """The permutations of elements under which this model looks the same."""
-        from .symmetry import Symmetry  # noqa: PLC0415  # when asked for
+        """Return the symmetry group of this model."""
+        from .symmetry import Symmetry  # noqa: PLC0415  # loaded on demand
 
         return Symmetry(self.spec, self.codec, self.cells)
 
@@ -233,11 +233,12 @@ class Interpreter:
         return steps
 
     def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
-        """The same as plain tuples, which are made far sooner."""
+        """Return the successors as plain (action, arguments, target) tuples, which is much
+        faster."""
         try:
             steps = self._actions.of(state)
         except Exception:
-            return self.successors(state)  # which explains it
+            return self.successors(state)  # which explains the error
         if self._bounds.any and not all(self._bounds.hold(_cells(t[2])) for t in steps):
             return self.successors(state)
         return steps
@@ -262,7 +263,8 @@ class Interpreter:
         return broken
 
     def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
-        """Whether these and the constraints are true of all the states, without a mistake."""
+        """Return whether these invariants and the constraints hold in all states without an
+        error."""
         self._of_states.count += len(states)
         asked = (self._asked[name] for name in (*self._constraints, *invariants))
         try:
@@ -276,7 +278,7 @@ class Interpreter:
         return [name for name in names if name not in false]
 
     def _false_in(self, state: State, names: Sequence[str]) -> list[str]:
-        """Those of the named properties that are false of a state."""
+        """Return those of the named properties that are false in a state."""
         false = []
         name = ""
         try:
@@ -303,7 +305,8 @@ class Interpreter:
         return broken
 
     def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
-        """What these step invariants and refinements read of a state; None if that is all."""
+        """Return the projection of a state to what these step invariants and refinements read, or
+        None if they read all of it."""
         routines = self._emitted.properties | self._emitted.images
         read = {c for name in names for c in (*routines[name].cells, *routines[name].after)}
         return _picker(tuple(sorted(read))) if len(read) < len(self.cells.all) else None
@@ -319,11 +322,11 @@ class Interpreter:
                 if known[known.before(state)]:
                     found.append(name)
             except Exception:
-                # The invariant itself meets the mistake, and is asked of every state.
+                # The invariant raises the same error, and it is evaluated in every state.
                 self._false_in(state, (name,))
         return found
 
-    # ------------------------------------------------------------------------ the long run
+    # ---------------------------------------------------------------------------- liveness
     def long_run(self, name: str) -> Sequence[LongRun]:
         p = self._long_run[name]
         domains = [self.codec.values(x.sort) for x in p.parameters]
@@ -377,8 +380,8 @@ class Interpreter:
         return broken
 
     def _allowed(self, name: str) -> _Remembered:
-        """Whether a step is one of the abstract system, or no change there: a function of the
-        cells that the refinement reads, before and after."""
+        """Return the memoised test that a step is a step of the abstract system or stutters there.
+        It is a function of the cells that the refinement reads, before and after."""
         routine = self._emitted.images[name]
         images = self._images[name]
         split = len(routine.cells)
@@ -421,7 +424,7 @@ class Interpreter:
                 count(state, asked, held)
             except Exception as error:
                 self._mistake(error, partial(_take_every_step, self.decode(state)))
-        # One that stands behind an early return is in the IR once for each path that leads there.
+        # A guard after an early return is in the IR once for each path that leads to it.
         counts: dict[Hashable, RequireCount] = {}
         for i, guard in enumerate(guards):
             text = _text_of(guard)
@@ -432,13 +435,13 @@ class Interpreter:
         return list(counts.values())
 
     def _mistake(self, error: Exception, run: Callable[[Execution], object]) -> NoReturn:
-        """Raise the SpecError for what went wrong in generated code: the one that plain Python
-        raises when it does the same. **Errors** InternalError when plain Python finds no fault."""
+        """Explain an exception of generated code by raising the SpecError that plain Python raises
+        for the same call. **Errors** InternalError if plain Python raises none."""
         if isinstance(error, SpecError):
             raise error
         try:
             run(self._plain())
-        except SpecError as found:  # of None that is stored, Python knows the method and no more
+        except SpecError as found:  # for a stored None, plain Python knows only the method
             if not isinstance(error, NonePassed) or found.code != "BP505":
                 raise
         if isinstance(error, NonePassed):
@@ -449,12 +452,12 @@ class Interpreter:
         ) from error
 
     def _plain(self) -> Execution:
-        from .run import execution_of  # noqa: PLC0415  # only for a mistake
+        from .run import execution_of  # noqa: PLC0415  # only after an error
 
         return execution_of(self.protocol, self.model, self.codec.universe)
 
 
-# --------------------------------------------------------------------------------- remembering
+# --------------------------------------------------------------------------------- memoisation
 REMEMBER_UP_TO = 1 << 18
 TRIAL = 1 << 15
 ANSWERS = 1 << 12
@@ -462,19 +465,18 @@ ANSWERS = 1 << 12
 
 @dataclass
 class _Tally:
-    """How many states, or steps, have been asked about."""
+    """The number of states, or steps, that have been queried."""
 
     count: int = 0
 
 
 class _Remembered(dict[Hashable, Any]):
-    """A function of some cells of a state, computed once for each combination of their values.
+    """An adaptive memo table for a function of some cells of a state.
 
-    ``known[known.before(state)]`` is its value, and ``known[known.before(state),
-    known.after(target)]`` that of a function of the cells before and after a step. Most properties
-    read few fields, and most steps leave those alone, so this is mostly a look-up. A function for
-    which it does not pay, because what it reads is new in most states, is found out: its values
-    are then no longer kept.
+    ``known[known.before(state)]`` is the function's value, and ``known[known.before(state),
+    known.after(target)]`` that of a function of a step. Most properties read few fields, and most
+    steps leave those unchanged, so most calls are hits. If the hit rate is low, the table stops
+    storing values.
     """
 
     def __init__(
@@ -502,7 +504,7 @@ class _Remembered(dict[Hashable, Any]):
         return value
 
     def _make_room(self) -> None:
-        """Full: keep more if values were asked for again, else keep nothing any more."""
+        """Grow the full table if its hit rate is good enough, and otherwise stop memoising."""
         self._pays = 3 * len(self) < 2 * self._tally.count
         if self._pays and self._limit < REMEMBER_UP_TO:
             self._limit *= 2
@@ -511,7 +513,7 @@ class _Remembered(dict[Hashable, Any]):
 
 
 def _picker(cells: tuple[int, ...]) -> Callable[[Any], Any]:
-    """A function that picks these cells out of a state: one alone, several as a tuple."""
+    """Return a function that selects these cells from a state: one alone, several as a tuple."""
     return itemgetter(*cells) if cells else _nothing
 
 
@@ -534,7 +536,7 @@ def _ask(name: str, state: Snapshot, after: Snapshot | None, plain: Execution) -
 
 
 def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
-    """Run generated source; a traceback through it shows its lines.
+    """Execute generated source, registered so that a traceback shows its lines.
 
     **Errors** SpecError when it nests more deeply than Python allows.
     """
@@ -542,14 +544,14 @@ def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
     linecache.cache[name] = (len(text), None, text.splitlines(keepends=True), name)
     namespace: dict[str, Any] = {}
     with warnings.catch_warnings():
-        warnings.simplefilter("ignore", SyntaxWarning)  # code that never runs may take None apart
+        warnings.simplefilter("ignore", SyntaxWarning)  # unreachable code may index None
         try:
             code = _code(text, name)
         except (SyntaxError, MemoryError, RecursionError) as error:
             if isinstance(error, SyntaxError) and not error.msg.startswith("too many"):
                 raise  # not one of Python's limits on brackets and blocks
             raise Diagnostic.TOO_DEEP.error(spec.span, name=spec.name) from None
-    exec(code, namespace)  # made by emit, of nothing but the specification
+    exec(code, namespace)  # generated from the specification alone
     return namespace
 
 
@@ -567,7 +569,7 @@ def _without_effects(spec: n.Spec) -> n.Spec:
 
 @once
 def _premises(spec: n.Spec) -> dict[str, n.Expr]:
-    """The premise of each invariant that has one."""
+    """Return the premise of each invariant that has one."""
     found: dict[str, n.Expr] = {}
     alone = replace(spec, actions=(), properties=spec.of_kind(Kind.INVARIANT), refinements=())
     for p in inline(alone, sparing=True).properties:
@@ -578,7 +580,7 @@ def _premises(spec: n.Spec) -> dict[str, n.Expr]:
 
 
 def _text_of(s: n.Require | n.Choose) -> str:
-    """A guard as its author wrote it."""
+    """Return the source text of a guard."""
     lines = [linecache.getline(s.span.file, i) for i in range(s.span.line, s.span.end_line + 1)]
     if not s.span.line or not all(lines):
         return show_stmt(s)

@@ -1,8 +1,9 @@
-"""Whether two states are of one orbit, where there are too many permutations to try them all.
+"""Test whether two states are in the same orbit, without enumerating all permutations.
 
-Elements are named one by one. A state is *blurred* by forgetting which of the nameless ones is
-which; states of one orbit look the same under names that correspond. Constants and quorums are
-blurred along with the state, so that only permutations that the model allows are found.
+This is an individualisation-refinement search, as in graph isomorphism. Elements are named one by
+one. A state is *anonymised* by making the unnamed elements indistinguishable; states of one orbit
+are then equal under corresponding names. Constants and quorums are anonymised with the state, so
+only permutations that the model allows are found.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ Names = Mapping[Element, int]
 def isomorphic(
     codec: Codec, free: Sequence[s.ElementSort], sort: s.Sort, a: Value, b: Value
 ) -> bool:
-    """Whether a permutation of the elements of the ``free`` sorts makes one value of the other."""
+    """Return whether a permutation of the elements of the ``free`` sorts maps ``a`` to ``b``."""
     elements: list[Element] = [(of, x) for of in free for x in range(codec.size(of))]
     all_named = {x: i for i, x in enumerate(elements)}
 

@@ -1,7 +1,8 @@
-"""Which statements of a protocol are reached: the interpreter with a mark at each of them.
+"""Statement and branch coverage: the interpreter, instrumented with a counter at each statement.
 
-It is what coverage tools do, over states instead of runs. The parts of an expression that are not
-always evaluated have marks too. What only claims call is left out: no step gets there.
+Coverage is measured over explored states instead of test runs. Subexpressions that are evaluated
+conditionally have counters too. Helpers that only properties call are excluded, because no step
+reaches them.
 """
 
 from __future__ import annotations
@@ -26,18 +27,18 @@ __all__ = ["Marked", "Place"]
 
 MARK = re.compile(r"^( *)\w*mark_(\d+)\w* = True$", re.MULTILINE)
 MARK_OF_PART = re.compile(r"lambda \w*mark_(\d+)\w*(?=:)")
-"""How the interpreter writes down the mark of a place."""
+"""These match the markers of coverage points in the generated source."""
 
 TRUE = n.Literal(True, BOOL)
 
 
 @dataclass
 class Place:
-    """A statement where it stands in the text, and how often it was reached.
+    """A coverage point: a statement or subexpression, and how often it was reached.
 
-    ``inside`` is the `if` or `for` to whose block it belongs, and ``orelse`` says to which. A
-    ``part`` is a side of `a if c else b`, or what follows `and`, `or` or a premise; it is inside of
-    a statement, or of another part.
+    ``inside`` is the enclosing `if` or `for`, and ``orelse`` says in which of its blocks. A
+    ``part`` is a branch of `a if c else b`, or an operand after `and`, `or` or a premise; it is
+    inside a statement or another part.
     """
 
     span: Span
@@ -48,10 +49,10 @@ class Place:
 
 
 class Marked:
-    """The transition system of an interpreter, which counts the statements that it reaches.
+    """The transition system of an interpreter, instrumented to count the statements it reaches.
 
-    Its states are those of the interpreter. ``witnesses`` has the states from which a place was
-    first reached, each with the actions that may have reached it.
+    Its states are those of the interpreter. ``witnesses`` has the states from which a coverage
+    point was first reached, each with the actions that may have reached it.
     """
 
     def __init__(self, of: Interpreter) -> None:
@@ -61,9 +62,9 @@ class Marked:
         self._numbers: dict[Span, int] = {}
         spec = of.read
         called: dict[str, n.Function] = {}
-        written = [a for a in spec.actions if not a.added]  # and not what the model adds
+        written = [a for a in spec.actions if not a.added]  # without the model's fault actions
         bodies = [spec.init.body, *(a.body for a in written)]
-        for body in bodies:  # grows while it is read
+        for body in bodies:  # the list grows during iteration
             names = [e.function for e in everything_in(body) if isinstance(e, n.Call)]
             names += [s.function for s in statements_in(body) if isinstance(s, n.Perform)]
             new = [spec.function(name) for name in dict.fromkeys(names) if name not in called]
@@ -92,7 +93,7 @@ class Marked:
             for routine, action in zip(emitted.actions, marked.actions, strict=True)
         ]
 
-    # ------------------------------------------------------------------------------- marking
+    # ----------------------------------------------------------------------- instrumentation
     def _block(
         self, body: tuple[n.Stmt, ...], inside: Span | None, *, orelse: bool = False
     ) -> tuple[n.Stmt, ...]:
@@ -109,7 +110,7 @@ class Marked:
                     changed = replace(s, domain=parts(s.domain), body=self._block(s.body, s.span))
                 case _:
                     changed = map_statement(parts, s)
-            if s.span.line and s.span != self.of.read.init.span:  # that of what the model adds
+            if s.span.line and s.span != self.of.read.init.span:  # the span of generated statements
                 made.append(n.Let(self._mark(Place(s.span, inside, orelse)), TRUE, span=s.span))
             made.append(changed)
         return tuple(made)
@@ -136,11 +137,11 @@ class Marked:
 
     # ------------------------------------------------------------------------------ counting
     def initial(self) -> list[State]:
-        """The initial states, each once."""
+        """Return the initial states, each once."""
         return list(dict.fromkeys(self._initial()))
 
     def successors(self, state: State) -> list[Transition]:
-        """Every step out of a state."""
+        """Return every step from a state."""
         unreached = self._reached.count(0)
         made: list[Transition] = self._successors(state)
         if self._reached.count(0) < unreached:
@@ -148,7 +149,7 @@ class Marked:
         return made
 
     def try_out(self, state: State) -> None:
-        """Take only those actions in a state that have a place left to reach."""
+        """Execute only those actions in a state that have an unreached coverage point."""
         for name, action, marks in self._open:
             if marks:
                 action(state, [])
@@ -157,22 +158,22 @@ class Marked:
                     self.witnesses.setdefault(state, []).append(name)
 
     def counted(self) -> list[Place]:
-        """The places, with how often each has been reached so far."""
+        """Return the coverage points with their current counts."""
         for place, count in zip(self.places, self._reached, strict=True):
             place.count = count
         return self.places
 
     def reached(self, spans: Iterable[Span] | None = None) -> bool:
-        """Whether every place has been reached, or each of these."""
+        """Return whether all coverage points, or all those at ``spans``, have been reached."""
         if spans is None:
             return all(self._reached)
         return all(self._reached[self._numbers[span]] for span in spans)
 
 
 def _marks_of(action: n.Action, spec: n.Spec) -> list[int]:
-    """The numbers of the places in an action and in all that it calls."""
+    """Return the numbers of the coverage points in an action and in its callees."""
     bodies, called, marks = [action.body], set[str](), []
-    for body in bodies:  # grows while it is read
+    for body in bodies:  # the list grows during iteration
         for x in (*statements_in(body), *everything_in(body)):
             if isinstance(x, n.Let | n.Bind) and x.value is TRUE:
                 marks.append(int(x.name.removeprefix("mark_")))
@@ -183,8 +184,10 @@ def _marks_of(action: n.Action, spec: n.Spec) -> list[int]:
 
 
 def _sometimes(e: n.Expr) -> dict[Span, Span | None]:
-    """The direct parts that are not always evaluated, each with the one of them that it follows.
-    What the front end makes of other text has no parts that stand one after the other."""
+    """Return the children that are evaluated conditionally, each with the one that it follows.
+
+    Nodes that the front end generated are excluded: their children's spans are not consecutive.
+    """
     match e:
         case n.If() if _in_a_row((e.then, e.test, e.orelse)):
             return {e.then.span: None, e.orelse.span: None}

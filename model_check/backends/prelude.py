@@ -1,4 +1,4 @@
-"""The few functions that generated Python calls: bags, map entries, and checks of indices."""
+"""The run-time library of generated Python: bags, map updates and index checks."""
 
 from __future__ import annotations
 
@@ -37,33 +37,35 @@ _TRANSITION = repeat(Transition)
 
 
 def transitions(steps: Iterable[tuple[Any, ...]]) -> list[Transition]:
-    """Triples of action, arguments and target, as transitions."""
+    """Convert (action, arguments, target) triples to transitions."""
     return [*map(_new, _TRANSITION, steps)]
 
 
 def negative(index: int) -> NoReturn:
-    """An index or the bound of a slice is below zero, where Python would count from the end."""
+    """Raise IndexError for a negative index or slice bound, which Python would count from the
+    end."""
     raise IndexError(index)
 
 
 def natural(index: int) -> int:
-    """The index, if it is not below zero."""
+    """Return the index, or raise IndexError if it is negative."""
     return index if index >= 0 else negative(index)
 
 
 def narrowed(x: Any, tags: tuple[int, ...]) -> Any:
-    """The value, if it is not None, and a record of one of these classes if any are named."""
+    """Return ``x``. Raise ValueError if it is None or, given ``tags``, a record of another
+    class."""
     if x is None or (tags and x[0] not in tags):
         raise ValueError(x)
     return x
 
 
 class NonePassed(ValueError):
-    """None stands where the type has no None. The arguments are those of its span."""
+    """None was stored or passed where the type is not optional. The arguments are its span."""
 
 
 def passed_on(x: Any, span: tuple[Any, ...]) -> Any:
-    """The value, if it is not None."""
+    """Return ``x``, or raise NonePassed if it is None."""
     if x is None:
         raise NonePassed(*span)
     return x
@@ -73,11 +75,11 @@ LIMIT = 1 << 20
 
 
 class Remembered(dict[Any, Any]):
-    """An operation on cells, computed once for each operands: ``adding[sent, m]``.
+    """A memo table for an operation on cells, indexed by its operands: ``adding[sent, m]``.
 
-    Most steps were taken before with other cells beside them. Looking up is quicker than building,
-    and equal results are one object, so that states share their cells and comparing them is quick.
-    ``same`` holds one object of each value; operations on the same kind of cells share it.
+    Most steps have been taken before in a state that differs only in other cells. A lookup is
+    faster than building the result, and results are interned, so states share their cells and
+    compare quickly. ``same`` is the intern table, which operations on the same kind of cell share.
     """
 
     def __init__(self, operation: Callable[..., Any], same: dict[Any, Any]) -> None:
@@ -96,7 +98,7 @@ class Remembered(dict[Any, Any]):
 
 
 def put(entries: tuple[Any, ...], key: int, value: Any) -> tuple[Any, ...]:
-    """The map with one entry replaced.
+    """Return the map with one entry replaced.
 
     >>> put((1, 2, 3), 1, 7)
     (1, 7, 3)
@@ -105,17 +107,17 @@ def put(entries: tuple[Any, ...], key: int, value: Any) -> tuple[Any, ...]:
 
 
 def add(elements: frozenset[Any], x: Any) -> frozenset[Any]:
-    """The set with ``x``."""
+    """Return the set with ``x``."""
     return elements | {x}
 
 
 def discard(elements: frozenset[Any], x: Any) -> frozenset[Any]:
-    """The set without ``x``."""
+    """Return the set without ``x``."""
     return elements - {x}
 
 
 def bag_count(bag: Bag, x: Any) -> int:
-    """How many copies of ``x`` there are.
+    """Return the number of copies of ``x``.
 
     >>> bag_count(frozenset({("a", 1), ("b", 3)}), "b")
     3
@@ -129,12 +131,12 @@ def bag_count(bag: Bag, x: Any) -> int:
 
 
 def bag_size(*bags: Bag) -> int:
-    """How many copies there are of all elements together."""
+    """Return the total number of copies in the bags."""
     return sum([copies for bag in bags for _, copies in bag])
 
 
 def bag_add(bag: Bag, x: Any) -> Bag:
-    """One more copy of ``x``.
+    """Return the bag with one more copy of ``x``.
 
     >>> bag_add(frozenset({("a", 1)}), "a")
     frozenset({('a', 2)})
@@ -144,7 +146,7 @@ def bag_add(bag: Bag, x: Any) -> Bag:
 
 
 def bag_remove(bag: Bag, x: Any) -> Bag:
-    """One copy of ``x`` less. **Errors** KeyError when there is none."""
+    """Return the bag with one copy of ``x`` removed. **Errors** KeyError if there is none."""
     copies = bag_count(bag, x)
     if not copies:
         raise KeyError(x)
@@ -153,7 +155,7 @@ def bag_remove(bag: Bag, x: Any) -> Bag:
 
 
 def bag_of(elements: Iterable[Any]) -> Bag:
-    """The bag with one copy for each time an element comes.
+    """Return the bag with one copy for each occurrence of an element.
 
     >>> sorted(bag_of("aab"))
     [('a', 2), ('b', 1)]
@@ -165,9 +167,10 @@ def bag_of(elements: Iterable[Any]) -> Bag:
 
 
 def order(elements: Iterable[Any]) -> tuple[Any, ...]:
-    """The elements of a set in an order that is the same in every run of Python.
+    """Return the elements of a set in an order that is the same in every Python process.
 
-    The order of a frozenset comes from hashes, and that of None is an address before Python 3.12.
+    The order of a frozenset depends on hashes, and the hash of None is an address before Python
+    3.12.
     """
     return tuple(sorted(elements, key=_place))
 

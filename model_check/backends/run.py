@@ -1,4 +1,4 @@
-"""Plain Python as an engine: what the other engines must agree with, at its own pace."""
+"""Plain Python as an engine: slow, and the reference that the other engines must agree with."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ __all__ = ["PlainPython", "execution_of", "run"]
 
 
 def run(model: Model) -> PlainPython:
-    """The model as a transition system, run by Python itself."""
+    """Return the model as a transition system that plain Python runs."""
     return PlainPython(model)
 
 
@@ -28,8 +28,8 @@ def execution_of(
     universe: Universe,
     make: Callable[[Model], Execution] = Execution,
 ) -> Execution:
-    """Plain Python for a protocol over a given universe: for the protocol of a model, or for one
-    that it refines, which knows fewer constants and has no restarts of its own."""
+    """Build a plain Python execution in a given universe, for the model's protocol or for one that
+    it refines, which has fewer constants and no restarts."""
     if protocol is model.protocol:
         execution = make(model)
     else:
@@ -55,8 +55,8 @@ def execution_of(
 class PlainPython:
     """A :class:`~..explore.system.System` whose states are snapshots.
 
-    It knows nothing of the inside of a method, so it tells neither premises nor how often a
-    ``require`` held.
+    It treats methods as black boxes, so it reports neither premises nor how often a ``require``
+    held.
     """
 
     def __init__(self, model: Model, execution: Callable[[Model], Execution] = Execution) -> None:
@@ -80,7 +80,7 @@ class PlainPython:
         return tuple(methods_of(self.model.protocol, kind))
 
     def _faults(self) -> tuple[str, ...]:
-        """The steps that the model adds to those of the text."""
+        """Return the names of the fault actions that the model adds."""
         network = self.model.network
         loses = isinstance(network, BagNetwork | FifoNetwork) and network.loses
         duplicates = isinstance(network, BagNetwork) and network.duplicates

@@ -1,7 +1,7 @@
-"""The steps out of a state, of which those of an action are computed once for the cells it uses.
+"""Memoise the successors of each action by the cells that it reads or writes.
 
-A proposer of Paxos reads the promises and proposals, in which many states agree. An action for
-which this does not pay is found out by counting, and is then taken anew each time.
+A Paxos proposer reads only the promises and proposals, on which many states agree. If an action's
+hit rate is too low, it is no longer memoised.
 """
 
 from __future__ import annotations
@@ -13,17 +13,17 @@ from typing import Any
 __all__ = ["Steps"]
 
 BEGINNING = 100
-"""Nothing is remembered of so many states: a tiny model would only pay for it."""
+"""Nothing is memoised for this many states at the start: a tiny model would not benefit."""
 TRIAL = 1 << 9
 MOST = 1 << 15
 
 Triple = tuple[str, Any, Any]
 Action = Callable[[Any, list[Triple]], None]
-"""It adds its steps out of a state to a list."""
+"""An action appends its steps from a state to a list."""
 
 
 class Steps:
-    """Of actions, each with those of so many cells that it reads or writes."""
+    """Computes successors from actions, each given with the cells that it reads or writes."""
 
     def __init__(self, actions: Sequence[tuple[Action, tuple[int, ...]]], cells: int) -> None:
         self._given, self._cells = actions, cells

@@ -1,10 +1,10 @@
-"""Symmetry that the types give: exchanging elements of a sort changes nothing that can be said.
+"""Symmetry reduction: the group of permutations of sort elements that preserve a model.
 
-The elements of a ``Sort`` have equality only, so every permutation of them maps behaviours to
-behaviours, and properties to themselves. The language offers no way to break that; a model can, by
-a constant that names an element or a quorum system that favours one. Such permutations are left
-out: what remains is a group, and states that one of its members maps to each other form an orbit.
-It is enough to explore one state of each orbit.
+The elements of a ``Sort`` support only equality, so every permutation of them maps behaviours to
+behaviours and preserves properties. A protocol cannot break that symmetry. A model can, by a
+constant that names an element or a quorum system that favours one, and such permutations are
+excluded. The rest form a group, and the states that its members map to each other form an orbit. It
+is enough to explore one state of each orbit.
 
 **Source** C. N. Ip and D. L. Dill, "Better Verification Through Symmetry" (FMSD 9, 1996): our sorts
 are their scalarsets.
@@ -40,23 +40,23 @@ from .codec import Codec, State, Value
 __all__ = ["Factor", "Permutation", "Symmetry"]
 
 Permutation = Mapping[str, Sequence[int]]
-"""For each sort by name, where each of its elements goes."""
+"""For each sort by name, the image of each of its elements."""
 
 Map = Callable[[Value], Value]
 
 MOVES_KEPT = 1 << 14
-"""So many images of each cell are remembered: most cells have few values."""
+"""The number of cached images of each cell; most cells have few values."""
 
 LARGEST_LISTED = 50_000
-"""Up to so many permutations are tried one by one, to see which of them a model allows."""
+"""The most permutations that are enumerated to see which of them a model allows."""
 
 
 @dataclass(frozen=True)
 class Factor:
-    """Permutations of the elements of some sorts, whatever those of other factors do.
+    """One factor of the symmetry group: permutations of some sorts, independent of other factors.
 
-    Either ``blocks`` of elements of one sort, within each of which they can be exchanged at will,
-    or ``members``: the permutations one by one, the identity first.
+    It is given either by ``blocks`` of elements of one sort, each of which can be permuted freely,
+    or by its ``members``, the identity first.
     """
 
     sorts: tuple[ElementSort, ...]
@@ -66,7 +66,7 @@ class Factor:
 
 
 class Symmetry:
-    """The permutations under which one model looks the same, and what they make of its states.
+    """The symmetry group of one model, and its action on states.
 
     **Order and cost** the group has up to the product of the factorials of the sizes; an orbit
     takes one pass over the state for each of its members.
@@ -83,12 +83,12 @@ class Symmetry:
         self._constants = dict.fromkeys(c for one in refined for c in one.constants)
 
     def orbit(self, state: Any) -> Iterator[State]:
-        """The other states that look like this one; some may come more than once."""
+        """Yield the other states of this state's orbit, possibly with repetitions."""
         for move in self._moves:
             yield tuple(v if f is None else f(v) for f, v in zip(move, state, strict=True))
 
     def alike(self, a: Any, b: Any) -> bool:
-        """Whether two states are of one orbit, however large the group is."""
+        """Return whether two states are in the same orbit, however large the group is."""
         from .isomorphism import isomorphic  # noqa: PLC0415  # only for a counterexample
 
         codec = self._codec
@@ -101,11 +101,11 @@ class Symmetry:
     # ------------------------------------------------------------------------------- group
     @cached_property
     def group(self) -> tuple[Permutation, ...]:
-        """The identity first, then every other permutation."""
+        """All permutations of the group, the identity first."""
         return tuple(self.permutations(self._free))
 
     def size(self, sort: ElementSort) -> int:
-        """The number of elements of a sort."""
+        """Return the number of elements of a sort."""
         return self._codec.size(sort)
 
     @property
@@ -115,20 +115,20 @@ class Symmetry:
 
     @cached_property
     def order(self) -> int:
-        """How many permutations :attr:`factors` stand for."""
+        """The number of permutations that :attr:`factors` generate."""
         return math.prod(f.order for f in self.factors)
 
     @cached_property
     def factors(self) -> tuple[Factor, ...]:
-        """The group as a product. Where the permutations of some sorts depend on each other and are
-        too many to try them all, it is only those that exchanging two elements at a time gives."""
+        """The group as a direct product. If the permutations of some sorts depend on each other and
+        are too many to enumerate, it is only the subgroup that transpositions generate."""
         blocks = {s: self._blocks(s) for s in self._free}
         whole = [s for s in self._free if len(blocks[s]) == 1]
         rest = [s for s in self._free if len(blocks[s]) > 1]
         made = [_exchanges(s, blocks[s]) for s in whole]
         apart = [_exchanges(s, blocks[s]) for s in rest]
         listed = math.prod(math.factorial(self._codec.size(s)) for s in rest)
-        # Any further permutation takes a block to another one of its size.
+        # Any other permutation maps a block to another block of the same size.
         alike = any(len(set(map(len, blocks[s]))) < len(blocks[s]) for s in rest)
         if alike and listed <= LARGEST_LISTED:
             members = tuple(self.permutations(rest))
@@ -137,7 +137,7 @@ class Symmetry:
         return tuple(f for f in (*made, *apart) if f.order > 1)
 
     def _blocks(self, sort: ElementSort) -> list[tuple[int, ...]]:
-        """The elements that can be exchanged with each other, all else staying where it is."""
+        """Partition a sort into blocks of elements that a transposition alone can exchange."""
         found: list[list[int]] = []
         for x in range(self._codec.size(sort)):
             for block in found:
@@ -149,7 +149,7 @@ class Symmetry:
         return [tuple(b) for b in found]
 
     def permutations(self, sorts: Sequence[ElementSort]) -> Iterator[Permutation]:
-        """The identity first, then every other member of the group that moves only these sorts."""
+        """Yield the members of the group that move only these sorts, the identity first."""
         choices = [list(itertools.permutations(range(self._codec.size(s)))) for s in sorts]
         for chosen in itertools.product(*choices):
             found = self.extended({s.name: p for s, p in zip(sorts, chosen, strict=True)})
@@ -157,8 +157,8 @@ class Symmetry:
                 yield found
 
     def extended(self, given: Permutation) -> Permutation | None:
-        """A permutation that also says where subsets go, and sorts of which nothing is given stay;
-        None if the model does not look the same afterwards."""
+        """Extend a permutation to the subset sorts, and by the identity to sorts that are not
+        given. Return None if it is not a symmetry of the model."""
         permutation: dict[str, Sequence[int]] = {
             s.name: range(self._codec.size(s)) for s in self._free
         }
@@ -170,7 +170,7 @@ class Symmetry:
         return None
 
     def _carry(self, sort: SubsetSort, permutation: dict[str, Sequence[int]]) -> bool:
-        """Extend a permutation to a sort of subsets; False if one of them goes to none of them."""
+        """Extend a permutation to a subset sort. Return False if an image is not in the sort."""
         if sort.of.ordered:
             return True
         move = permutation[sort.of.name]
@@ -187,13 +187,13 @@ class Symmetry:
         value = self._codec.constant(name, sort)
         return move is None or move(value) == value
 
-    # -------------------------------------------------------------------------------- moves
+    # --------------------------------------------------------------------- permuting values
     @cached_property
     def _moves(self) -> list[list[Map | None]]:
         return [self._move(p) for p in self.group[1:]]
 
     def _move(self, permutation: Permutation) -> list[Map | None]:
-        """What a permutation does to each cell of a state; None where it does nothing."""
+        """Return a permuting function for each cell of a state, or None where it has no effect."""
         made: list[Map | None] = []
         kept = MOVES_KEPT // len(self.group)
         for cell in self._cells.all:
@@ -205,7 +205,7 @@ class Symmetry:
         return made
 
     def mover(self, sort: Sort, permutation: Permutation) -> Map | None:
-        """What a permutation does to values of a sort; None if nothing."""
+        """Return the function that permutes values of a sort, or None if it has no effect."""
         match sort:
             case ElementSort() | SubsetSort():
                 to = permutation.get(sort.name)
@@ -235,7 +235,7 @@ class Symmetry:
                 return None
 
     def _map_mover(self, sort: MapSort, permutation: Permutation) -> Map | None:
-        """Entries move with their keys: the new entry at a key is the old one at where it was."""
+        """Return the function that permutes a map, whose entries move with their keys."""
         values = self.mover(sort.value, permutation)
         keys = self.mover(sort.key, permutation)
         if keys is None:
@@ -259,13 +259,13 @@ def _exchange(size: int, x: int, y: int) -> list[int]:
 
 
 def _exchanges(sort: ElementSort, blocks: Iterable[tuple[int, ...]]) -> Factor:
-    """All permutations within blocks."""
+    """Build the factor of all permutations within the blocks."""
     some = tuple(b for b in blocks if len(b) > 1)
     return Factor((sort,), math.prod(math.factorial(len(b)) for b in some), blocks=some)
 
 
 def _lift(move: Map | None, over: Callable[[Map], Map]) -> Map | None:
-    """What moving the elements makes of a collection; nothing if they do not move."""
+    """Lift a permutation of elements to a collection, or return None if they do not move."""
     return None if move is None else over(move)
 
 
@@ -286,7 +286,7 @@ def _bag(move: Map) -> Map:
 
 
 def _fields(*parts: Map | None) -> Map:
-    """Apply a function to each component of a tuple; None leaves it as it is."""
+    """Apply a function to each component of a tuple; None leaves a component unchanged."""
 
     def move(v: Value) -> Value:
         return tuple([x if f is None else f(x) for f, x in zip(parts, v, strict=True)])

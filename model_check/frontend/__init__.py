@@ -1,1 +1,1 @@
-"""Typed Python to IR."""
+"""The front end: it translates a protocol written in typed Python to the IR."""

@@ -1,7 +1,7 @@
-"""What to type instead of what is usual in Python, made from the very text that was written.
+"""Fix suggestions for diagnostics, built from the source text that caused the error.
 
-:class:`~...spec.lang.diagnostics.Diagnostic` has general advice for each kind of mistake. Here is
-better advice for single cases of a kind; None where there is none.
+:class:`~...spec.lang.diagnostics.Diagnostic` has general advice for each diagnostic code. The
+functions here give more specific advice for common Python idioms, or return None if they have none.
 """
 
 from __future__ import annotations
@@ -30,8 +30,10 @@ Ask = Callable[[str], Any]
 
 
 def for_mistake(diagnostic: Diagnostic, node: ast.AST, values: Values, ask: Ask) -> str | None:
-    """Advice on a mistake at ``node``; ``values`` fill its message, ``ask`` tells what a name
-    stands for."""
+    """Return specific advice for a diagnostic at ``node``, or None.
+
+    ``values`` fill the placeholders of its message, and ``ask`` resolves a global name.
+    """
     make = ADVICE.get(diagnostic)
     return None if make is None else make(node, values, ask)
 
@@ -44,13 +46,13 @@ BY_NAME = {
 
 
 def for_loading(error: BaseException, span: Span | None) -> str | None:
-    """Advice on what Python says when it imports a specification; ``span`` is where."""
+    """Return advice for an exception that Python raised at ``span`` while importing a file."""
     if isinstance(error, NameError):
         return import_of(error.name or "")
     if not isinstance(error, TypeError) or span is None:
         return None
     if text_of(span).startswith("Map["):
-        return "write `Map[Node, int]`, the keys and the values"
+        return "write `Map[Node, int]`, with a key type and a value type"
     called = re.match(r"(\w+)(?:\.__init__)?\(\) (takes|missing) ", str(error))
     name = "" if called is None else called.group(1)
     if name in BY_NAME:
@@ -62,11 +64,11 @@ def for_loading(error: BaseException, span: Span | None) -> str | None:
 
 # --------------------------------------------------------------------------------------- types
 def for_type(annotation: Any, *, whole: bool) -> str | None:
-    """What to write for a type that the language does not have; ``whole`` that of a field."""
+    """Suggest a replacement for an unsupported type. ``whole`` is set for a state field's type."""
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
     if origin in (typing.Union, UnionType):
-        return "only records can be alternatives: put each into a class marked @record"
+        return "a union can contain only records: wrap each alternative in a class marked @record"
     if origin is typing.Literal:
         return "declare these names, `class Kind(Enum)`, and write `Kind`"
     if origin is Const:
@@ -81,17 +83,15 @@ def for_type(annotation: Any, *, whole: bool) -> str | None:
     if annotation in (float, complex):
         return "write `int`, and count in smaller units"
     if annotation in BARE:
-        return f"say of what it is, as in `{BARE[annotation]}`"
+        return f"give the element type, as in `{BARE[annotation]}`"
     if annotation in (Sort, TotalOrder, Enum):
-        return f"declare one of your own, as in `class Node({name}):`"
+        return f"declare a subclass, as in `class Node({name}):`"
     if annotation.__module__ in ("builtins", "typing"):
         return None
     if issubclass(annotation, Protocol):
-        return f"a protocol is no value: take over its fields with `class ...({name}):`"
+        return f"a protocol is not a value: inherit its fields with `class ...({name}):`"
     if annotated_names(annotation):
-        return (
-            f"write `@record` above `class {name}:`, and leave out its other decorators and bases"
-        )
+        return f"write `@record` above `class {name}:`, and remove its other decorators and bases"
     return f"write `class {name}(Sort):`, or with fields `@record` above `class {name}:`"
 
 
@@ -113,12 +113,13 @@ def _collection(annotation: Any, *, whole: bool) -> str | None:
     if written == show_type(annotation):
         return None
     if written.startswith("Map[") and not whole:
-        return "make a field of it, with all keys: `Map[tuple[K, L], V]`"
+        return "make it a separate field with a tuple key: `Map[tuple[K, L], V]`"
     return f"write `{written}`" + "".join(f", with {text}" for text in declared)
 
 
 def _instead(annotation: Any, declared: dict[str, None], *, whole: bool) -> str:
-    """A type of Python's collections as one of ours, and what is to be declared for it."""
+    """Rewrite a Python collection type in the specification language. The classes that the user
+    must declare for it are added to ``declared``."""
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
 
     def named(part: Any) -> str:
@@ -144,7 +145,7 @@ def _instead(annotation: Any, declared: dict[str, None], *, whole: bool) -> str:
 
 
 def first_value(sort: ir.Sort, changing: str | None) -> str:
-    """A value that a field may have in the beginning; ``changing`` is Map, Set, Bag, Network."""
+    """Suggest an initial value for a field. ``changing`` is Map, Set, Bag, Network or None."""
     match sort:
         case _ if changing in ("Set", "Bag", "Network"):
             return f"{changing}()"
@@ -174,31 +175,31 @@ def first_value(sort: ir.Sort, changing: str | None) -> str:
 
 # --------------------------------------------------------------------------------------- calls
 CALLS = {
-    "print": "leave it out: `ballotproof simulate --sample` shows a run, and a counterexample each "
-    "step with what it changes",
-    "list": "write `tuple(... for ...)`; the elements of a set or sort have no order, so let a "
-    "parameter of the action stand for one of them",
+    "print": "remove it: `ballotproof simulate --sample` shows a run, and a counterexample shows "
+    "what each step changes",
+    "list": "write `tuple(... for ...)`; a set or sort is unordered, so choose one of its elements "
+    "with an action parameter",
     "dict": "write `Map({k: ... for k in Node})` for the value of a whole map",
     "set": "write `Set()` for an empty field, and `frozenset(...)` for a value",
-    "next": "let a parameter of the action stand for the element: each one is tried",
-    "iter": "let a parameter of the action stand for the element: each one is tried",
+    "next": "choose the element with an action parameter: every value is tried",
+    "iter": "choose the element with an action parameter: every value is tried",
     "enumerate": "write `for i in range(len(s))`, and `s[i]` for the element",
     "zip": "write `for i in range(len(s))`, and `s[i]` for the elements",
     "map": "write a comprehension, `(f(x) for x in s)`",
     "filter": "write a comprehension, `(x for x in s if ...)`",
     "reversed": "write `s[len(s) - 1 - i]`, with `for i in range(len(s))`",
-    "sorted": "ask for `min(s)` or `max(s)`, or keep the sequence in order as it grows",
+    "sorted": "use `min(s)` or `max(s)`, or keep the sequence in order as it grows",
     "abs": "write `max(x, -x)`",
-    "int": "leave it out: numbers are int",
-    "round": "leave it out: numbers are int",
-    "bool": "leave it out, and write a comparison",
-    "str": "leave it out: there is no text; names are members of an `enum.Enum`",
-    "float": "leave it out, and count in smaller units: numbers are int",
-    "replace": "take that of `dataclasses`: `from dataclasses import replace`",
-    "copy": "leave it out: a value never changes in place",
-    "deepcopy": "leave it out: a value never changes in place",
-    "input": "let a parameter of the action stand for what comes from outside",
-    "open": "let a parameter of the action stand for what comes from outside",
+    "int": "remove it: all numbers are int",
+    "round": "remove it: all numbers are int",
+    "bool": "remove it, and write a comparison",
+    "str": "remove it: there are no strings; use members of an `enum.Enum` for names",
+    "float": "remove it, and count in smaller units: all numbers are int",
+    "replace": "import it: `from dataclasses import replace`",
+    "copy": "remove it: values are immutable",
+    "deepcopy": "remove it: values are immutable",
+    "input": "model external input with an action parameter",
+    "open": "model external input with an action parameter",
     "id": "compare the values themselves, with ==",
     "hash": "compare the values themselves, with ==",
     "type": "write `isinstance(m, Promise)`, or `match`",
@@ -210,11 +211,14 @@ def _call(node: ast.AST, values: Values, ask: Ask) -> str | None:
     value = ask(name)
     if isinstance(value, type):
         if issubclass(value, TotalOrder):
-            return f"write `{name}.first()` for the least, or let a parameter, `x: {name}`, be any"
+            return (
+                f"write `{name}.first()` for the least element, or choose one with a parameter `x: "
+                f"{name}`"
+            )
         if issubclass(value, Sort):
             return (
-                "let a parameter stand for an element, as in "
-                f"`def init(self, first: {name})`: each one is tried"
+                f"choose an element with a parameter, as in `def init(self, first: {name})`: every "
+                "value is tried"
             )
         if issubclass(value, Enum):
             return f"write `{name}.{next(iter(value.__members__), 'NAME')}`"
@@ -227,27 +231,27 @@ def _object(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match values["kind"], values["name"]:
         case "a module", "random" | "secrets":
             return (
-                "let a parameter of the action be what is chosen: each value is tried; for an int "
-                "add `require(x in range(...))`"
+                "model the random choice with an action parameter: every value is tried; for an "
+                "int add `require(x in range(...))`"
             )
         case "a module", "time" | "datetime":
-            return "keep the time in a field, `now: int`, and write an action that lets it pass"
+            return "keep the time in a field, `now: int`, and write an action that advances it"
         case "a function", name:
             return CALLS.get(name, f"call it: `{name}(...)`")
         case "a record class", name:
-            return f"make a record: `{name}(...)`"
+            return f"construct a record: `{name}(...)`"
         case _:
             return None
 
 
 # ---------------------------------------------------------------------------------- statements
 STATEMENTS = {
-    "assert": "write `require(...)` for what an action needs, and an @invariant for what always "
-    "holds",
-    "raise": "write `require(...)` before it: a step that must not happen cannot be taken",
-    "try": "test before, with `if` or `require(...)`: there is nothing to catch",
-    "with": "leave it out: a step is taken as a whole, and needs no lock",
-    "del": "give the entry another value, such as None: a map has all of its keys",
+    "assert": "write `require(...)` for a guard of an action, or an @invariant for what must "
+    "always hold",
+    "raise": "write `require(...)` instead, which disables a step that must not happen",
+    "try": "test the condition first, with `if` or `require(...)`: there is nothing to catch",
+    "with": "remove it: a step is atomic and needs no lock",
+    "del": "assign another value, such as None: a map always has an entry for every key",
     "import": "move it to the top of the file",
     "from": "move it to the top of the file",
     "global": "keep it in a field, `self.x`",
@@ -266,8 +270,8 @@ def _no_effect(node: ast.AST, values: Values, ask: Ask) -> str | None:
         case ast.Expr(value=ast.Compare(left=left, ops=[ast.Eq()], comparators=[right]) as test):
             written, value = ast.unparse(left), ast.unparse(right)
             return (
-                f"write `{written} = {value}` to assign, `require({ast.unparse(test)})` for a guard"
-                ", or `return` before it in a claim"
+                f"write `{written} = {value}` to assign, `require({ast.unparse(test)})` for a "
+                "guard, or `return` before it in a property"
             )
         case _:
             return None
@@ -275,7 +279,7 @@ def _no_effect(node: ast.AST, values: Values, ask: Ask) -> str | None:
 
 def _target(node: ast.AST, values: Values, ask: Ask) -> str | None:
     if isinstance(node, ast.Tuple):
-        return "write one assignment for each"
+        return "write one assignment for each target"
     return None
 
 
@@ -301,7 +305,7 @@ def _operation(node: ast.AST, values: Values, ask: Ask) -> str | None:
         case "tuple", "extend":
             return f"write `{collection} = {collection} + {given}`"
         case "tuple", "pop" | "clear" | "insert" | "remove" | "sort" | "reverse":
-            return f"make a new one, as in `{collection} = {collection}[1:]`"
+            return f"build a new tuple, as in `{collection} = {collection}[1:]`"
         case "tuple", "count":
             return f"write `sum(1 for x in {collection} if x == {given})`"
         case "tuple", "index":
@@ -317,29 +321,27 @@ def _operation(node: ast.AST, values: Values, ask: Ask) -> str | None:
         case "Set", "update":
             return f"write `for x in ...: {collection}.add(x)`"
         case "Set" | "Bag", "pop":
-            return f"let a parameter stand for the element, with `require(x in {collection})`"
+            return f"choose the element with a parameter, and write `require(x in {collection})`"
         case _:
             return None
 
 
 def _key_of(type_: str) -> str | None:
-    """The sort of the keys of a map, where it is one."""
+    """Return the key sort named in the text of a map type, or None."""
     found = re.match(r"Map\[(\w+), ", type_)
     return found.group(1) if found else None
 
 
 def _iterate(node: ast.AST, values: Values, ask: Ask) -> str | None:
     key = _key_of(str(values["type"]))
-    return f"go over its keys: `for k in {key}`" if key is not None else None
+    return f"iterate over its keys: `for k in {key}`" if key is not None else None
 
 
 def _comprehension(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["name"]
     match node:
         case ast.ListComp(elt=elt, generators=generators):
-            return (
-                f"leave out the brackets: `{name}{ast.unparse(ast.GeneratorExp(elt, generators))}`"
-            )
+            return f"remove the brackets: `{name}{ast.unparse(ast.GeneratorExp(elt, generators))}`"
         case ast.Call(func=ast.Attribute(value=of, attr="values")):
             return f"write `{name}({ast.unparse(of)}[k] for k in ...)`, with the sort of its keys"
         case _:
@@ -386,7 +388,7 @@ def _expected(node: ast.AST, values: Values, ask: Ask) -> str | None:
         case ir.IntSort(), ir.BoolSort():
             return "write `1 if ... else 0`"
         case ir.IntSort(), ir.ElementSort(name=name):
-            return f"an element is no number: declare what holds it as `{name}`"
+            return f"an element of a sort is not a number: declare what holds it as `{name}`"
         case _, ir.OptionSort(of=of) if str(of) == "?":
             return f"declare it as `{expected} | None`, if it may be missing"
         case _:
@@ -400,7 +402,8 @@ def _order(node: ast.AST, values: Values, ask: Ask) -> str | None:
     ordered = f"write `class {name}(TotalOrder):`, if its elements have an order"
     if isinstance(node, ast.Call):
         return (
-            f"{ordered}; else let a parameter stand for one, as in `def init(self, first: {name})`"
+            f"{ordered}; otherwise choose one with a parameter, as in `def init(self, first: "
+            f"{name})`"
         )
     return ordered
 
@@ -409,7 +412,7 @@ def _incomparable(node: ast.AST, values: Values, ask: Ask) -> str | None:
     for one, other in (("left", "right"), ("right", "left")):
         cls = ask(values[one])
         if values[other] == "int" and isinstance(cls, type) and issubclass(cls, Sort):
-            return f"an element is no number: compare it with another {values[one]}"
+            return f"an element is not a number: compare it with another {values[one]}"
     return None
 
 
@@ -425,11 +428,11 @@ def _identity(node: ast.AST, values: Values, ask: Ask) -> str | None:
 def _expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.UnaryOp(op=ast.Invert(), operand=operand):
-            return f"write `not {ast.unparse(operand)}` of a bool"
+            return f"write `not {ast.unparse(operand)}` to negate a bool"
         case ast.UnaryOp(op=ast.UAdd(), operand=operand):
             return f"write `{ast.unparse(operand)}`"
         case ast.Starred(value=value):
-            return f"join sequences by +, as in `{ast.unparse(value)} + (x,)`"
+            return f"concatenate sequences with +, as in `{ast.unparse(value)} + (x,)`"
         case _:
             return None
 
@@ -439,7 +442,8 @@ def _arithmetic(node: ast.AST, values: Values, ask: Ask) -> str | None:
         case ir.ElementSort(name=name, ordered=True):
             text = ast.unparse(node.left) if isinstance(node, ast.BinOp) else "x"
             return (
-                f"let a parameter, `later: {name}`, be the new one, with `require(later > {text})`"
+                f"choose the new value with a parameter `later: {name}`, and write `require(later "
+                f"> {text})`"
             )
         case _:
             return None
@@ -448,21 +452,21 @@ def _arithmetic(node: ast.AST, values: Values, ask: Ask) -> str | None:
 def _field(node: ast.AST, values: Values, ask: Ask) -> str | None:
     if isinstance(sort := values["type"], ir.ElementSort):
         field = f"{values['name']}: Map[{sort}, ...]"
-        return f"keep what belongs to it in a field of the protocol, `{field}`"
+        return f"keep per-element data in a field of the protocol, `{field}`"
     return None
 
 
 DECORATORS = {
-    "property": "leave it out, and call the method: `self.{name}()`",
-    "cached_property": "leave it out, and call the method: `self.{name}()`",
-    "staticmethod": "leave it out, and write `def {name}(self, ...)`",
-    "classmethod": "leave it out, and write `def {name}(self, ...)`",
-    "cache": "leave it out: what a helper says is remembered anyway",
+    "property": "remove it, and call the method: `self.{name}()`",
+    "cached_property": "remove it, and call the method: `self.{name}()`",
+    "staticmethod": "remove it, and write `def {name}(self, ...)`",
+    "classmethod": "remove it, and write `def {name}(self, ...)`",
+    "cache": "remove it: a specification needs no caching",
 }
 
 
 def for_decorator(decorator: ast.expr, name: str) -> str | None:
-    """What to write instead of a decorator of Python on the method ``name``."""
+    """Suggest what to write instead of a Python decorator on the method ``name``."""
     written = ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
     advice = DECORATORS.get(written)
     return None if advice is None else advice.format(name=name)

@@ -23,8 +23,8 @@ def note_sets(block: ast.stmt, scope: Scope) -> None:
 
 
 def live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | None:
-    """Another local that may refer to the set that ``update`` changes in place, and that may be
-    read afterwards; None if there is none."""
+    """Find another local that may refer to the set which ``update`` mutates and that may be read
+    afterwards. Return None if there is none."""
     if not isinstance(update.target, ast.Name) or not is_set(update.target, scope):
         return None
     loops = [x for x in ast.walk(function) if isinstance(x, ast.For) and update in ast.walk(x)]
@@ -48,7 +48,7 @@ def live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | 
 
 
 def _bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
-    """Each local that an assignment or a capture pattern binds to a whole expression."""
+    """Yield each local that an assignment or capture pattern binds to a whole expression."""
     for node in ast.walk(root):
         match node:
             case (

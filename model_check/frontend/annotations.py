@@ -1,4 +1,4 @@
-"""Python type annotations as sorts of the IR."""
+"""Translate Python type annotations to sorts of the IR."""
 
 from __future__ import annotations
 
@@ -40,7 +40,8 @@ Fail = Callable[..., SpecError]
 
 @dataclass
 class Annotations:
-    """Turns annotations into sorts, and remembers every sort and record met, in order."""
+    """Translates annotations to sorts, and registers every sort and record in order of first
+    use."""
 
     elements: dict[type[Any], ir.ElementSort | ir.SubsetSort] = field(default_factory=dict)
     records: dict[type[Any], ir.RecordSort] = field(default_factory=dict)
@@ -49,10 +50,10 @@ class Annotations:
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
 
     def value(self, annotation: Any, fail: Fail, *, whole: bool = False) -> ir.Sort:
-        """The sort of a value: of a local, parameter, record field, or element of a collection; or
-        of a ``whole`` field of the state.
+        """Translate the type of a value: a local, parameter, record field or collection element, or
+        with ``whole`` a state field.
 
-        ``fail(diagnostic, **values)`` makes the error at the place where the annotation stands.
+        ``fail(diagnostic, **values)`` builds an error located at the annotation.
         """
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
         if origin in (Map, Set, Bag, Network):
@@ -92,7 +93,7 @@ class Annotations:
         return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
 
     def state(self, annotation: Any, fail: Fail) -> ir.Sort:
-        """The sort of a state field; a Network gives the sort of its messages."""
+        """Translate the type of a state field. For a Network, return the sort of its messages."""
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
         if origin is Map:
             return ir.MapSort(self.key(arguments[0], fail), self.value(arguments[1], fail))
@@ -105,7 +106,7 @@ class Annotations:
         return self.value(annotation, fail, whole=True)
 
     def key(self, annotation: Any, fail: Fail) -> ir.Sort:
-        """The sort of the keys of a map."""
+        """Translate the key type of a map."""
         sort = self.value(annotation, fail)
         parts = sort.items if isinstance(sort, ir.TupleSort) else (sort,)
         if not all(isinstance(p, ir.ElementSort | ir.SubsetSort | ir.EnumSort) for p in parts):
@@ -126,7 +127,7 @@ class Annotations:
         return self.elements[cls]
 
     def universe(self, cls: type[Any]) -> ir.Sort:
-        """The sort of a class all of whose values can be run over."""
+        """Translate a sort or enumeration class, that is, a class that can be iterated over."""
         return self.enum(cls) if issubclass(cls, Enum) else self.element(cls)
 
     def enum(self, cls: type[Enum]) -> ir.EnumSort:
@@ -136,7 +137,8 @@ class Annotations:
         return self.enums[cls]
 
     def record(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
-        """The sort of a record class. **Errors** at the field whose type is no value's."""
+        """Translate a record class. **Errors** at the first field whose type is not a value
+        type."""
         if cls not in self.records:
             if cls in self._open:
                 raise fail(Diagnostic.RECURSIVE_RECORD, record=cls.__name__)
@@ -154,7 +156,7 @@ class Annotations:
         return self.records[cls]
 
     def _admit(self, cls: type[Any], *, own_sorts: bool = False) -> None:
-        """Take in a class, which from here on goes by its name. **Errors** BP134, BP136."""
+        """Validate a class and register it under its name. **Errors** BP134, BP136."""
         _plain(cls, own_sorts=own_sorts)
         check_value_class(cls, (*self.records, *self._open))
         other = self._named.setdefault(cls.__name__, cls)
@@ -165,8 +167,8 @@ class Annotations:
 
 
 def _plain(cls: type[Any], *, own_sorts: bool = False) -> None:
-    """Refuse a record, sort or enumeration that does something of its own: in Python it would mean
-    what no other engine reads. **Errors** BP134, BP137, BP140."""
+    """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
+    engine would run it. **Errors** BP134, BP137, BP140."""
     file, node = class_ast(cls)
     twice = Mistakes()
     note_twice(file, node.body, twice)
@@ -192,7 +194,7 @@ def _plain(cls: type[Any], *, own_sorts: bool = False) -> None:
 
 
 def _note_members(cls: type[Any], mistakes: Mistakes) -> None:
-    """Note each member of an enumeration that is only another name of one before."""
+    """Record an error for each enumeration member that is an alias of an earlier one."""
     for name, member in cls.__members__.items() if issubclass(cls, Enum) else ():
         if name != member.name:
             at = member_span(cls, name)
@@ -202,7 +204,8 @@ def _note_members(cls: type[Any], mistakes: Mistakes) -> None:
 
 
 def failing_in(span: Span | None) -> Fail:
-    """Errors at an annotation, or at the part of it that they name as their ``type``."""
+    """Return a function that builds errors located at an annotation, or at the part of it that an
+    error names as its ``type``."""
 
     def fail(diagnostic: Diagnostic, **values: Any) -> SpecError:
         part = part_of_annotation(span, str(values.get("type", "")))

@@ -1,4 +1,4 @@
-"""What is claimed of a protocol: properties, and refinements of other protocols."""
+"""Translate the properties and refinement mappings of a protocol to the IR."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def property_(
     chosen: list[n.Parameter] = []
     if kind in n.LIVENESS:
         chosen = parameters(m, scope, draws=False)
-        for p in chosen:  # the claim is made for each value, so there must be finitely many
+        for p in chosen:  # the property is checked for each value, so the sort must be finite
             if not is_natural(p.sort):
                 shown = show_type(m.hints()[p.name])
                 error = Diagnostic.LIVENESS_PARAMETER.error(
@@ -67,7 +67,7 @@ def property_(
 
 
 def _positional(m: Method) -> list[ast.arg]:
-    """The parameters after ``self``. **Errors** BP111 for one that the engines cannot give."""
+    """Return the parameters after ``self``. **Errors** BP111 for one that no engine can pass."""
     args = m.node.args
     check_function(m)
     for argument, default in zip(args.kwonlyargs, args.kw_defaults, strict=True):
@@ -81,7 +81,7 @@ def _positional(m: Method) -> list[ast.arg]:
 def refinement(
     d: Declared, name: str, method: Callable[..., Any], *, read: Callable[[Declared], n.Spec]
 ) -> n.Refinement:
-    """The state of another protocol, which ``read`` makes the specification of."""
+    """Translate a ``@refines`` method. ``read`` translates the abstract protocol."""
     abstract: type[Protocol] = method.__abstract__  # type: ignore[attr-defined]  # set by @refines
     m, scope = Method(d, method, pure="refines"), Scope({}, Names())
     if not is_class(abstract, Protocol):
@@ -119,14 +119,14 @@ def refinement(
         mapping = tuple((f, _whole(m, given[f], scope, other, f)) for f in other.fields)
     except SpecError:
         if follows(m, last):
-            d.mistakes.report()  # they are known, and this is none of its own
+            d.mistakes.report()  # this error follows from those already recorded
         raise
     doc = inspect.getdoc(method) or ""
     return n.Refinement(name, spec, lets, mapping, doc=doc, span=span_of(method))
 
 
 def _whole(m: Method, node: ast.expr, scope: Scope, other: Declared, field: str) -> n.Expr:
-    """The value of a whole field of the abstract state."""
+    """Translate the value that a refinement mapping gives to one abstract field."""
     sort, m.whole_values = other.fields[field], outcomes(node)
     e = expr(m, node, scope, None if m.is_changing(node, scope) else sort)
     if m.changing(e) not in (None, other.changing.get(field)):

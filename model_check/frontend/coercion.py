@@ -1,5 +1,8 @@
-"""What Python does silently between sorts: a value taken for one of a wider sort, an optional value
-used as present (which is a mistake at run time if it is None), and what tests have shown."""
+"""Make Python's implicit conversions explicit in the IR.
+
+There are three: widening a value to a larger sort, unwrapping an optional value (a run-time error
+if it is None), and narrowing a sort after a test.
+"""
 
 from __future__ import annotations
 
@@ -17,17 +20,17 @@ __all__ = [
 
 COLLECTIONS = (ir.SetSort, ir.BagSort, ir.SeqSort)
 NOTHING = ir.OptionSort(NEVER)
-"""The sort of what is known to be None."""
+"""The sort of a value that is known to be None."""
 
 Facts = dict[str, ir.Sort]
-"""What tests have shown of names and attributes."""
+"""The narrowed sorts of names and attribute paths at one program point."""
 
 Items = tuple[n.Expr, ...]
 
 
 # ------------------------------------------------------------------------------------- sorts
 def join(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
-    """The smallest sort of which both are, None if there is none."""
+    """Return the least upper bound of two sorts, or None if there is none."""
     if subsort(a, b):
         return b
     if subsort(b, a):
@@ -51,7 +54,7 @@ def join(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
 
 
 def joined(ways: list[Facts]) -> Facts:
-    """What is known if one of several things is, one at least."""
+    """Merge the narrowed sorts of alternative paths, of which there is at least one."""
     found: dict[str, ir.Sort | None] = dict(ways[0])
     for facts in ways[1:]:
         found = {
@@ -63,17 +66,17 @@ def joined(ways: list[Facts]) -> Facts:
 
 
 def some(sort: ir.Sort) -> ir.Sort:
-    """The sort of a value that is not None."""
+    """Return the sort without None."""
     return sort.of if isinstance(sort, ir.OptionSort) else sort
 
 
 def union_of(records: tuple[ir.RecordSort, ...]) -> ir.Sort:
-    """The sort of the records of these classes, one at least."""
+    """Return the union sort of one or more record classes."""
     return records[0] if len(records) == 1 else ir.UnionSort(records)
 
 
 def is_open(sort: ir.Sort) -> bool:
-    """Whether the element sort of an empty collection, or of None, was never fixed."""
+    """Return whether the element sort of an empty collection, or of None, is still unknown."""
     match sort:
         case NeverSort():
             return True
@@ -86,7 +89,7 @@ def is_open(sort: ir.Sort) -> bool:
 
 
 def show_sort(sort: ir.Sort) -> str:
-    """A sort as its author would write it."""
+    """Format a sort as the user would write it."""
     match sort:
         case NeverSort() | ir.OptionSort(of=NeverSort()):
             return "None"
@@ -100,7 +103,7 @@ def show_sort(sort: ir.Sort) -> str:
 
 # ------------------------------------------------------------------------------- expressions
 def coerced(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
-    """``e`` as a value of ``sort``; None if it can never be one."""
+    """Convert ``e`` to ``sort``. Return None if it can never have that sort."""
     match e:
         case n.If():
             then, orelse = coerced(e.then, sort), coerced(e.orelse, sort)
@@ -150,9 +153,9 @@ def coerced(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
 
 
 def _one_by_one(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
-    """A collection whose elements are those of another one, each taken for one of this sort."""
+    """Convert a collection to ``sort`` by converting each element."""
     of = element_of(e)
-    name = f"each {of}"  # no name of the author's, nor of what is inside
+    name = f"each {of}"  # cannot clash with a user's name or with a nested conversion
     body = coerced(n.Var(name, of, span=e.span), sort.of)
     if body is None:
         return None
@@ -162,8 +165,12 @@ def _one_by_one(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
 
 
 def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
-    """Whether ``e`` is a value of ``sort`` (None: always), and ``e`` as such a value. For what is
-    looked for in a collection: to ask a set of nodes for None is no mistake."""
+    """Cast ``e`` to ``sort`` for a lookup in a collection, where a value of another sort is not an
+    error: None is simply not in a set of nodes.
+
+    Return a test that the cast succeeds (None if it always does) and the cast value, or None if the
+    cast never succeeds.
+    """
     span = e.span
     tests: list[n.Expr | None]
     if join(e.sort, sort) in (sort, None):
@@ -204,7 +211,7 @@ def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
 
 
 def only_of(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
-    """Those elements of a collection that one of this sort can hold."""
+    """Filter a collection to the elements that a collection of ``sort`` can hold."""
     of = element_of(e)
     each = n.Var(f"each {of}", of, span=e.span)
     taken = taken_for(each, sort.of)
@@ -228,14 +235,14 @@ def _items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Ex
 
 
 def present(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
-    """An optional value, used as present."""
+    """Unwrap ``e`` if it is optional."""
     if isinstance(e.sort, ir.OptionSort):
         return n.Unwrap(e, e.sort.of, passed_on, span=e.span)
     return e
 
 
 def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:
-    """``e``, of which tests have shown that it is of this sort."""
+    """Narrow ``e`` to a sort that earlier tests have established."""
     if isinstance(e.sort, ir.OptionSort) and isinstance(sort, ir.OptionSort):
         if sort in (e.sort, NOTHING) or not subsort(sort, e.sort):
             return e
@@ -250,14 +257,14 @@ def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:
 
 
 def widened(e: n.Expr) -> n.Expr:
-    """A record as what it is declared as, and not as tests have shown it to be."""
+    """Remove narrowing casts, so that a record has its declared sort again."""
     while isinstance(e, n.As):
         e = e.of
     return e
 
 
 def number(value: int, e: n.Expr | n.Stmt) -> n.Literal:
-    """A number that is not written, but meant where ``e`` stands."""
+    """Build an int literal that is not in the source, with the span of ``e``."""
     return n.Literal(value, ir.INT, span=e.span)
 
 
@@ -266,13 +273,13 @@ def not_empty(e: n.Expr) -> n.Expr:
 
 
 def element_of(collection: n.Expr) -> ir.Sort:
-    """The sort of the elements of a collection."""
+    """Return the sort of the elements of a collection."""
     assert isinstance(collection.sort, COLLECTIONS)
     return collection.sort.of
 
 
 def in_order(domain: n.Expr) -> bool:
-    """Whether a domain has an order of its own: sequences, ranges, total orders, enumerations."""
+    """Return whether a domain is ordered: a sequence, range, total order or enumeration."""
     if isinstance(domain, n.All):
         return isinstance(domain.of, ir.EnumSort) or ordered(domain.of)
     return isinstance(domain.sort, ir.SeqSort)

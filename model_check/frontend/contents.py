@@ -1,4 +1,4 @@
-"""The models and proofs of one file, for whoever goes through a whole project."""
+"""List the models and proofs of one file, for tools that scan a whole project."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ __all__ = ["contents", "line_of"]
 
 
 def contents(file: Path) -> list[Found | FoundProof]:
-    """All that a file asks for. **Errors** SpecError, UsageError."""
+    """Return all models and proofs of a file. **Errors** SpecError, UsageError."""
     if file.suffix != ".py":
-        raise UsageError(f"{file} is no Python file")
+        raise UsageError(f"{file} is not a Python file")
     module = module_of(file)
     proofs = find_proofs(str(file)) if getattr(module, "PROOFS", None) else []
     return [*(find(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 
 def line_of(found: Found | FoundProof, file: Path) -> int:
-    """Where in a file a model or proof is written; of one that is taken over from elsewhere, the
-    line of its list, or of its class."""
+    """Return the line on which a file defines a model or proof. For an imported one, return the
+    line of its list or of its class."""
     subject, listed = (
         (found.model, "MODELS") if isinstance(found, Found) else (found.proof, "PROOFS")
     )

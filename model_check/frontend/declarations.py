@@ -1,4 +1,4 @@
-"""What stands in the body of a protocol: constants, fields, and methods with their decorators."""
+"""Read and check the body of a protocol class: constants, fields, methods and decorators."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def _read_field(d: Declared, name: str, annotation: Any) -> None:
 
 
 def _network(d: Declared, name: str, messages: ir.Sort) -> tuple[n.Network, ir.Sort]:
-    """How the network model of the instance keeps the messages in flight."""
+    """Return how a Network field is represented under the instance's network model."""
     match d.model.network:
         case BagNetwork():
             return n.Network.BAG, ir.BagSort(messages)
@@ -99,7 +99,7 @@ def _network(d: Declared, name: str, messages: ir.Sort) -> tuple[n.Network, ir.S
 
 
 def _channels(d: Declared, name: str, messages: ir.Sort) -> ir.TupleSort:
-    """The pairs of source and destination: the same two sorts for every message."""
+    """Return the sort of (source, destination) pairs, which all messages must share."""
 
     def fail(record: ir.Sort) -> SpecError:
         return Diagnostic.FIFO_WITHOUT_ENDS.error(member_span(d.protocol, name), record=record)
@@ -118,8 +118,8 @@ def _channels(d: Declared, name: str, messages: ir.Sort) -> ir.TupleSort:
 
 # ----------------------------------------------------------------------------------- methods
 def check_methods(d: Declared) -> None:
-    """Methods are plain ones with our decorators, and overrides keep the role of what they
-    override."""
+    """Check that methods are plain functions with the language's decorators, and that each override
+    keeps the role (action or property) of the method it overrides."""
     check_names(d.protocol, d.mistakes)
     kinds: dict[str, tuple[str, type[Any]]] = {}
     for cls in reversed(d.protocol.__mro__):
@@ -143,9 +143,9 @@ def check_methods(d: Declared) -> None:
 
 
 def _in_blocks(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
-    """The methods that a class defines under an ``if`` or another compound statement."""
+    """Yield the methods that a class defines under an ``if`` or another compound statement."""
     waiting: list[ast.AST] = [x for x in tree.body if not isinstance(x, ast.FunctionDef)]
-    for node in waiting:  # grows while it is read
+    for node in waiting:  # the list grows during iteration
         if isinstance(node, ast.FunctionDef):
             yield node
         elif not isinstance(node, ast.ClassDef | ast.AsyncFunctionDef | ast.expr):
@@ -153,8 +153,8 @@ def _in_blocks(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
 
 
 def _check_members(d: Declared) -> None:
-    """No action or property is lost because it is not a plain function, or because something
-    else has its name. ``name = None`` is the way to remove one in a variant."""
+    """Check that no action or property is lost by being wrapped or shadowed. A variant removes one
+    on purpose with ``name = None``."""
     members: dict[str, list[tuple[type[Any], Any]]] = {}
     for cls in d.protocol.__mro__:
         for name, value in vars(cls).items():
@@ -164,7 +164,9 @@ def _check_members(d: Declared) -> None:
         if _role(value) or _role(inner):
             if not inspect.isfunction(value):
                 error = Diagnostic.DECORATOR.error(_place(cls, name), name=name)
-                d.mistakes.add(error.advised(f"define {name}() with a plain `def` under its mark"))
+                d.mistakes.add(
+                    error.advised(f"define {name}() with a plain `def` under its decorator")
+                )
         elif value is not None and name != "init":
             for base, old in [x for x in hidden if _role(x[1])][:1]:
                 if value is True and _role(old) in TRIVIAL_IF_TRUE:
@@ -191,7 +193,7 @@ def _check_method(
     node: ast.FunctionDef | ast.AsyncFunctionDef,
     kinds: dict[str, tuple[str, type[Any]]],
 ) -> None:
-    """``kinds`` tells the roles of the methods of the classes before, and where they have them."""
+    """Check one method. ``kinds`` maps inherited methods to their role and defining class."""
     name, at, method = node.name, name_span(file, node), vars(cls)[node.name]
     if isinstance(node, ast.AsyncFunctionDef) or inspect.isgeneratorfunction(method):
         raise Diagnostic.ASYNC_OR_GENERATOR.error(at, name=name)
@@ -210,7 +212,7 @@ def _check_method(
 
 
 def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> None:
-    """At most one, and one of ours; `@override` besides, which only type checkers read."""
+    """Allow at most one decorator of the language, plus ``@override``, which has no effect."""
     others = [x for x in node.decorator_list if ast.unparse(x).split(".")[-1] != "override"]
     for i, decorator in enumerate(others):
         if i > 0 or not is_mark(decorator, module):
@@ -219,7 +221,7 @@ def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> N
 
 
 def is_mark(decorator: ast.expr, module: ModuleType) -> bool:
-    """Whether a decorator is one of the language."""
+    """Return whether a decorator belongs to the specification language."""
     named = decorator.func if isinstance(decorator, ast.Call) else decorator
     match named:
         case ast.Name(id=name):

@@ -1,4 +1,4 @@
-"""Source files that are in another encoding than the one in which Python reads them."""
+"""Diagnose source files that are not in the text encoding that Python expects."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ __all__ = ["wrongly_encoded"]
 
 
 def wrongly_encoded(file: str) -> SpecError | None:
-    """BP705 if the bytes of a file are no text in the encoding that Python takes; else None.
+    """Return error BP705 if Python cannot decode a file, and None otherwise.
 
-    Python takes UTF-8, or what a comment in the first two lines names (PEP 263).
+    Python expects UTF-8, or the encoding that a comment in the first two lines names (PEP 263).
     """
     path = Path(file)
     try:
@@ -25,7 +25,7 @@ def wrongly_encoded(file: str) -> SpecError | None:
     except OSError:
         return None
     encoding = "utf-8"
-    with suppress(SyntaxError):  # it names no encoding that there is, or the first lines are wrong
+    with suppress(SyntaxError):  # an unknown encoding, or undecodable first lines
         encoding, _ = tokenize.detect_encoding(io.BytesIO(data).readline)
     at = _undecodable(data, encoding)
     if b"\0" in data[:4]:
@@ -38,9 +38,9 @@ def wrongly_encoded(file: str) -> SpecError | None:
         return None
     elif _undecodable(data, "utf-8") is None:
         likely, found = "utf-8", "it is in UTF-8"
-        advice = f"leave out the comment that names {encoding}"
+        advice = f"remove the comment that names {encoding}"
     else:
-        # Of 0x80 to 0x9f only the code page of Windows makes letters.
+        # Only the Windows code page has printable characters in 0x80 to 0x9f.
         likely = "cp1252" if 0x80 <= data[at] <= 0x9F else "latin-1"
         letter = data[at : at + 1].decode(likely, errors="replace")
         found = f"byte 0x{data[at]:02x} would be `{letter}` in {likely}"
@@ -50,7 +50,7 @@ def wrongly_encoded(file: str) -> SpecError | None:
 
 
 def _undecodable(data: bytes, encoding: str) -> int | None:
-    """The first byte that is none of a text in this encoding; None if it is one."""
+    """Return the offset of the first byte that cannot be decoded, or None."""
     try:
         data.decode(encoding)
     except UnicodeDecodeError as error:
@@ -59,7 +59,7 @@ def _undecodable(data: bytes, encoding: str) -> int | None:
 
 
 def _shown(path: Path, data: bytes, encoding: str, at: int) -> Span:
-    """Where a byte stands; the file's lines are made known, so that the line can be shown."""
+    """Return the span of a byte, and put the file into ``linecache`` so that it can be shown."""
     lines = data.decode(encoding, errors="replace").splitlines(keepends=True)
     status = path.stat()
     linecache.cache[str(path)] = (status.st_size, status.st_mtime, lines, str(path))

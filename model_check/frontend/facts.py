@@ -1,4 +1,4 @@
-"""What tests show of the sorts of names and attributes, as mypy narrows them."""
+"""Flow-sensitive type narrowing of names and attributes after tests, as in mypy."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ __all__ = ["facts_of", "known_if"]
 
 
 def facts_of(m: Method, test: ast.expr, scope: Scope, truth: bool) -> Facts | None:
-    """What a test being true (or false) says of the sorts of names, as mypy narrows them; None
-    if, after the tests before it, it never is."""
+    """Return the narrowed sorts that follow if ``test`` has the value ``truth``, or None if earlier
+    tests make that impossible."""
     match test:
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return facts_of(m, operand, scope, not truth)
@@ -58,8 +58,8 @@ def facts_of(m: Method, test: ast.expr, scope: Scope, truth: bool) -> Facts | No
 
 
 def known_if(m: Method, test: ast.expr, scope: Scope) -> Facts:
-    """What is known if a test is true; if it never is, what it says by itself, so that what
-    depends on it can be read."""
+    """Return the narrowed sorts that follow if ``test`` is true. If earlier tests make that
+    impossible, ignore them, so that the dependent code can still be translated."""
     facts = facts_of(m, test, scope, True)
     if facts is None:
         anew = scope.fork()
@@ -69,7 +69,7 @@ def known_if(m: Method, test: ast.expr, scope: Scope) -> Facts:
 
 
 def _of_all(m: Method, values: list[ast.expr], scope: Scope, truth: bool) -> Facts | None:
-    """What is known if each of these has this result."""
+    """Return the narrowed sorts that follow if all ``values`` have the value ``truth``."""
     found: Facts = {}
     for value in values:
         facts = facts_of(m, value, scope, truth)
@@ -81,7 +81,8 @@ def _of_all(m: Method, values: list[ast.expr], scope: Scope, truth: bool) -> Fac
 
 
 def _of_first(m: Method, values: list[ast.expr], scope: Scope, truth: bool) -> Facts | None:
-    """What is known if one of these has this result, and those before it the other one."""
+    """Return the narrowed sorts that follow if some operand is the first with the value
+    ``truth``."""
     ways: list[Facts] = []
     before: Facts = {}
     for value in values:
@@ -97,7 +98,7 @@ def _of_first(m: Method, values: list[ast.expr], scope: Scope, truth: bool) -> F
 
 
 def _sort_of(m: Method, node: ast.expr, scope: Scope) -> ir.Sort | None:
-    """The sort of a name or attribute chain; None where it is no value."""
+    """Return the sort of a name or attribute chain, or None if it is not a value."""
     if isinstance(node, ast.Name) and node.id not in scope.locals:
         return None
     try:

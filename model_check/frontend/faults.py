@@ -1,7 +1,6 @@
-"""What an instance adds to a protocol: messages lost and repeated, nodes that crash and restart.
+"""Generate the fault actions of a model: message loss, duplication, and node restarts.
 
-Both are written out here as statements and actions, so that nothing behind the front end has to
-know of them.
+They become ordinary IR actions here, so no later stage has to know about faults.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ __all__ = ["network_faults", "restart"]
 
 # ----------------------------------------------------------------------------------- networks
 def network_faults(d: Declared, actions: list[n.Action]) -> list[n.Action]:
-    """``lose`` and ``duplicate``, where the network model has them."""
+    """Generate the actions ``lose`` and ``duplicate``, if the network model has these faults."""
     model = d.model.network
     made: list[n.Action] = []
     for network in d.network_of:
@@ -64,7 +63,8 @@ def network_faults(d: Declared, actions: list[n.Action]) -> list[n.Action]:
 
 # ----------------------------------------------------------------------------------- restarts
 def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Action, n.Action]:
-    """The field that counts restarts, and the action by which a node loses what is volatile."""
+    """Add a restart counter to the fields. Return ``init`` extended to set it, and the action
+    ``restart``, which resets one node's volatile state."""
     span, name = init.span, d.protocol.__name__
     taken: tuple[str, Span | None] | None = None
     if any(a.name == "restart" for a in actions):
@@ -95,7 +95,7 @@ def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Act
 
 
 def _with_statement(body: tuple[n.Stmt, ...], s: n.Stmt) -> tuple[n.Stmt, ...]:
-    """A body in which an independent statement is executed on every path."""
+    """Add an independent statement to a body so that it is executed on every path."""
     return (s, *body) if _may_return(body) else (*body, s)
 
 
@@ -104,17 +104,17 @@ def _may_return(body: tuple[n.Stmt, ...]) -> bool:
 
 
 def _apart_from(node: n.Var, e: n.Expr) -> n.Expr:
-    """The expression with its own variable of that name renamed, so that it captures nothing."""
+    """Rename the bound variable of ``e`` that has the name of ``node``, to avoid capturing it."""
     return renamed(e, {node.name: Names({node.name, *names_bound(e)}).fresh(node.name)})
 
 
 def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -> n.Expr:
-    """The field with the node's entries as ``init`` makes them."""
+    """Build the value of a field with the entries of ``node`` reset to their initial values."""
     sort, span = declaration.sort, declaration.span
     assert isinstance(sort, ir.MapSort)
     field = n.Field(declaration.name, sort, span=span)
     initial = _initial(d, declaration.name, init.body)
-    # What depends on anything else in init() is not known at a restart.
+    # A value that depends on locals or parameters of init() is not known at a restart.
     alone = initial is not None and not (variables(initial).difference(names_bound(initial)))
     match _apart_from(node, initial) if initial is not None and alone else None:
         case n.Fill(value=value):
@@ -137,8 +137,8 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
 
 
 def _initial(d: Declared, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None:
-    """The value that ``init``, or an ``init`` it calls, gives to a field last; None if that
-    depends on a test, on a loop or on the state."""
+    """Return the last value that ``init`` or a helper of it assigns to a field, or None if that
+    depends on a branch, a loop or the state."""
     for i, s in reversed(list(enumerate(body))):
         if field in _written(d, s) and _may_return(body[:i]):
             return None
@@ -157,6 +157,6 @@ def _initial(d: Declared, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None
 
 
 def _written(d: Declared, s: n.Stmt) -> set[str]:
-    """Fields given a value on any path."""
+    """Return the fields that a statement may assign, also through helpers."""
     performed = [x for x in statements_in((s,)) if isinstance(x, n.Perform)]
     return fields_written((s,)).union(*(d.functions[p.function].writes for p in performed))

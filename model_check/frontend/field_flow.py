@@ -24,7 +24,8 @@ it the wrong kind of collection, or with None if it may have no value."""
 
 
 def definitely_assigned(d: Declared, init: n.Action) -> set[str]:
-    """The fields that have a value on every path through ``init``. Records BP142 and BP404."""
+    """Return the fields that have a value on every path through ``init``. Records BP142 and
+    BP404."""
     left = _Flow(d).function(init.body, frozenset((name, None) for name in d.fields))
     return set(d.fields) - {name for name, error in left if error is None}
 
@@ -69,7 +70,7 @@ class _Flow:
         return now
 
     def note_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
-        if self.d.mistakes:  # the statement may stand in for one that could not be read
+        if self.d.mistakes:  # the statement may be a placeholder for one with an error
             return
         for name, e in self.reads(s) if unreadable else ():
             for error in (error for field, error in unreadable if field == name):

@@ -1,4 +1,4 @@
-"""Methods that are called: each is read once, and stands in the IR as a function of its own."""
+"""Translate actions, helper methods and calls of helpers. Each helper becomes an IR function."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ NATURAL = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
 
 # ------------------------------------------------------------------------------------- calls
 def call(m: Method, target: Function, node: ast.Call, scope: Scope, after: bool) -> n.Expr:
-    """A helper called for its value."""
+    """Translate a call of a helper that returns a value."""
     function = _function(m.declared, target, after, m.span(node))
     if function.result is None:
         raise m.fail(Diagnostic.NO_VALUE, node, name=target.__name__)
@@ -43,7 +43,7 @@ def call(m: Method, target: Function, node: ast.Call, scope: Scope, after: bool)
 
 
 def perform(m: Method, target: Function, node: ast.Call, scope: Scope) -> list[n.Stmt]:
-    """A helper, or an overridden action, called for its effect."""
+    """Translate a call of a helper, or of an overridden action, for its side effects."""
     hints, _ = sound_hints(target)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.only_looks(node)
@@ -59,13 +59,13 @@ def perform(m: Method, target: Function, node: ast.Call, scope: Scope) -> list[n
         if isinstance(argument, ast.Name) and name in drawn and not scope.nested:
             local = scope.locals.get(argument.id)
             if local is not None and local.undecided:
-                # The callee draws it, so no other argument can depend on it, nor convert it.
+                # The callee chooses it, so no other argument may depend on it or convert it.
                 others = (x for _, other in given if other is not argument for x in ast.walk(other))
                 if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
                     if subsort(local.expr.sort, dict(function.parameters)[name]):
                         scope.rebind(argument.id, Local(local.expr))
     args = _arguments(m, target, function, node, scope)
-    m.forget(function.writes, scope)  # what was known when the arguments were read is over
+    m.forget(function.writes, scope)  # the call invalidates the narrowing of these fields
     return [n.Perform(function.name, args, span=m.span(node))]
 
 
@@ -90,7 +90,7 @@ def _arguments(
 
 
 def overridden(m: Method, name: str, at: Span) -> Function:
-    """What ``super().name`` means."""
+    """Return the function that ``super().name`` refers to."""
     try:
         found: Function = inherited(m.declared.protocol, m.method, name)
     except SpecError as error:
@@ -101,7 +101,7 @@ def overridden(m: Method, name: str, at: Span) -> Function:
 
 # --------------------------------------------------------------------------------- functions
 def _key(d: Declared, method: Function, after: bool = False) -> str:
-    """The name of a helper in the IR. Different functions can have one qualified name."""
+    """Return a helper's unique IR name. Different functions can share a qualified name."""
     if method not in d.names:
         resolved = getattr_static(d.protocol, method.__name__)
         name = method.__name__ if resolved is method else method.__qualname__
@@ -110,8 +110,8 @@ def _key(d: Declared, method: Function, after: bool = False) -> str:
 
 
 def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Function:
-    """A helper as a Function of the IR; read once for each state it may be asked about, and once
-    more for each depth of the recursions that it is part of."""
+    """Return the IR function of a helper, translating it on first use. There is one copy for each
+    state (before or after the step) and for each depth of the recursions that it is part of."""
     key, depth = _key(d, method, after), getattr(method, "__depth__", None)
     if method in d.refused:
         raise d.refused[method]
@@ -135,11 +135,11 @@ def _function(d: Declared, method: Function, after: bool, at: Span) -> n.Functio
 
 
 def _reached(d: Declared, method: Function) -> set[Function]:
-    """All methods that a method may call, also by way of others."""
+    """Return all methods that a method may call, directly or transitively."""
     reached: set[Function] = set()
     names: set[str] = set()
     codes = [method.__code__]
-    for code in codes:  # grows while it is read
+    for code in codes:  # the list grows during iteration
         codes += [x for x in code.co_consts if inspect.iscode(x)]
         found = [vars(cls).get(x) for x in set(code.co_names) - names for cls in d.protocol.__mro__]
         functions = list(filter(inspect.isfunction, found))
@@ -150,7 +150,8 @@ def _reached(d: Declared, method: Function) -> set[Function]:
 
 
 def _too_deep(d: Declared, key: str, method: Function, at: Span) -> n.Function:
-    """What stands for a call below the stated depth: a mistake, which Python then explains."""
+    """Build the stub for a call beyond the declared recursion depth. It raises a run-time error,
+    which the Python engine then explains."""
     m = Method(d, method)
     result = _result(m)
     if result is None:
@@ -194,7 +195,7 @@ def _read(d: Declared, key: str, method: Function, after: bool) -> n.Function:
 
 
 def _result(m: Method) -> ir.Sort | None:
-    """The sort of what a helper returns; None if it has only effects. **Errors** BP117."""
+    """Return the result sort of a helper, or None if it returns nothing. **Errors** BP117."""
     returns = m.hints().get("return")
     if m.node.returns is None:
         raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
@@ -204,7 +205,7 @@ def _result(m: Method) -> ir.Sort | None:
 
 
 def _refuse_if_unclear(m: Method) -> None:
-    """**Errors** if the head of a helper has mistakes: who calls it cannot be judged then."""
+    """Raise the errors in a helper's signature, since its callers cannot be checked without it."""
     try:
         m.mistakes.report()
     except SpecError as error:
@@ -213,7 +214,7 @@ def _refuse_if_unclear(m: Method) -> None:
 
 
 def action(d: Declared, name: str, method: Function) -> n.Action:
-    """A method as an Action of the IR, its drawn parameters as choices."""
+    """Translate a method to an IR action, in which drawn parameters become choices."""
     m, scope = Method(d, method), Scope({}, Names())
     d.open.append(_key(d, method))
     given = parameters(m, scope, draws=True)
@@ -226,7 +227,8 @@ def action(d: Declared, name: str, method: Function) -> n.Action:
 
 
 def parameters(m: Method, scope: Scope, *, draws: bool) -> list[n.Parameter]:
-    """The parameters of a method, bound in ``scope``; ``draws`` if they are choices."""
+    """Translate a method's parameters and bind them in ``scope``. With ``draws``, a parameter whose
+    sort is not enumerable must be drawn from a domain by ``require(x in ...)``."""
     args = m.node.args
     check_function(m)
     for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
@@ -258,7 +260,7 @@ def parameters(m: Method, scope: Scope, *, draws: bool) -> list[n.Parameter]:
 
 def _check_name(m: Method, parameter: ast.arg) -> None:
     if parameter.arg.startswith("__") and not parameter.arg.endswith("__"):
-        advice = "leave out the underscores: inside a class, Python renames it"
+        advice = "remove the leading underscores: inside a class, Python mangles the name"
         m.mistakes.add(m.outside(parameter, f"the private name {parameter.arg}", advice))
 
 
@@ -279,12 +281,12 @@ def check_function(m: Method) -> None:
 
 
 def _all_chosen(m: Method, given: list[n.Parameter], scope: Scope) -> None:
-    """Note BP109 for each parameter of which nothing says where it comes from."""
+    """Record BP109 for each drawn parameter that was never given a domain."""
     for parameter in given:
         if parameter.drawn and scope.locals[parameter.name].undecided:
             m.mistakes.add(m.no_domain(parameter.name, parameter.sort, parameter.span))
 
 
 def is_natural(sort: ir.Sort) -> bool:
-    """Whether a parameter of this sort ranges over all its values by itself."""
+    """Return whether a parameter of this sort ranges over all its values without a domain."""
     return isinstance(some(sort), NATURAL)

@@ -1,4 +1,4 @@
-"""Properties, actions and models that a file declares and that no check would look at."""
+"""Warn of properties, actions and models that a file declares but that are never checked."""
 
 from __future__ import annotations
 
@@ -39,11 +39,11 @@ __all__ = [
 ]
 
 MOST_FILES = 200
-"""So many files of a folder are searched for uses, in case it is one for everything."""
+"""How many files of a folder are searched for uses, in case the folder is very large."""
 
 
 def left_out(protocol: type[Protocol]) -> Iterator[NoEffect]:
-    """Marked functions in the files of a protocol that are checked nowhere, or in another role."""
+    """Warn of decorated functions that are not checked, or are overridden in another role."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     modules = {class_ast(c)[0]: sys.modules[c.__module__] for c in classes}
     for file, module in sorted(modules.items()):
@@ -52,8 +52,8 @@ def left_out(protocol: type[Protocol]) -> Iterator[NoEffect]:
 
 
 def overridden(model: Model) -> Iterator[NoEffect]:
-    """The errors in the methods of a protocol by which an action or property may be lost, as
-    warnings: for a command that runs any Python and does not translate it."""
+    """Yield, as warnings, the method errors that can lose an action or property. This is for
+    commands that run arbitrary Python without translating it."""
     declared = Declared(model.protocol, model)
     try:
         check_methods(declared)
@@ -63,19 +63,19 @@ def overridden(model: Model) -> Iterator[NoEffect]:
 
 
 def named_beside(pattern: str, file: Path) -> bool:
-    """Whether another file of the folder has such text: a variant may, or a test. One that does
-    not name this file means something else, as a copy does."""
+    """Return whether a sibling file, such as a variant or a test, matches ``pattern``. It must also
+    mention this module; otherwise it may be an unrelated copy."""
     module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
     use = re.compile(pattern.encode())
     others = [other for other in file.parent.glob("*.py") if other != file]
     for other in others[:MOST_FILES]:
-        with suppress(OSError):  # a folder, an editor's lock, somebody else's
+        with suppress(OSError):  # a folder, an editor's lock file, or no permission
             if use.search(text := other.read_bytes()) and module.search(text):
                 return True
     return False
 
 
-# --------------------------------------------------------------------------------------- marks
+# ---------------------------------------------------------------------------------- decorators
 def _stray_marks(file: str, module: ModuleType) -> Iterator[NoEffect]:
     tree = tree_of(file)
     for node, scope in _functions(tree, tree):
@@ -91,17 +91,17 @@ def _stray_marks(file: str, module: ModuleType) -> Iterator[NoEffect]:
         elif isinstance(scope, ast.FunctionDef):
             where = f"is nested in {scope.name}()"
         elif [a.arg for a in node.args.args[:1]] == ["self"]:
-            continue  # reported as a method outside its class, marked or not
+            continue  # already reported as a method outside its class
         elif named_beside(rf"\b{node.name}\b", Path(file)):
             continue
         else:
-            where = "stands outside the class"
+            where = "is outside the class"
         said = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
         yield NoEffect(said, name_span(file, node), "make it a method of the protocol")
 
 
 def _functions(node: ast.AST, scope: ast.AST) -> Iterator[tuple[ast.FunctionDef, ast.AST]]:
-    """Each function, with the module, class or function in whose scope it is defined."""
+    """Yield each function with the module, class or function in whose scope it is defined."""
     for child in ast.iter_child_nodes(node):
         if isinstance(child, ast.FunctionDef):
             yield child, scope
@@ -116,7 +116,7 @@ def _is_read(name: str, scope: ast.AST) -> bool:
 
 
 def _may_be_part(node: ast.ClassDef, method: str, file: str, module: ModuleType) -> bool:
-    """Whether a class may be a protocol, be a mixin of one, or lend it this method."""
+    """Return whether a class may be a protocol, be a mixin of one, or lend it this method."""
     tree = tree_of(file)
     if node in tree.body:
         made = vars(module).get(node.name)
@@ -142,7 +142,8 @@ def _leads_to_protocol(cls: type[Any]) -> bool:
 
 
 def _other_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
-    """Overrides with another mark, which remove the action or property of the base."""
+    """Warn of overrides that remove an inherited action or property: by another decorator, or by
+    the constant True."""
     members: dict[str, list[tuple[type[Any], Any]]] = {}
     for cls in classes:
         for name, value in vars(cls).items():
@@ -171,7 +172,7 @@ def _other_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
 
 # -------------------------------------------------------------------------------------- models
 def idle_network(model: Model) -> Iterator[NoEffect]:
-    """A network that nothing in the protocol depends on."""
+    """Warn of a network model that nothing in the protocol depends on."""
     protocol, name = model.protocol, model.protocol.__name__
     kinds = [get_origin(persistence(x)[0]) for x in fields_of(protocol).values()]
     if model.network is not None and Network not in kinds and not methods_of(protocol, "refines"):
@@ -180,7 +181,7 @@ def idle_network(model: Model) -> Iterator[NoEffect]:
 
 
 def unlisted_models(file: str) -> Iterator[NoEffect]:
-    """Models that a file with MODELS makes at its top level and that do not end up in the list."""
+    """Warn of models that are created at the top level of a file but never added to MODELS."""
     tree = tree_of(file)
     if not any(_assigns_models(x) for x in ast.walk(tree) if isinstance(x, ast.stmt)):
         return
@@ -206,7 +207,7 @@ def unlisted_models(file: str) -> Iterator[NoEffect]:
 
 
 def replaced_list(file: str, name: str) -> Iterator[NoEffect]:
-    """Assignments that replace the entries of MODELS or PROOFS before anything has read them."""
+    """Warn of assignments that replace the entries of MODELS or PROOFS before they are read."""
     filled = 0
     for statement in tree_of(file).body:
         names = [x for x in ast.walk(statement) if isinstance(x, ast.Name) and x.id == name]
@@ -239,7 +240,7 @@ def _assigns_models(statement: ast.stmt) -> bool:
 
 
 def _makes_model(value: ast.expr) -> bool:
-    """Whether an expression is a new model, or a list that has one."""
+    """Return whether an expression is a new model, or a list that has one."""
     match value:
         case ast.Call(ast.Name("Model") | ast.Attribute(attr="Model"), keywords=keywords):
             return any(x.arg == "protocol" for x in keywords)

@@ -1,9 +1,8 @@
-"""Whether the result of a loop depends on the order in which it runs.
+"""Dependence analysis: decide whether a loop's result depends on its iteration order.
 
-The domain of such a loop (a sort, a set, a quorum) has no order, so a body whose rounds interfere
-has no meaning. A body is accepted when its rounds write different entries of a map, or the same
-constant wherever they write, add to (or take from) sets and bags, or change ints by amounts, and
-read nothing that another round writes.
+A sort, set or quorum is unordered, so a loop over one has no meaning if its iterations interfere. A
+body is accepted if its iterations write different entries of a map, write the same constant, add to
+(or remove from) sets and bags, or increment ints, and read nothing that another iteration writes.
 """
 
 from __future__ import annotations
@@ -23,15 +22,15 @@ def order_dependence(
     kept: set[str],
     function: Callable[[str], n.Function],
 ) -> str | None:
-    """Why the rounds of a loop over ``name`` interfere, or None if they do not.
+    """Explain why the iterations of a loop over ``name`` interfere, or return None.
 
-    ``kept`` are the locals that were there before the loop.
+    ``kept`` are the locals that existed before the loop.
     """
     assigns: dict[str, list[n.Assign]] = {}
     for node in statements_in(body):
         match node:
             case n.Let() if node.name in kept:
-                return f"{node.name} is kept from one round to the next"
+                return f"{node.name} is carried from one iteration to the next"
             case n.Perform() if function(node.function).writes:
                 return f"{node.function}() changes the state"
             case n.Assign():
@@ -42,29 +41,29 @@ def order_dependence(
     for field, writes in assigns.items():
         forms = {_form(field, w, name, varying) for w in writes}
         if len(forms) != 1 or None in forms:
-            return f"each round gives self.{field} a new value"
+            return f"each iteration gives self.{field} a new value"
         (form,) = forms
         own = _own_reads(field, writes)
         if field in _read_by_guards(body, function):
-            return f"a round reads self.{field}, which other rounds change"
+            return f"an iteration reads self.{field}, which other iterations change"
         for e in everything_in(body):
             reads = isinstance(e, n.Field) and e.name == field and id(e) not in own
             calls = isinstance(e, n.Call) and field in function(e.function).reads
             if (reads or calls) and not _reads_own_entry(field, writes, body, form):
-                return f"a round reads self.{field}, which other rounds change"
+                return f"an iteration reads self.{field}, which other iterations change"
     return None
 
 
 def _read_by_guards(body: tuple[n.Stmt, ...], function: Callable[[str], n.Function]) -> set[str]:
-    """The fields that the helpers without a value read."""
+    """Return the fields that are read by helpers called for their effect."""
     performed = (s.function for s in statements_in(body) if isinstance(s, n.Perform))
     return {field for name in performed for field in function(name).reads}
 
 
 def _form(field: str, write: n.Assign, name: str, varying: set[str]) -> str | None:
-    """How one round writes: its own entry of a map, an addition, ...; None for anything else.
+    """Classify a write as order-independent (own map entry, constant, sum, ...), or return None.
 
-    ``varying`` are the variables that differ from round to round, ``name`` that of the loop.
+    ``varying`` are the variables that differ between iterations; ``name`` is the loop variable.
     """
     match write.value:
         case n.Put(of=n.Field(name=f), key=key, value=value) if f == field:
@@ -82,7 +81,7 @@ def _form(field: str, write: n.Assign, name: str, varying: set[str]) -> str | No
 
 
 def _change(value: n.Expr, is_old: Callable[[n.Expr], bool]) -> str | None:
-    """How a value comes from the old one, if by a step that can be taken in any order."""
+    """Classify an update of the old value if it is commutative, or return None."""
     match value:
         case n.With(collection=old) | n.UnionOf(left=old) if is_old(old):
             return "with"
@@ -95,8 +94,10 @@ def _change(value: n.Expr, is_old: Callable[[n.Expr], bool]) -> str | None:
 
 
 def _own_key(key: n.Expr, name: str) -> str | None:
-    """How a key is made of the element of the round, so that different elements give different
-    keys: it is the element, or has it at one place, or has all its parts. None if it does not."""
+    """Describe how a key is injective in the loop variable, or return None if it is not.
+
+    The key must be the variable, contain it at a fixed position, or contain all its components.
+    """
     match key:
         case n.Var() if key.name == name:
             return "element"
@@ -110,7 +111,7 @@ def _own_key(key: n.Expr, name: str) -> str | None:
 
 
 def _parts_of_element(key: n.Tuple, name: str) -> str | None:
-    """The order in which a key has all parts of an element that is a tuple."""
+    """Describe the order in which a key contains all components of a tuple loop variable."""
     order = []
     for item in key.items:
         match item:
@@ -124,7 +125,7 @@ def _parts_of_element(key: n.Tuple, name: str) -> str | None:
 
 
 def _varies(e: n.Expr, varying: set[str]) -> bool:
-    """Whether an expression may have different values in different rounds."""
+    """Return whether an expression may have different values in different iterations."""
     return any(
         isinstance(x, n.Field | n.Call) or (isinstance(x, n.Var) and x.name in varying)
         for x in everything_in(e)
@@ -132,7 +133,8 @@ def _varies(e: n.Expr, varying: set[str]) -> bool:
 
 
 def _own_reads(field: str, writes: list[n.Assign]) -> set[int]:
-    """The reads that stand for the old value in `self.f[k] = ...`, `self.f.add(...)`."""
+    """Return the ids of the implicit old-value reads in ``self.f[k] = ...``,
+    ``self.f.add(...)``."""
     found = set()
     for write in writes:
         put = write.value if isinstance(write.value, n.Put) else None
@@ -155,7 +157,7 @@ def _own_reads(field: str, writes: list[n.Assign]) -> set[int]:
 def _reads_own_entry(
     field: str, writes: list[n.Assign], body: tuple[n.Stmt, ...], form: str | None
 ) -> bool:
-    """Whether every other read of the map is of the round's own entry."""
+    """Return whether every other read of the map is of the iteration's own entry."""
     if form is None or not form.startswith("entry"):
         return False
     keys = [w.value.key for w in writes if isinstance(w.value, n.Put)]

@@ -1,4 +1,4 @@
-"""What is known while a protocol is read: what it declares, and the method that is being read."""
+"""The translation context: a protocol's declarations, and the method being translated."""
 
 from __future__ import annotations
 
@@ -30,20 +30,20 @@ __all__ = ["Declared", "Method", "Missing", "getattr_static", "is_record_class",
 SORTS = (*get_args(ir.Sort), type(NEVER))
 
 OPERATIONS = {
-    "Set": "it has add, discard, of, in, len and a place in `for`",
-    "Bag": "it has add, remove, count, of, in, len and a place in `for`",
-    "Network": "it has send, receive, of, in and a place in `for`",
-    "Map": "it has `self.f[k]` and `self.f[k] = x`",
-    "frozenset": "it has |, &, -, <=, in, len and a place in `for`; a Set field also add, discard "
-    "and of",
-    "tuple": "it has +, [i], [m:n], in, len and a place in `for`",
+    "Set": "it supports add, discard, of, in, len and `for`",
+    "Bag": "it supports add, remove, count, of, in, len and `for`",
+    "Network": "it supports send, receive, of, in and `for`",
+    "Map": "it supports `self.f[k]` and `self.f[k] = x`",
+    "frozenset": "it supports |, &, -, <=, in, len and `for`; a Set field also has add, "
+    "discard and of",
+    "tuple": "it supports +, [i], [m:n], in, len and `for`",
 }
-"""What there is for each kind of collection."""
+"""The operations of each kind of collection, as advice in diagnostics."""
 
 
 @dataclass
 class Declared:
-    """What a protocol declares, for one model: as much as has been read."""
+    """The symbol table of a protocol under one model. It is filled during translation."""
 
     protocol: type[Protocol]
     model: Model
@@ -52,26 +52,27 @@ class Declared:
     fields: dict[str, ir.Sort] = field(default_factory=dict)
     changing: dict[str, str] = field(default_factory=dict)  # fields declared Map, Set, Bag, Network
     network_of: dict[str, n.Network] = field(default_factory=dict)
-    messages: dict[str, ir.Sort] = field(default_factory=dict)  # of each network
+    messages: dict[str, ir.Sort] = field(default_factory=dict)  # the message sort of each network
     constants: dict[str, ir.Sort] = field(default_factory=dict)
     functions: dict[str, n.Function] = field(default_factory=dict)
-    drawn: dict[str, set[str]] = field(default_factory=dict)  # what an overridden action draws
-    open: list[str] = field(default_factory=list)  # methods that are being read
+    drawn: dict[str, set[str]] = field(default_factory=dict)  # drawn parameters by action
+    open: list[str] = field(default_factory=list)  # the stack of methods being translated
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
-    names: dict[Callable[..., Any], str] = field(default_factory=dict)  # of helpers, in the IR
+    names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
     truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     mistakes: Mistakes = field(default_factory=Mistakes)
-    unclear: set[str] = field(default_factory=set)  # members that cannot be read
-    refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)  # no use in reading
+    unclear: set[str] = field(default_factory=set)  # members whose declaration has an error
+    # Not translated again.
+    refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)
 
 
 class Method:
-    """One method that is being read: its names, its place in the text, and what it may do.
+    """The state of translating one method: its names, its source and its permitted effects.
 
-    ``chooses`` is true of actions and ``init``: there ``require(x in ...)`` draws a parameter.
-    ``pure`` names the kind of a method that must not change the state. ``after`` says that the
-    whole method is read of the state after a step.
+    ``pure`` is the kind of a method that must not change the state, such as ``"invariant"``.
+    ``result`` is the sort that it returns. ``after`` says that the whole method reads the state
+    after a step.
     """
 
     def __init__(
@@ -94,17 +95,17 @@ class Method:
         self.pure = pure
         self.result = result
         self.own_names = local_names(self.node)
-        self.aliases: dict[str, str] = {}  # IR locals that are a field which changes in place
+        self.aliases: dict[str, str] = {}  # IR locals that alias a mutable field
         self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
         self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
-        self.used_as_value: set[str] = set()  # IR locals of which more than the truth is used
+        self.used_as_value: set[str] = set()  # IR locals not used only as conditions
         self.returns_truth_only = False
-        self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` may stand
+        self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` is allowed
         self.reads: dict[str, None] = {}
         self.writes: dict[str, None] = {}
         self.mistakes = Mistakes()
-        self.unclear: set[str] = set()  # names of which a mistake has left open what they are
-        self.gaps = 0  # statements that are left out for a mistake
+        self.unclear: set[str] = set()  # names whose meaning is unknown after an error
+        self.gaps = 0  # the number of statements skipped because of an error
 
     # ------------------------------------------------------------------------------ errors
     def span(self, node: ast.AST) -> Span:
@@ -119,7 +120,7 @@ class Method:
         return lambda diagnostic, **values: self.fail(diagnostic, node, **values)
 
     def shown(self, e: n.Expr) -> str:
-        """The type of an expression, as its author would write it."""
+        """Format the type of an expression as the user would write it."""
         if self.changing(e) == "Set" and isinstance(e.sort, ir.SetSort):
             return f"Set[{e.sort.of}]"
         return show_sort(e.sort)
@@ -128,16 +129,16 @@ class Method:
         return f"Network[{self.declared.messages[network]}]"
 
     def outside(self, node: ast.AST, what: str, advice: str = "") -> SpecError:
-        advice = advice or "the language reference lists the expressions there are"
+        advice = advice or "the language reference lists the supported expressions"
         return self.fail(Diagnostic.EXPRESSION, node, what=what, advice=advice)
 
     def no_domain(self, name: str, sort: ir.Sort, at: Span) -> SpecError:
-        """BP109: nothing says where a parameter comes from."""
+        """Build error BP109, for a parameter without a domain."""
         domain = "range(...)" if sort == ir.INT else self._holding(sort)
         return Diagnostic.PARAMETER_WITHOUT_DOMAIN.error(at, name=name, type=sort, domain=domain)
 
     def _holding(self, sort: ir.Sort) -> str:
-        """The field of which a value of this sort may be an element."""
+        """Suggest a field whose elements have this sort, as the domain of a parameter."""
         of = {
             f: s.of
             for f, s in self.declared.fields.items()
@@ -150,7 +151,7 @@ class Method:
         return self.fail(Diagnostic.NO_ORDER, node, types=" and ".join(dict.fromkeys(sorts)))
 
     def no_operation(self, shown: str, method: str, node: ast.AST) -> SpecError:
-        """A collection of the type ``shown`` has no such method."""
+        """Build the error for a method that the collection type ``shown`` does not have."""
         there = OPERATIONS.get(shown.partition("[")[0], "only collections have operations")
         return self.fail(Diagnostic.SET_METHOD, node, type=shown, method=method, operations=there)
 
@@ -162,7 +163,7 @@ class Method:
         return self.fail(Diagnostic.KEY_TYPE, node, expected=expected, found=found, advice=advice)
 
     def retyped(self, node: ast.AST, name: str, old: object, new: object) -> SpecError:
-        """A local is given a value of another type."""
+        """Build the error for a local that is assigned a value of another type."""
         return self.fail(Diagnostic.LOCAL_TYPE_CHANGES, node, name=name, old=old, new=new)
 
     def undeclared(self, name: str, node: ast.AST) -> SpecError:
@@ -172,14 +173,14 @@ class Method:
         return error.advised(nearest(name, self.declared.fields, text))
 
     def coerce(self, e: n.Expr, sort: ir.Sort, node: ast.AST) -> n.Expr:
-        """``e`` as a value of ``sort``. **Errors** BP404 if it can never be one."""
+        """Convert ``e`` to ``sort``. **Errors** BP404 if it can never have that sort."""
         made = coerced(e, sort)
         if made is None:
             raise self.fail(Diagnostic.EXPECTED, node, expected=sort, found=e.sort)
         return made
 
     def arguments(self, node: ast.Call, count: int, name: str) -> list[ast.expr]:
-        """Exactly ``count`` positional arguments."""
+        """Return the arguments of a call, which must be exactly ``count`` positional ones."""
         if node.keywords:
             raise self.fail(Diagnostic.KEYWORD_ARGUMENTS, node.keywords[0].value, name=name)
         if len(node.args) != count:
@@ -193,14 +194,14 @@ class Method:
 
     # ------------------------------------------------------------------------------ names
     def glob(self, name: str) -> Any:
-        """The Python object a name outside the method refers to, or ``Missing``.
+        """Return the Python object that a non-local name refers to, or ``Missing``.
 
-        A name that the method gives a value anywhere is its own everywhere, as in Python.
+        As in Python, a name that the method assigns anywhere is local throughout the method.
         """
         return lookup(self.method, name)
 
     def denotes(self, node: ast.expr, scope: Scope) -> Any:
-        """The Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
+        """Return the Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
         root = node
         while isinstance(root, ast.Attribute):
             root = root.value
@@ -209,7 +210,7 @@ class Method:
         return denoted(self.method, node)
 
     def no_value_yet(self, node: ast.Name) -> SpecError:
-        """A name that stands for nothing here."""
+        """Build the error for a name that is undefined, or not yet assigned."""
         if node.id in self.own_names:
             return self.fail(Diagnostic.UNDEFINED_LOCAL, node, name=node.id)
         known = [*self.own_names, *self.method.__globals__]
@@ -220,18 +221,18 @@ class Method:
         return error.advised(import_of(node.id) or nearest(node.id, known, text))
 
     def known(self, node: ast.expr, scope: Scope) -> None:
-        """**Errors** if a name stands for nothing."""
+        """Raise an error if ``node`` is an undefined name."""
         if isinstance(node, ast.Name) and node.id not in scope.locals:
             if self.glob(node.id) is Missing:
                 raise self.no_value_yet(node)
 
     def class_of(self, node: ast.expr, scope: Scope) -> type[Any] | None:
-        """The sort, enumeration, record or protocol class that an expression names, if it does."""
+        """Return the class that an expression names, or None."""
         value = self.denotes(node, scope)
         return value if isinstance(value, type) and value is not Missing else None
 
     def record_of(self, node: ast.expr, scope: Scope, *, name: str, example: str) -> ir.RecordSort:
-        """The record class that an argument of ``name`` is to be. **Errors** BP410."""
+        """Resolve an argument of ``name`` that must be a record class. **Errors** BP410."""
         self.known(node, scope)
         cls = self.class_of(node, scope)
         if not is_record_class(cls):
@@ -239,13 +240,13 @@ class Method:
         return self.declared.annotations.record(cls, self.failing_at(node))
 
     def hints(self) -> dict[str, Any]:
-        """The annotations that have a meaning; what is wrong with the others is noted."""
+        """Return the method's valid type hints, and record errors for the others."""
         hints, wrong = sound_hints(self.method)
         wrong.into(self.mistakes)
         return hints
 
     def evaluate(self, annotation: ast.expr) -> ir.Sort:
-        """The sort that the annotation of a local names."""
+        """Evaluate the annotation of a local, and return its sort."""
         namespace = {**vars(builtins), **self.method.__globals__, **closure_of(self.method)}
         part = annotation
         try:
@@ -280,30 +281,30 @@ class Method:
         return n.Assign(field, value, span=span)
 
     def only_looks(self, node: ast.AST) -> None:
-        """**Errors** if this method may not change the state."""
+        """Raise an error if this method may not change the state."""
         if self.pure is not None:
             raise self.fail(Diagnostic.PROPERTY_WRITES, node, name=self.name, kind=self.pure)
         if self.result is not None:
             raise self.fail(Diagnostic.HELPER_WRITES_AND_RETURNS, node, name=self.name)
 
     def forget(self, fields: Iterable[str], scope: Scope) -> None:
-        """What tests have shown of these fields of the state holds no longer."""
+        """Discard the narrowed sorts of these state fields."""
         for name in fields:
             scope.forget(f"{self.self_name}.{name}")
 
-    # ------------------------------------------------------------------ fields that change in place
+    # ------------------------------------------------------------------------------- mutable fields
     def changing(self, e: n.Expr) -> str | None:
-        """Map, Set, Bag or Network, if ``e`` is a field declared so; None for a value."""
+        """Return Map, Set, Bag or Network if ``e`` is such a field, and None for a value."""
         return self.declared.changing.get(self.field_name(e) or "")
 
     def field_name(self, e: n.Expr) -> str | None:
-        """The field that ``e`` is, also under a local name."""
+        """Return the name of the field that ``e`` is or aliases, or None."""
         if isinstance(e, n.Var):
             return self.aliases.get(e.name)
         return e.name if isinstance(e, n.Field | n.After) else None
 
     def is_changing(self, node: ast.expr, scope: Scope) -> bool:
-        """Whether this is ``self.f``, of a field that changes in place, or a local name for it."""
+        """Return whether ``node`` is a mutable field ``self.f``, or a local alias of one."""
         if isinstance(node, ast.Name) and node.id in scope.locals:
             return self.changing(scope.locals[node.id].expr) is not None
         return (
@@ -313,7 +314,7 @@ class Method:
         )
 
     def fixed(self, e: n.Expr, node: ast.AST, operator: str) -> n.Expr:
-        """``e``, which is to be an operand: a value, and not a field that changes in place."""
+        """Return ``e`` as an operand of ``operator``. **Errors** BP333 for a mutable field."""
         kind, name = self.changing(e), self.field_name(e)
         if kind is not None:
             raise self.fail(
@@ -322,7 +323,7 @@ class Method:
         return e
 
     def value(self, e: n.Expr, node: ast.AST) -> n.Expr:
-        """``e``, which is not a field that changes in place. **Errors** BP414 if it is."""
+        """Return ``e`` for use as a value. **Errors** BP414 for a mutable field."""
         kind, name = self.changing(e), self.field_name(e)
         if kind is not None:
             advice = f"write `frozenset(self.{name})` for the elements that it has now"
@@ -333,14 +334,15 @@ class Method:
 
     # ------------------------------------------------------------------------- truth values
     def is_truth_only(self, e: n.Expr) -> bool:
-        """Whether ``e`` is a bool in the IR and may be a collection in Python, as ``xs or ys`` is.
-        Only a condition can use such an expression."""
+        """Return whether ``e`` is a bool in the IR and may be a collection in Python, as
+        ``xs or ys`` is. Only a condition can use such an expression."""
         if isinstance(e, n.Call) and e.function in self.declared.truth_only:
             return True
         return (e.name if isinstance(e, n.Var) else id(e)) in self.truth_only
 
     def as_truth(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:
-        """``e``, whose value in Python is that of one of these operands."""
+        """Return ``e``, whose Python value is one of ``operands``; mark it if that may not be a
+        bool."""
         if any(x.sort != ir.BOOL or self.is_truth_only(x) for x in operands):
             self.truth_only[id(e)] = e
         return e
@@ -352,7 +354,7 @@ def _is_named(node: ast.expr, name: str | None, scope: Scope) -> bool:
 
 
 def getattr_static(cls: type[Any], name: str) -> Any:
-    """What a class defines under a name, without running descriptors; None if nothing."""
+    """Return a class attribute without running descriptors, or None if it is not defined."""
     for parent in cls.__mro__:
         if parent not in (Protocol, object) and name in vars(parent):
             return vars(parent)[name]
@@ -364,5 +366,5 @@ def is_record_class(value: Any) -> TypeGuard[type[Any]]:
 
 
 def is_universe(value: Any) -> TypeGuard[type[Any]]:
-    """Whether this is a class all of whose values can be run over."""
+    """Return whether this is a sort or enumeration class, which can be iterated over."""
     return isinstance(value, type) and issubclass(value, Sort | Enum)

@@ -1,6 +1,6 @@
-"""Another instance of a model, from the command line: ``--size Acceptor=3 --restarts 1``.
+"""Override a model's parameters from the command line: ``--size Acceptor=3 --restarts 1``.
 
-An instance that was changed is expected to yield nothing in particular.
+A model that was changed has no expected verdict.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ __all__ = ["Overrides", "apply", "network_text", "read_network", "read_quorum"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Overrides:
-    """What the command line says of the instance, still as text."""
+    """The command-line options that change a model, still as text."""
 
     sizes: Sequence[str] = ()
     quorums: Sequence[str] = ()
@@ -46,15 +46,15 @@ class Overrides:
 
 
 def apply(model: Model, overrides: Overrides) -> Model:
-    """The model with another instance. **Errors** UsageError for a name or value that is none."""
+    """Return the model with the overrides applied. **Errors** UsageError for an invalid one."""
     if not overrides:
         return model
     try:
         mentioned = sorts_of(model.protocol)
     except SpecError:
-        from .read import read  # noqa: PLC0415  # only when there is a mistake
+        from .read import read  # noqa: PLC0415  # needed only after an error
 
-        read(model.protocol, model)  # tells the other mistakes too
+        read(model.protocol, model)  # reports the other errors too
         raise
     sorts = {sort.__name__: sort for sort in [*model.sizes, *mentioned]}
     plain = {n: s for n, s in sorts.items() if not issubclass(s, SubsetOf)}
@@ -63,7 +63,7 @@ def apply(model: Model, overrides: Overrides) -> Model:
     for said in overrides.sizes:
         name, value = _split(said, "--size Acceptor=3")
         if not value.isascii() or not value.isdigit() or int(value) < 1:
-            raise UsageError(f"--size {said}: {value!r} is no number of elements of a sort")
+            raise UsageError(f"--size {said}: {value!r} is not a positive integer")
         sizes[_named(name, plain, "sort", model)] = int(value)
     quorums: dict[type[SubsetOf[Any]], QuorumSystem] = dict(model.quorums)
     for said in overrides.quorums:
@@ -91,7 +91,7 @@ def apply(model: Model, overrides: Overrides) -> Model:
 def _split(said: str, example: str) -> tuple[str, str]:
     name, separator, value = said.partition("=")
     if not separator or not name or not value:
-        raise UsageError(f"{said!r} names no value; write it as in `{example}`")
+        raise UsageError(f"{said!r} has no value; write it as in `{example}`")
     return name, value
 
 
@@ -108,10 +108,11 @@ def _named(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
 
 
 # -------------------------------------------------------------------------------------- values
-@cache  # one text, one function: models that are given it stay equal
+@cache  # one function for each text, so that models which use it compare equal
 def read_quorum(text: str) -> QuorumSystem:
-    """``majority``, ``at_least:2``, ``explicit:1,2/2,3``, ``weighted:2,1,1`` (``/3`` for another
-    threshold), ``rows:2x3``, ``columns:2x3``, ``grid:2x3``, ``any_set``. **Errors** UsageError.
+    """Parse a quorum system: ``majority``, ``at_least:2``, ``explicit:1,2/2,3``, ``weighted:2,1,1``
+    (``/3`` for another threshold), ``rows:2x3``, ``columns:2x3``, ``grid:2x3`` or ``any_set``.
+    **Errors** UsageError.
 
     >>> [sorted(q) for q in read_quorum("explicit:1,2/3")(3)]
     [[0, 1], [2]]
@@ -141,14 +142,14 @@ def read_quorum(text: str) -> QuorumSystem:
     except ValueError:
         pass
     raise UsageError(
-        f"{text!r} is no quorum system; there are majority, at_least:2, explicit:1,2/2,3, "
+        f"{text!r} is not a quorum system; choose from majority, at_least:2, explicit:1,2/2,3, "
         "weighted:2,1,1, rows:2x3, columns:2x3, grid:2x3 and any_set"
     )
 
 
 def read_network(text: str) -> NetworkModel:
-    """``set``, ``bag`` or ``fifo``, then what it may do: ``bag:2:lossy:duplicating`` holds at most
-    two messages. **Errors** UsageError.
+    """Parse a network model: ``set``, ``bag`` or ``fifo``, then its capacity and faults. For
+    example, ``bag:2:lossy:duplicating`` holds at most two messages. **Errors** UsageError.
 
     >>> read_network("bag:2:lossy")
     BagNetwork(capacity=2, loses=True, duplicates=False)
@@ -165,13 +166,13 @@ def read_network(text: str) -> NetworkModel:
             return FifoNetwork(capacity, "lossy" in said)
         case _:
             raise UsageError(
-                f"{text!r} is no network; there are set, bag, bag:2, bag:2:lossy:duplicating, "
-                "fifo, fifo:2 and fifo:2:lossy"
+                f"{text!r} is not a network model; choose from set, bag, bag:2, "
+                "bag:2:lossy:duplicating, fifo, fifo:2 and fifo:2:lossy"
             )
 
 
 def network_text(network: NetworkModel | None) -> str:
-    """The network in the form that :func:`read_network` reads; empty for the default.
+    """Format a network model as :func:`parse_network` reads it; the default is the empty string.
 
     >>> network_text(read_network("bag:2:lossy"))
     'bag:2:lossy'
@@ -195,8 +196,8 @@ def _words(capacity: int | None, loses: bool) -> list[str]:
 
 
 def read_constant(text: str, annotation: Any, said: str) -> Any:
-    """A constant of the declared type; elements by number, several values with commas between,
-    the two halves of a pair with a colon.
+    """Parse a constant of the declared type. Sort elements are given by number, collections with
+    commas, and the components of a pair with a colon.
 
     **Errors** UsageError.
 
@@ -206,7 +207,7 @@ def read_constant(text: str, annotation: Any, said: str) -> Any:
 
     def wrong() -> UsageError:
         shown = getattr(annotation, "__name__", str(annotation))
-        return UsageError(f"--const {said}: {text!r} is no {shown}")
+        return UsageError(f"--const {said}: {text!r} is not a valid {shown}")
 
     arguments = get_args(annotation)
     if get_origin(annotation) in (Union, UnionType):

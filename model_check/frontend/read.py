@@ -1,8 +1,8 @@
-"""A protocol class and a model, to the IR: declarations, and the methods reached from them.
+"""The entry point of the front end: translate a protocol class and a model to the IR.
 
-The stages, each in a file of its own: :mod:`.declarations`, then the methods (:mod:`.helpers`)
-with their statements and expressions (:mod:`.reading`, :mod:`.constructs`), then :mod:`.claims`
-and what the instance adds (:mod:`.faults`).
+The stages are :mod:`.declarations`, then the methods (:mod:`.functions`) with their statements and
+expressions (:mod:`.dispatch`, :mod:`.constructs`), then :mod:`.properties`, and last the model's
+fault actions (:mod:`.faults`).
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ __all__ = ["read"]
 T = TypeVar("T")
 
 FRAMES = 3_000
-"""Enough for the 200 brackets within each other that Python reads."""
+"""A recursion limit that suffices for the 200 nested brackets that Python's parser allows."""
 
 
 def read(protocol: type[Protocol], model: Model) -> n.Spec:
-    """The specification that ``model`` instantiates, as IR.
+    """Translate the protocol that ``model`` instantiates to the IR.
 
     **Errors** :class:`SpecError` for anything outside the language, at its place in the source.
     """
@@ -48,7 +48,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
         return _once(protocol, model)
     except RecursionError:
         if sys.getrecursionlimit() < FRAMES:
-            sys.setrecursionlimit(FRAMES)  # and left so: what works on the IR goes as deep
+            sys.setrecursionlimit(FRAMES)  # not restored: the passes recurse as deeply
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
 
@@ -58,8 +58,8 @@ _read: dict[tuple[type[Protocol], str], tuple[list[object], n.Spec]] = {}
 
 
 def _once(protocol: type[Protocol], model: Model) -> n.Spec:
-    """A shipped protocol is read once for each network and number of restarts, which is all that
-    the IR has of a model. A user's is read each time: a global that it names may have changed."""
+    """Translate a protocol, caching shipped ones by network and number of restarts, the only parts
+    of a model that affect the IR. A user's protocol is not cached: its globals may have changed."""
     if not protocol.__module__.startswith(_SHIPPED):
         return _spec(Declared(protocol, model))
     key = protocol, repr((model.network, model.restarts))
@@ -109,7 +109,7 @@ def _spec(d: Declared) -> n.Spec:
 
 
 def _init(d: Declared) -> n.Action | None:
-    """The initial states, which give a value to each field; None if that cannot be read."""
+    """Translate ``init`` and check that it assigns every field. Return None after an error."""
     method = d.protocol.init
     if method is Protocol.init:
         at = class_span(d.protocol)
@@ -131,7 +131,7 @@ def _init(d: Declared) -> n.Action | None:
 
 
 def _each(d: Declared, kind: str, read: Callable[..., T]) -> list[T]:
-    """What the methods marked ``kind`` are read as; the mistakes in them are noted."""
+    """Translate each method of the given ``kind`` with ``read``, and record its errors."""
     made = []
     for name, method in methods_of(d.protocol, kind).items():
         if method not in d.refused:

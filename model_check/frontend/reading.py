@@ -1,14 +1,14 @@
-"""Syntax trees to the IR: one function for each construct, found by the kind of its node.
+"""Dispatch each Python syntax node to the function that translates it to the IR.
 
-A construct is added in one place, a function in a file of :mod:`.constructs`::
+To support a construct, add one function to a file of :mod:`.constructs`::
 
     @expression(ast.IfExp)
     def conditional(
         m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
     ) -> n.Expr: ...
 
-``@statement`` does the same for statements, ``@builtin`` for functions of Python by their names.
-Each takes the method that is read, the node, and the scope: what the names mean at that point.
+``@statement`` does the same for statements, and ``@builtin`` for built-in functions by name. Each
+function takes the method's context, the node, and the scope at that point.
 """
 
 from __future__ import annotations
@@ -47,23 +47,23 @@ _NAMES: dict[int, str] = {}
 
 
 def expression(*kinds: type[ast.expr]) -> Callable[[E], E]:
-    """The function reads expressions of these kinds; it is told the sort that is wanted, if any."""
+    """Register the translator of these expression nodes. It receives the expected sort, if any."""
     return _into(EXPRESSIONS, kinds)
 
 
 def statement(*kinds: type[ast.stmt]) -> Callable[[S], S]:
-    """The function reads statements of these kinds, and changes the scope as they do."""
+    """Register the translator of these statement nodes. It updates the scope."""
     return _into(STATEMENTS, kinds)
 
 
 def builtin(*names: str) -> Callable[[E], E]:
-    """The function reads calls of these functions of Python."""
+    """Register the translator of calls of these built-in functions."""
     _NAMES.update({id(getattr(builtins, name)): name for name in names})
     return _into(BUILTINS, names)
 
 
 def builtin_name(value: object) -> str | None:
-    """The name of the built-in function that this object is, if the language has it."""
+    """Return the name of a supported built-in function, or None for any other object."""
     return _NAMES.get(id(value))
 
 
@@ -77,7 +77,7 @@ def _into(table: dict[Any, Any], keys: tuple[Any, ...]) -> Callable[[Any], Any]:
 
 # ------------------------------------------------------------------------------- expressions
 def expr(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
-    """An expression; ``expect`` is the sort wanted, if the context fixes one."""
+    """Translate an expression whose value is used. ``expect`` is the required sort, if any."""
     e = operand(m, node, scope, expect)
     if m.is_truth_only(e):
         raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, node)
@@ -86,7 +86,7 @@ def expr(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None)
 
 
 def operand(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
-    """An expression that may be a bool only as far as its truth goes: ``Method.is_truth_only``."""
+    """Translate an expression that may be truth-only (see ``MethodContext.is_truth_only``)."""
     e = plain(m, node, scope, expect)
     known = scope.narrowed.get(path_of(node) or "")
     if known is not None and e.sort != known:
@@ -101,7 +101,7 @@ def operand(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = No
 
 
 def plain(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
-    """An expression as it is declared, whatever tests have shown."""
+    """Translate an expression with its declared sort, without narrowing."""
     read = EXPRESSIONS.get(type(node))
     if read is None:
         raise m.outside(node, f"this {describe(node)}")
@@ -109,12 +109,12 @@ def plain(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 
 
 def boolean(m: Method, node: ast.expr, scope: Scope) -> n.Expr:
-    """A condition. Sets, bags and sequences are true when not empty, as in Python."""
+    """Translate a condition. Sets, bags and sequences are true when not empty, as in Python."""
     return truth_of(m, operand(m, node, scope), node)
 
 
 def truth_of(m: Method, e: n.Expr, node: ast.expr) -> n.Expr:
-    """What ``bool(e)`` is in Python."""
+    """Build the IR for Python's ``bool(e)``."""
     if e.sort == ir.BOOL:
         return e
     if isinstance(e.sort, COLLECTIONS):
@@ -123,24 +123,24 @@ def truth_of(m: Method, e: n.Expr, node: ast.expr) -> n.Expr:
 
 
 def stored(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None = None) -> n.Expr:
-    """An expression that becomes part of a value: a field that changes in place cannot."""
+    """Translate an expression that becomes part of a value, and so must be immutable."""
     no_set(m, node, scope)
     return m.value(expr(m, node, scope, expect), node)
 
 
 def outcomes(node: ast.expr) -> list[ast.expr]:
-    """The expressions of which a conditional expression gives one; of any other, itself."""
+    """Return the branches of a nested conditional expression, or the expression itself."""
     return [*outcomes(node.body), *outcomes(node.orelse)] if isinstance(node, ast.IfExp) else [node]
 
 
 def no_set(m: Method, node: ast.expr, scope: Scope) -> None:
-    """**Errors** BP336 if an expression is one of Python's sets: a frozenset is wanted."""
+    """Raise BP336 if an expression is a mutable Python ``set`` where a frozenset is needed."""
     if is_set(node, scope):
         raise m.fail(Diagnostic.SET_DISPLAY, node, text=ast.unparse(node))
 
 
 def is_set(node: ast.expr, scope: Scope) -> bool:
-    """Whether Python makes a set of an expression, which serves as an operand only."""
+    """Return whether an expression evaluates to a mutable ``set``, allowed only as an operand."""
     match node:
         case ast.Set() | ast.SetComp():
             return True
@@ -156,9 +156,9 @@ def is_set(node: ast.expr, scope: Scope) -> bool:
 
 # -------------------------------------------------------------------------------- statements
 def block(m: Method, body: list[ast.stmt], scope: Scope) -> tuple[n.Stmt, ...]:
-    """Statements in order; ``scope`` is changed as they bind names and test values.
+    """Translate a list of statements, updating ``scope`` as they bind and narrow names.
 
-    A mistake is noted in ``m``, and the statements after it are read all the same.
+    An error is recorded in ``m``, and translation continues with the next statement.
     """
     made: list[n.Stmt] = []
     for i, node in enumerate(body):
@@ -166,7 +166,7 @@ def block(m: Method, body: list[ast.stmt], scope: Scope) -> tuple[n.Stmt, ...]:
             case ast.Expr(value=ast.Constant(value=str())) if i == 0:
                 continue  # a docstring
             case _ if scope.dead:
-                break  # never executed, and mypy does not look at it either
+                break  # unreachable; mypy skips it too
             case _:
                 try:
                     made += _statement(m, node, scope)
@@ -181,8 +181,8 @@ def block(m: Method, body: list[ast.stmt], scope: Scope) -> tuple[n.Stmt, ...]:
 
 
 def _is_consequence(m: Method, node: ast.stmt) -> bool:
-    """Whether an error in this statement may follow from one that is already recorded. The first
-    error is never left out: the statement would silently be missing from the IR."""
+    """Return whether an error in this statement may follow from one that is already recorded. The
+    first error is never suppressed: the statement would silently be missing from the IR."""
     return bool(m.mistakes or m.declared.mistakes) and follows(m, node)
 
 
@@ -191,13 +191,15 @@ def _statement(m: Method, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
         word = _keyword(node)
         error = m.fail(Diagnostic.STATEMENT, head(node, word), statement=word)
         if isinstance(node, ast.Assert) and m.pure is not None:
-            error.advised(f"write `return {ast.unparse(node.test)}`: a claim answers True or False")
+            error.advised(
+                f"write `return {ast.unparse(node.test)}`: a property returns True or False"
+            )
         raise error
     return STATEMENTS[type(node)](m, node, scope)
 
 
 def _keyword(node: ast.stmt) -> str:
-    """The word with which a statement begins."""
+    """Return the keyword with which a statement begins."""
     match node:
         case ast.FunctionDef():
             return "def"
@@ -210,7 +212,7 @@ def _keyword(node: ast.stmt) -> str:
 
 
 def head(node: ast.stmt, word: str) -> ast.stmt:
-    """Only the first word of a statement, for a caret that does not run on."""
+    """Return a node that spans only a statement's keyword, to underline in a diagnostic."""
     end = node.col_offset + len(word)
     return ast.Pass(
         lineno=node.lineno, col_offset=node.col_offset, end_lineno=node.lineno, end_col_offset=end
@@ -218,5 +220,5 @@ def head(node: ast.stmt, word: str) -> ast.stmt:
 
 
 def describe(node: ast.AST) -> str:
-    """The kind of a syntax node in words: ``Starred`` becomes "starred"."""
+    """Describe the type of a syntax node in words: ``Starred`` becomes "starred"."""
     return re.sub(r"(?<!^)(?=[A-Z])", " ", type(node).__name__).lower()

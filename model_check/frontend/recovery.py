@@ -1,8 +1,7 @@
-"""Going on after a mistake, so that all which are independent are reported in one run.
+"""Error recovery: continue after an error, so that one run reports all independent errors.
 
-The statement with the mistake is left out, and what it would have settled is unclear from then on:
-the names that it assigns, and those that it tests. A mistake in a statement that speaks of such a
-name may follow from the first one, and is not reported.
+The statement with the error is skipped, and the names that it assigns or tests become unknown. A
+later error in a statement that mentions such a name may be a cascade, and is not reported.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ __all__ = ["blocks_in", "follows", "stand_in"]
 
 
 def blocks_in(node: ast.stmt) -> list[list[ast.stmt]]:
-    """The blocks of a statement, such as those of `if`, each to be read by itself."""
+    """Return the nested blocks of a compound statement, which are translated separately."""
     match node:
         case ast.If() | ast.For() | ast.While():
             return [node.body, node.orelse]
@@ -33,16 +32,16 @@ def blocks_in(node: ast.stmt) -> list[list[ast.stmt]]:
 
 
 def head_of(node: ast.stmt) -> list[ast.AST]:
-    """The nodes of a statement that are not in its blocks."""
+    """Return the nodes of a statement that are not in its blocks."""
     inside = {id(s) for block in blocks_in(node) for s in block}
     found: list[ast.AST] = [node]
-    for part in found:  # grows while it is read
+    for part in found:  # the list grows during iteration
         found += [x for x in ast.iter_child_nodes(part) if id(x) not in inside]
     return found
 
 
 def follows(m: Method, node: ast.stmt) -> bool:
-    """Whether a mistake in this statement may follow from one before it."""
+    """Return whether a statement mentions a name that an earlier error has left unknown."""
     for part in head_of(node):
         match part:
             case ast.Name(id=name) if name in m.unclear:
@@ -55,8 +54,8 @@ def follows(m: Method, node: ast.stmt) -> bool:
 
 
 def leave_open(m: Method, parts: Iterable[ast.AST], scope: Scope) -> None:
-    """Note which names these parts would have settled: those assigned, and those whose type a test
-    would have told. A parameter that they mention counts as drawn."""
+    """Mark as unknown the names that these nodes would have assigned or narrowed. A parameter that
+    they mention counts as having a domain."""
     for part in parts:
         match part:
             case ast.Name(id=name, ctx=ast.Store()):
@@ -72,7 +71,7 @@ def leave_open(m: Method, parts: Iterable[ast.AST], scope: Scope) -> None:
             case ast.Name(id=name) if name in scope.locals:
                 _decide([name], scope)
             case ast.Compare(left=ast.Name(id=name), ops=[ast.In()]) if name not in scope.locals:
-                # A parameter is drawn here, and its name is misspelt.
+                # This gives a parameter its domain, but the name is misspelt.
                 _decide([*scope.locals], scope)
             case ast.Name(id="self") if m.self_name != "self":
                 m.unclear.add("self")
@@ -81,15 +80,15 @@ def leave_open(m: Method, parts: Iterable[ast.AST], scope: Scope) -> None:
 
 
 def _decide(names: Iterable[str], scope: Scope) -> None:
-    """Take it that parameters are drawn."""
+    """Treat these parameters as having a domain."""
     for name in names:
         if scope.locals[name].undecided:
             scope.rebind(name, Local(scope.locals[name].expr))
 
 
 def stand_in(m: Method, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
-    """What takes the place of a statement that cannot be read. It writes the same fields, so that
-    nobody misses them, and ends the method where that does."""
+    """Build a placeholder for a statement with an error. It writes the same fields and returns if
+    the statement does, which avoids cascading errors."""
     m.gaps += 1
     leave_open(m, ast.walk(node), scope)
     made: list[n.Stmt] = []

@@ -1,4 +1,4 @@
-"""Names inside one method: what each stands for, and what tests have shown about it."""
+"""The scope inside one method: what each name refers to, and its narrowed sort."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ __all__ = ["Local", "Names", "Scope"]
 
 @dataclass(frozen=True)
 class Local:
-    """A Python name: the expression it stands for, or, with ``variable``, an IR local.
+    """The meaning of a Python name: an expression, or with ``variable`` an assignable IR local.
 
-    ``undecided`` is a drawn parameter whose ``require(x in ...)`` has not come yet.
+    ``undecided`` marks a drawn parameter whose ``require(x in ...)`` has not been reached yet.
     """
 
     expr: n.Expr
@@ -26,11 +26,11 @@ class Local:
 
 @dataclass
 class Names:
-    """IR names used in one method, so that each is bound once."""
+    """Allocates the IR names of one method, so that each is bound once."""
 
     used: set[str] = field(default_factory=set)
     variables: dict[str, n.Var] = field(default_factory=dict)  # locals that statements assign
-    sets: set[str] = field(default_factory=set)  # locals that may be a set, and no frozenset
+    sets: set[str] = field(default_factory=set)  # locals that may be a mutable set
 
     def fresh(self, name: str) -> str:
         made, count = name, 1
@@ -44,18 +44,18 @@ class Names:
         return Names(set(self.used), dict(self.variables), set(self.sets))
 
     def restore(self, before: Names) -> None:
-        """Forget the names that were made since ``before`` was a copy of these."""
+        """Roll back to ``before``, an earlier copy of this allocator."""
         self.used, self.variables, self.sets = before.used, before.variables, before.sets
 
 
 @dataclass
 class Scope:
-    """What the names mean at one point of a method.
+    """The meaning of each name at one point of a method.
 
-    ``maybe`` holds locals assigned on some paths only. ``narrowed`` maps the text of a name or
-    attribute (``m``, ``m.vote``) to the sort that the tests around it leave. ``dead`` says that no
-    path leads here. ``nested`` says that this is not the top level of the method, and
-    ``comprehension`` that Python evaluates it in the function that it makes of a comprehension.
+    ``maybe`` holds locals that are assigned on some paths only. ``narrowed`` maps the text of a
+    name or attribute (``m``, ``m.vote``) to its sort after the enclosing tests. ``dead`` marks
+    unreachable code. ``nested`` says that this is not the top level of the method, and
+    ``comprehension`` that Python evaluates it in the implicit function of a comprehension.
     """
 
     locals: dict[str, Local]
@@ -72,24 +72,24 @@ class Scope:
         return inner
 
     def bind(self, name: str, expr: n.Expr) -> Scope:
-        """A scope in which a comprehension variable stands for ``expr``."""
+        """Return a child scope in which a comprehension variable refers to ``expr``."""
         inner = self.fork()
         inner.rebind(name, Local(expr))
         return inner
 
     def rebind(self, name: str, local: Local) -> None:
-        """Give a name a new meaning; what was known about the old one is forgotten."""
+        """Give a name a new meaning, and discard its narrowing."""
         self.locals[name] = local
         self.maybe.discard(name)
         self.forget(name)
 
     def forget(self, path: str) -> None:
-        """What tests have shown of a name or attribute, and of what is inside it, is over."""
+        """Discard the narrowing of a name or attribute path, and of the paths below it."""
         for text in self.known_of(path):
             del self.narrowed[text]
 
     def known_of(self, path: str) -> dict[str, Sort]:
-        """What tests have shown of a name or attribute, and of what is inside it."""
+        """Return the narrowed sorts of a name or attribute path, and of the paths below it."""
         return {t: s for t, s in self.narrowed.items() if t == path or t.startswith(f"{path}.")}
 
     def with_narrowed(self, facts: dict[str, Sort]) -> Scope:
@@ -99,7 +99,7 @@ class Scope:
 
 
 def path_of(node: ast.expr) -> str | None:
-    """The text of a name or of a chain of attributes on one, else None."""
+    """Return the dotted path of a name or attribute chain, or None for other expressions."""
     match node:
         case ast.Name(id=name):
             return name

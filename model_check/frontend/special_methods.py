@@ -46,7 +46,7 @@ NEVER_APPLIED = frozenset({
 exceptions are those that the language itself defines, such as ``<`` of a ``TotalOrder``."""
 
 ON_ENUMS = frozenset({"__getnewargs__", "__init__", "__new__", "__new_member__", "__reduce_ex__"})
-"""These have run when the members exist."""
+"""These run only while the members are being created."""
 ON_PROTOCOLS = NEVER_APPLIED | {
     "__copy__", "__deepcopy__", "__eq__", "__getstate__", "__hash__", "__init__", "__ne__",
     "__post_init__", "__reduce__", "__reduce_ex__", "__setstate__",
@@ -95,7 +95,7 @@ def _of_members(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
     fields = field_names(cls)
     for name, (_, value) in _attributes(cls).items():
         if isinstance(value, Const) and (type(value) is not Const or value.name != name):
-            yield name, f"a constant {name} that is not a `Const[...]()` of its own"
+            yield name, f"a constant {name} that is not its own `Const[...]()`"
         elif name in fields and (inspect.isdatadescriptor(value) or inspect.isfunction(value)):
             yield name, f"a method or property with the name of the field {name}"
         elif name == "init" and not inspect.isfunction(value):
@@ -113,7 +113,7 @@ def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
         intact.add("__post_init__")
     yield from _special(cls, NEVER_APPLIED | intact | {"__generated__", "__record__"})
     for name in sorted(generated.keys() - vars(cls).keys()):
-        yield f"lost its {name}"
+        yield f"no generated {name}"
     for base in cls.__mro__[1:-1]:
         if base.__module__ == "builtins":
             yield f"the base class {base.__name__}"
@@ -161,13 +161,13 @@ def _of_enum(cls: type[Enum]) -> Iterator[str]:
     members = list(cls)
     for name, member in cls.__members__.items():
         if not any(member is x for x in members):
-            continue  # no flag or several: it is refused where it is used
+            continue  # zero or several flags: refused where it is used
         if member.name != name or [x for x in members if x == member] != [member]:
             yield f"a member {name} that is not distinct from the others"
 
 
 def _is_generated(owner: type[Any], value: object) -> bool:
-    """Whether ``@dataclass`` has written this method of a mixin."""
+    """Return whether ``@dataclass`` generated this method of a mixin."""
     written = inspect.isfunction(value) and value.__code__.co_filename == "<string>"
     return written and "__dataclass_fields__" in vars(owner)
 
@@ -178,7 +178,7 @@ def _of_metaclass(cls: type[Any]) -> Iterator[str]:
 
 
 def _special(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
-    """The special methods of a class that come from neither Python nor the language."""
+    """Describe the special methods of a class that neither Python nor the language provides."""
     accepted = HARMLESS.union(allowed)
     trusted = [base for base in cls.__mro__ if _is_trusted(base)]
     for name, (owner, value) in _attributes(cls).items():
@@ -191,7 +191,8 @@ def _special(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
 
 
 def _is_inert(name: str, value: object, trusted: list[type[Any]]) -> bool:
-    """Whether this is plain data such as ``__author__``, or the hook of a ``typing.Protocol``."""
+    """Return whether this is plain data such as ``__author__``, or the hook of a
+    ``typing.Protocol``."""
     if name == "__subclasshook__":
         return getattr(value, "__module__", None) == "typing"
     data = type(value) in (bool, int, str, tuple, list, set, frozenset)
@@ -199,7 +200,7 @@ def _is_inert(name: str, value: object, trusted: list[type[Any]]) -> bool:
 
 
 def _attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
-    """Each attribute that Python finds on a class, with the class that provides it."""
+    """Map each attribute that Python finds on a class to its defining class and its value."""
     return {name: (base, x) for base in reversed(cls.__mro__) for name, x in vars(base).items()}
 
 

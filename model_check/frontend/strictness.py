@@ -1,4 +1,4 @@
-"""Operands whose value is not needed. Python evaluates them anyway, and that can raise an error."""
+"""Preserve strict evaluation: Python evaluates an unneeded operand too, and that can raise."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.M
 
 
 def may_fail(e: n.Expr) -> bool:
-    """Whether evaluating an expression may be a run-time error."""
+    """Return whether evaluating an expression may be a run-time error."""
     return any(isinstance(x, MAY_FAIL) for x in everything_in(e))
 
 
 def strict_test(e: n.Expr, test: n.Expr) -> n.Expr:
-    """A test of the sort of ``e`` that evaluates all of it: that of a tuple may skip parts."""
+    """Make a test on the sort of ``e`` evaluate all of ``e``; for a tuple it could skip parts."""
     return after_evaluating(e, test) if isinstance(some(e.sort), ir.TupleSort) else test
 
 
 def after_evaluating(operand: n.Expr, result: n.Expr) -> n.Expr:
-    """``result``, with the run-time errors of ``operand``."""
+    """Return ``result``, preceded by the evaluation of ``operand`` for its run-time errors."""
     if not may_fail(operand):
         return result
     if is_open(operand.sort):  # no variable can have such a sort

@@ -1,4 +1,4 @@
-"""Where only the truth of a value is used, so that ``xs or ys`` will do for a bool."""
+"""Find where only the truth of a value is used, so that ``xs or ys`` can serve as a bool."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["is_only_tested", "result_variables"]
 
 
 def result_variables(e: n.Expr) -> Iterator[str]:
-    """The variables whose value Python may give as that of an expression. In a loop, a later
+    """Yield the variables whose value Python may return as the value of ``e``. In a loop, a later
     statement can make one of them a collection."""
     if isinstance(e, n.Var):
         yield e.name
@@ -29,15 +29,15 @@ def result_variables(e: n.Expr) -> Iterator[str]:
 
 
 def is_only_tested(method: Callable[..., Any], parameter: str, *, returns_bool: bool) -> bool:
-    """Whether each use of a parameter is a condition. If the method ``returns_bool``, its result
-    counts as one: the caller must then use only the truth of that result."""
+    """Return whether each use of a parameter is a condition. If the method ``returns_bool``, its
+    result counts as one: the caller must then use only the truth of that result."""
     nodes = [x for statement in method_ast(method).body for x in ast.walk(statement)]
     tested = {y for x in nodes for c in _conditions(method, x, returns_bool) for y in _results(c)}
     return all(x in tested for x in nodes if isinstance(x, ast.Name) and x.id == parameter)
 
 
 def _conditions(method: Callable[..., Any], node: ast.AST, returns_bool: bool) -> list[ast.expr]:
-    """The direct parts of a node of which only the truth counts."""
+    """Return the direct children of a node that are used only as conditions."""
     match node:
         case ast.If(test=test) | ast.IfExp(test=test) | ast.UnaryOp(op=ast.Not(), operand=test):
             return [test]
@@ -52,7 +52,7 @@ def _conditions(method: Callable[..., Any], node: ast.AST, returns_bool: bool) -
 
 
 def _results(node: ast.expr) -> Iterator[ast.expr]:
-    """The expressions of which Python gives one as the value of this one."""
+    """Yield the subexpressions that Python may return as the value of this expression."""
     if isinstance(node, ast.BoolOp | ast.IfExp):
         for part in node.values if isinstance(node, ast.BoolOp) else (node.body, node.orelse):
             yield from _results(part)

@@ -1,4 +1,4 @@
-"""Names that are given twice in one place: Python takes the last, and says nothing of the first."""
+"""Detect duplicate definitions. Python keeps the last one and silently drops the first."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from ...spec.lang.values import Const
 __all__ = ["check_names", "note_twice"]
 
 Given = tuple[str, Span, str]
-"""A name, where it is given, and what it gets: its "type", its "value", or "both"."""
+"""A defined name, its span, and what is defined: its "type", its "value", or "both"."""
 
 Definitions = Callable[[str, ast.stmt], Iterable[Given]]
 
 
 def check_names(protocol: type[Protocol], mistakes: Mistakes) -> None:
-    """Note what is defined twice in a class of the protocol, in two of its bases or in its file.
-    **Errors** BP137, BP138, BP139."""
+    """Record errors for names defined twice in a protocol's class, in two of its bases or in its
+    file. **Errors** BP137, BP138, BP139."""
     files: dict[str, None] = {}
     fields = field_names(protocol)
     for cls in protocol.__mro__:
@@ -52,7 +52,7 @@ def check_names(protocol: type[Protocol], mistakes: Mistakes) -> None:
 
 
 def note_twice(file: str, body: Iterable[ast.stmt], mistakes: Mistakes) -> None:
-    """Note each name that is given again in the body of a class, whatever gives it."""
+    """Record an error for each name that a class body defines again, by any kind of statement."""
     _note(file, body, {}, _of_class, mistakes)
 
 
@@ -63,7 +63,7 @@ def _note(
     defined: Definitions,
     mistakes: Mistakes,
 ) -> None:
-    """``first`` has the line of each name that is given before, and what it got there."""
+    """Check a block. ``first`` maps each earlier name to its line and what was defined there."""
     for statement in body:
         for name, span, part in defined(file, statement):
             line, before = first.get(name, (0, ""))
@@ -72,7 +72,7 @@ def _note(
                 mistakes.add(Diagnostic.DEFINED_TWICE.error(span, name=name, line=line))
             first[name] = span.line, "both" if whole else part
         if defined is _of_class:
-            # Of the branches of one statement, one is taken: they replace nothing of each other.
+            # Only one branch of a statement runs, so branches do not redefine each other's names.
             branches = [dict(first) for _ in _blocks(statement)]
             for block, names in zip(_blocks(statement), branches, strict=True):
                 _note(file, block, names, defined, mistakes)
@@ -81,7 +81,7 @@ def _note(
 
 
 def _blocks(statement: ast.stmt) -> list[list[ast.stmt]]:
-    """The blocks of a statement that belong to the class around it."""
+    """Return the nested blocks of a statement that are still in the enclosing class's scope."""
     if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
         return []
     inner = [*getattr(statement, "handlers", ()), *getattr(statement, "cases", ())]
@@ -90,7 +90,7 @@ def _blocks(statement: ast.stmt) -> list[list[ast.stmt]]:
 
 
 def _of_module(file: str, statement: ast.stmt) -> Iterator[Given]:
-    """Classes, functions, and lists of models or proofs."""
+    """Yield the classes, functions, and MODELS or PROOFS lists that a statement defines."""
     match statement:
         case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef():
             yield statement.name, name_span(file, statement), "both"
@@ -101,7 +101,7 @@ def _of_module(file: str, statement: ast.stmt) -> Iterator[Given]:
 
 
 def _of_class(file: str, statement: ast.stmt) -> Iterator[Given]:
-    """Whatever gives a name a meaning, unless it makes it of the meaning before."""
+    """Yield the names that a statement in a class defines, except from their previous value."""
     match statement:
         case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef():
             yield statement.name, name_span(file, statement), "both"
@@ -130,7 +130,7 @@ def _names(targets: list[ast.expr], use: type[ast.expr_context]) -> Iterator[ast
 
 
 def _note_bases(protocol: type[Protocol], mistakes: Mistakes) -> None:
-    """Note each claim and action that another base class hides, without being meant to."""
+    """Record an error for each property or action that another base class shadows by accident."""
     taken: dict[str, tuple[type[Any], Any]] = {}
     for cls in protocol.__mro__:
         for name, method in vars(cls).items():

@@ -1,6 +1,6 @@
-"""What is written and used nowhere: methods, fields, constants, and sizes of a model.
+"""Warn of unused methods, fields, constants and model sizes.
 
-A method that nobody calls is mostly meant to override another one, and misspells its name.
+A method that is never called is usually a misspelt override.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ Part = tuple[str, list[ast.Attribute]]
 
 
 def unused(model: Model) -> Iterator[NoEffect]:
-    """What the text of a protocol, and a model of it, say without any effect."""
+    """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _of_text(model.protocol)
     yield from idle_network(model)
     if model.span is not None:
@@ -45,8 +45,8 @@ def unused(model: Model) -> Iterator[NoEffect]:
         for sort in given:
             if sort not in sorts:
                 name = sort.__name__
-                said = f"{model.protocol.__name__} has nothing of the sort {name}"
-                yield NoEffect(said, model.at(argument, name), f"leave {name} out of `{argument}`")
+                said = f"{model.protocol.__name__} does not use the sort {name}"
+                yield NoEffect(said, model.at(argument, name), f"remove {name} from `{argument}`")
 
 
 _found: dict[type[Protocol], tuple[NoEffect, ...]] = {}
@@ -67,18 +67,18 @@ def _of_text(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
 
 
 def _outside(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
-    """Methods that have slipped out of their class."""
+    """Warn of methods that are defined outside their class by wrong indentation."""
     tree = tree_of(file)
     for node in tree.body:
         if isinstance(node, ast.FunctionDef) and [a.arg for a in node.args.args[:1]] == ["self"]:
             if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
-                said = f"{node.name}() stands outside the class, so it is no part of the protocol"
+                said = f"{node.name}() is outside the class, so it is not part of the protocol"
                 advice = f"indent it like the methods of {protocol.__name__}"
                 yield NoEffect(said, name_span(file, node), advice)
 
 
 def _not_fields(protocol: type[Protocol]) -> Iterator[NoEffect]:
-    """Assignments that lack their ``self.``: to a local that is named like a field and not read."""
+    """Warn of assignments that lack ``self.``: to an unread local with the name of a field."""
     fields = set(field_names(protocol))
     for cls in [c for c in protocol.__mro__ if c not in (Protocol, object)]:
         for method in filter(inspect.isfunction, written_methods(cls).values()):
@@ -95,7 +95,7 @@ def _not_fields(protocol: type[Protocol]) -> Iterator[NoEffect]:
 
 
 def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
-    """Fields and constants that no text reads."""
+    """Warn of fields and constants that are never read."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
     for name in [*field_names(protocol), *constants_of(protocol)]:
@@ -103,13 +103,13 @@ def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
         if name not in read and not _named_beside(name, Path(class_ast(owner)[0])):
             at = member_span(protocol, name)
             yield NoEffect(
-                f"{name} is never read", at, "use it in a guard or a claim, or remove it"
+                f"{name} is never read", at, "use it in a guard or a property, or remove it"
             )
 
 
 def _uncalled(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
-    """The helpers of a protocol that no claim, action or init() comes to, each with the method of a
-    base class that it may be meant to replace."""
+    """Warn of helpers that no property, action or ``init`` reaches, and suggest the base class
+    method that each may be meant to override."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     helpers = {
         name for c in classes for name, x in written_methods(c).items() if _is_helper(name, x)
@@ -126,8 +126,10 @@ def _uncalled(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]
             meant = _meant(
                 method, [x for base in classes[i + 1 :] for x in written_methods(base).items()]
             )
-            advice = f"write `def {meant}(...)` to replace that one" if meant else _unmarked(method)
-            yield NoEffect(f"{name}() is called by nobody", span_of(method), advice)
+            advice = (
+                f"write `def {meant}(...)` to override that method" if meant else _unmarked(method)
+            )
+            yield NoEffect(f"{name}() is never called", span_of(method), advice)
 
 
 def _is_helper(name: str, member: object) -> bool:
@@ -136,7 +138,7 @@ def _is_helper(name: str, member: object) -> bool:
 
 
 def _reached(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:
-    """What all text but the helpers names, and what the helpers named there name in turn."""
+    """Return the attributes named outside helpers, and transitively in the helpers so named."""
     reached: set[str] = set()
     waiting = [attributes for where, attributes in parts if where not in helpers]
     while waiting:
@@ -147,26 +149,26 @@ def _reached(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:
 
 
 def _unmarked(method: Function) -> str:
-    """What to do with a method that may lack its decorator: a claim answers yes or no of a state,
-    and an action answers nothing."""
+    """Suggest the decorator that a method may lack: a property returns a bool, and an action
+    returns nothing."""
     mine = method_ast(method)
     answers = any(isinstance(x, ast.Return) and x.value is not None for x in ast.walk(mine))
     match mine.returns:
         case ast.Name("bool") if len(mine.args.args) == 1:
-            return "write `@invariant` above it, or leave it out"
+            return "write `@invariant` above it, or remove it"
         case _ if not answers:
-            return "write `@action` above it, or leave it out"
+            return "write `@action` above it, or remove it"
         case _:
-            return "leave it out"
+            return "remove it"
 
 
 def _named_beside(name: str, file: Path) -> bool:
-    """Whether another file of the folder names an attribute so."""
+    """Return whether a sibling file uses an attribute of this name."""
     return named_beside(rf"\.{name}\b", file)
 
 
 def _parts(tree: ast.Module) -> Iterator[Part]:
-    """The attributes that each method names, and those that all other text of a file does."""
+    """Yield the attributes that each method, and each other statement of a file, refers to."""
     for statement in tree.body:
         for part in statement.body if isinstance(statement, ast.ClassDef) else [statement]:
             attributes = [x for x in ast.walk(part) if isinstance(x, ast.Attribute)]
@@ -174,7 +176,7 @@ def _parts(tree: ast.Module) -> Iterator[Part]:
 
 
 def _meant(method: Function, others: list[tuple[str, Any]]) -> str | None:
-    """The method that looks most like this one: by its name, or by its parameters and result."""
+    """Return the method most similar to this one by name, parameters and result, or None."""
     mine = method_ast(method)
     likeness: dict[str, float] = {}
     for name, other in others:

@@ -1,1 +1,1 @@
-"""The intermediate representation: nodes, sorts, their check and their text."""
+"""The intermediate representation (IR): nodes, sorts, traversal, verifier and printer."""

@@ -1,4 +1,4 @@
-"""The IR: a protocol as data. Small, typed, immutable; every node knows where it came from.
+"""The nodes of the IR, a small, typed and immutable syntax tree with a source span on each node.
 
 The file is as long as the grammar: each node is a class.
 
@@ -21,10 +21,10 @@ Grammar (``e`` expression, ``s`` statement, ``x`` name; brackets mean a tuple of
         | Var(x) | Field(x) | After(x) | Constant(x)  After: the field in the state after a step
         | Record(sort, [e]) | Attr(e, x) | IsRecord(e, sort) | As(e, sort)
         | Tuple([e]) | Item(e, i)
-        | Some(e) | Unwrap(e) | IsNone(e)             Unwrap of None is a mistake at run time
+        | Some(e) | Unwrap(e) | IsNone(e)             Unwrap of None is an error at run time
         | Not(e) | And([e]) | Or([e]) | Implies(e, e) | If(e, e, e)       left to right, lazily
         | Eq(e, e) | Lt(e, e) | Le(e, e)
-        | Add(e, e) | Sub(e, e) | Mul(e, e) | Div(e, e) | Mod(e, e)       int; by 0 is a mistake
+        | Add(e, e) | Sub(e, e) | Mul(e, e) | Div(e, e) | Mod(e, e)       int; by 0 is an error
         | Min(e, e) | Max(e, e)                       of any order
         | Get(map, key) | Put(map, key, e) | Fill(e) | MapOf([x], e)
         | In(e, coll) | With(coll, e) | Without(coll, e) | Count(bag, e)  coll: set, bag, sequence
@@ -66,14 +66,15 @@ NOWHERE = Span("<built>", 0, 0, 0, 0)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Node:
-    """Base of expressions, statements and declarations. Equality ignores where a node came from."""
+    """The base class of expressions, statements and declarations. Equality ignores the span."""
 
     span: Span = field(default=NOWHERE, compare=False, repr=False)
 
 
 # ------------------------------------------------------------------------------- expressions
 class Expr(Node):
-    """Base of expressions. As a union of its classes it would cost type checkers minutes."""
+    """The base class of expressions. A union of the node classes would slow type checkers by
+    minutes."""
 
     __slots__ = ()
     sort: Sort
@@ -81,7 +82,7 @@ class Expr(Node):
 
 @dataclass(frozen=True, slots=True)
 class Binary(Expr):
-    """Base of expressions of two parts, the left one evaluated first."""
+    """The base class of expressions with two operands; the left one is evaluated first."""
 
     left: Expr
     right: Expr
@@ -110,7 +111,7 @@ class Var(Expr):
 
 @dataclass(frozen=True, slots=True)
 class Field(Expr):
-    """A state field; inside an action, with the effects of the statements before."""
+    """A state field. Inside an action it reflects the preceding assignments."""
 
     name: str
     sort: Sort
@@ -184,7 +185,7 @@ class Unwrap(Expr):
     of: Expr
     sort: Sort
     passed_on: bool = field(default=False, repr=False)
-    """Python itself would take None here: the value is stored or handed over, and not used."""
+    """Whether Python would accept None here, because the value is only stored or passed on."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,14 +257,14 @@ class Mul(Binary):
 
 @dataclass(frozen=True, slots=True)
 class Div(Binary):
-    """The quotient of ints, rounded down. A divisor of 0 is a mistake at run time."""
+    """The quotient of ints, rounded down. A divisor of 0 is an error at run time."""
 
     sort: Sort = INT
 
 
 @dataclass(frozen=True, slots=True)
 class Mod(Binary):
-    """What is left of ``left`` after :class:`Div`; it has the sign of the divisor."""
+    """The remainder of :class:`Div`; it has the sign of the divisor."""
 
     sort: Sort = INT
 
@@ -376,7 +377,7 @@ class SetOf(Expr):
 
 @dataclass(frozen=True, slots=True)
 class Size(Expr):
-    """Length of a sequence, number of elements of a set, subset or sort, copies in a bag."""
+    """The size of a sequence, set, subset or sort, or the total number of copies in a bag."""
 
     of: Expr
     sort: Sort = INT
@@ -384,7 +385,7 @@ class Size(Expr):
 
 @dataclass(frozen=True, slots=True)
 class At(Expr):
-    """An element of a sequence, 0-based. An index outside is a mistake at run time."""
+    """An element of a sequence, 0-based. An index out of range is an error at run time."""
 
     of: Expr
     index: Expr
@@ -393,7 +394,7 @@ class At(Expr):
 
 @dataclass(frozen=True, slots=True)
 class Slice(Expr):
-    """``of[low:high]``, cut to the length as in Python; negative bounds are mistakes."""
+    """``of[low:high]``, cut to the length as in Python; negative bounds are errors."""
 
     of: Expr
     low: Expr | None
@@ -439,7 +440,7 @@ class Members(Expr):
 
 @dataclass(frozen=True, slots=True)
 class Of(Expr):
-    """The different elements of a set or bag of a union that are of this record class."""
+    """The distinct elements of a set or bag of records that are of this record class."""
 
     collection: Expr
     record: RecordSort
@@ -447,7 +448,7 @@ class Of(Expr):
 
 
 class Op(Enum):
-    """What a Fold makes of the values of its body, over all bindings of its generators."""
+    """How a Fold reduces the values of its body, over all bindings of its generators."""
 
     ALL = "all"
     ANY = "any"
@@ -457,7 +458,7 @@ class Op(Enum):
     SET = "set"
     SEQ = "seq"
     LOOP = "loop"
-    """Made by the pass ``inline`` alone: see :func:`~.walk.loop_of`."""
+    """Created only by the pass ``inline``: see :func:`~.walk.loop_components`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -472,7 +473,8 @@ class Generator(Node):
 
 @dataclass(frozen=True, slots=True)
 class Fold(Expr):
-    """A comprehension. ``default`` is the value of MIN and MAX over nothing, if one is given."""
+    """A comprehension. ``default`` is the value of MIN and MAX over an empty domain, if one is
+    given."""
 
     op: Op
     body: Expr
@@ -505,7 +507,7 @@ AnyExpr = (
     | Minus | Within | SetOf | Size | At | Slice | Concat | Seq | All | Range | Members | Of | Fold
     | Bind | Call
 )  # fmt: skip
-"""What an expression is cast to before a ``match`` that must have a case for each class."""
+"""The union of all expression classes, for exhaustiveness checks of a ``match``."""
 
 
 # -------------------------------------------------------------------------------- statements
@@ -516,9 +518,12 @@ class Require(Node):
 
 @dataclass(frozen=True, slots=True)
 class Choose(Node):
-    """``require(x in domain)`` for a parameter that nothing has fixed yet: one step for each
-    element of the domain that is of the parameter's sort. Stands at the top level of an action,
-    once for each drawn parameter. In a helper inlined with x already fixed, it is a Require."""
+    """A nondeterministic choice, from ``require(x in domain)`` for a parameter without a value yet.
+
+    There is one step for each element of the domain that has the parameter's sort. It occurs at the
+    top level of an action, once for each drawn parameter. In an inlined helper whose ``x`` already
+    has a value, it becomes a Require.
+    """
 
     name: str
     sort: Sort
@@ -527,7 +532,7 @@ class Choose(Node):
 
 @dataclass(frozen=True, slots=True)
 class Let(Node):
-    """Give a local a value. Giving one again replaces it."""
+    """Assign a local, which may be assigned again."""
 
     name: str
     value: Expr
@@ -550,7 +555,7 @@ class Branch(Node):
 
 @dataclass(frozen=True, slots=True)
 class Loop(Node):
-    """The body once for each element; its result does not depend on the order."""
+    """Execute the body once for each element. The result does not depend on the order."""
 
     name: str
     sort: Sort
@@ -603,9 +608,9 @@ class FieldDecl(Node):
 
 @dataclass(frozen=True, slots=True)
 class Parameter(Node):
-    """A choice that an action leaves open: every element of its sort (an element, subset or enum
-    sort, bool, or an option of these), or, if ``drawn``, what a :class:`Choose` in the body says.
-    """
+    """A nondeterministic parameter of an action. It ranges over its whole sort (an element, subset
+    or enum sort, bool, or an option of these), or, if ``drawn``, over the domain of its
+    :class:`Choose`."""
 
     name: str
     sort: Sort
@@ -614,7 +619,7 @@ class Parameter(Node):
 
 @dataclass(frozen=True, slots=True)
 class Action(Node):
-    """``init``, or a step. ``added`` says which model option made it, if the text did not."""
+    """An action or ``init``. ``added`` names the model option that generated it, if any."""
 
     name: str
     parameters: tuple[Parameter, ...]
@@ -656,13 +661,13 @@ LIVENESS = (
     PropertyKind.ALWAYS_EVENTUALLY,
     PropertyKind.EVENTUALLY_ALWAYS,
 )
-"""The kinds of claims about the long run, which alone may have parameters."""
+"""The kinds of liveness properties, the only properties that may have parameters."""
 
 
 @dataclass(frozen=True, slots=True)
 class Property(Node):
-    """A claim. ``body`` is a block that returns a bool, as that of a Function; that of LEADS_TO
-    returns a pair of them. The claim is made for each choice of the ``parameters`` by itself."""
+    """A property. ``body`` is a block that returns a bool, or for LEADS_TO a pair of bools. The
+    property is checked separately for each choice of the ``parameters``."""
 
     name: str
     kind: PropertyKind
@@ -677,7 +682,7 @@ class Property(Node):
 
     @property
     def value(self) -> Expr:
-        """The claim as one expression, which it is after the pass ``inline``."""
+        """The property as one expression; available after the pass ``inline``."""
         (returned,) = self.body
         assert isinstance(returned, Return)
         assert returned.value is not None
@@ -686,7 +691,7 @@ class Property(Node):
 
 @dataclass(frozen=True, slots=True)
 class Refinement(Node):
-    """A mapping to an abstract protocol: for each of its fields, the value here.
+    """A refinement mapping: for each field of the abstract protocol, its value in a concrete state.
 
     ``bindings`` are locals shared by the values, in order.
     """
@@ -698,9 +703,10 @@ class Refinement(Node):
     doc: str = ""
 
 
-@dataclass(frozen=True)  # without slots, so that it can be referred to weakly
+@dataclass(frozen=True)  # no slots, so that it supports weak references
 class Spec(Node):
-    """A protocol, with the network model and restarts of one model already written out."""
+    """A protocol, with the network model and restarts of one model already expanded into
+    actions."""
 
     name: str
     fields: tuple[FieldDecl, ...]
@@ -716,7 +722,7 @@ class Spec(Node):
 
     @property
     def declared(self) -> tuple[FieldDecl, ...]:
-        """The fields of the text: all but the counter of restarts, which a model may add."""
+        """The fields that the user declared, without the restart counter that a model may add."""
         counted = any(a.added == "restarts" for a in self.actions)
         return tuple(f for f in self.fields if not counted or f.name != "restarts")
 

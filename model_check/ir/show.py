@@ -1,10 +1,10 @@
-"""The IR as text: the form that golden tests compare and ``ballotproof show --ir`` prints.
+"""The IR pretty-printer: the text that golden tests compare and ``ballotproof show --ir`` prints.
 
-The text says all that the IR says but for spans, docstrings and the sorts of subexpressions.
-Notation beyond Python's: ``x!`` an optional value used as present, ``some(x)`` its opposite,
-``m as Promise`` a record whose class was tested, ``f'`` a field after the step, ``m[k := v]`` a map
-with one entry replaced, ``s with x`` and ``s without x``, ``xs ++ ys``. A field or constant that
-shares its name with a local is written ``self.f``.
+The text shows everything except spans, docstrings and the sorts of subexpressions. Notation beyond
+Python's: ``x!`` unwraps an optional value, ``some(x)`` wraps one, ``m as Promise`` a record whose
+class was tested, ``f'`` a field after the step, ``m[k := v]`` a map with one entry replaced,
+``s with x`` and ``s without x``, ``xs ++ ys``. A field or constant that shares its name with a
+local is written ``self.f``.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from .sorts import ElementSort, EnumSort, MapSort, SetSort, Sort, TupleSort
 
 __all__ = ["show", "show_expr", "show_stmt"]
 
-# How tightly an operator holds its operands together, loosest first.
+# Operator precedence, lowest first.
 LET, IMPLIES, CONDITIONAL, OR, AND, NOT, COMPARE, UPDATE, BITS, SUM, PRODUCT, CAST, ATOM = range(13)
 
 
 def show(spec: n.Spec) -> str:
-    """The whole protocol."""
+    """Format a whole specification."""
     blocks = [[f"protocol {spec.name}"]]
     blocks += [["sorts", *_indented(map(_sort, spec.sorts))]] * bool(spec.sorts)
     blocks += [["records", *_indented(map(_record, spec.records))]] * bool(spec.records)
@@ -39,12 +39,12 @@ def show(spec: n.Spec) -> str:
 
 
 def show_stmt(s: n.Stmt) -> str:
-    """One statement, with the blocks inside it, without a final newline."""
+    """Format one statement with its nested blocks, without a final newline."""
     return "\n".join(_Printer(_shared([s])).statement(s))
 
 
 def show_expr(e: n.Expr) -> str:
-    """One expression, on one line."""
+    """Format one expression on one line."""
     return _Printer(_shared(e)).expr(e)
 
 
@@ -110,7 +110,7 @@ def _block(body: tuple[n.Stmt, ...], bound: set[str]) -> list[str]:
 
 
 def _shared(root: n.Expr | Iterable[n.Stmt], bound: Iterable[str] = ()) -> frozenset[str]:
-    """Names that mean both a variable and a field or constant, and so need to be told apart."""
+    """Return the names that are both a variable and a field or constant, and need ``self.``."""
     body = root if isinstance(root, n.Node) else tuple(root)
     locals_ = walk.variables(body).union(walk.names_bound(body), bound)
     state = {
@@ -171,19 +171,19 @@ class _Printer:
         return self.expr(e)
 
     def expr(self, e: n.Expr, needed: int = LET) -> str:
-        """The text of ``e``, in parentheses if it holds together less than ``needed``."""
+        """Format ``e``, in parentheses if its precedence is lower than ``needed``."""
         text, tightness = self.piece(e)
         return f"({text})" if tightness < needed else text
 
     def joined(self, operator: str, parts: Iterable[n.Expr], level: int) -> tuple[str, int]:
-        """Operands of ``and`` or ``or``, however many; each must hold tighter."""
+        """Format ``and`` or ``or`` with any number of operands."""
         parts = tuple(parts)
         if len(parts) < 2:
             return f"{operator}({self.list(parts)})", ATOM
         return f" {operator} ".join(self.expr(p, level + 1) for p in parts), level
 
     def infix(self, operator: str, left: n.Expr, right: n.Expr, level: int) -> tuple[str, int]:
-        """A left-associative operator; comparisons do not chain."""
+        """Format a left-associative operator; comparisons do not chain."""
         first = level + 1 if level == COMPARE else level
         return f"{self.expr(left, first)} {operator} {self.expr(right, level + 1)}", level
 
@@ -309,7 +309,7 @@ class _Printer:
                 assert_never(e)
 
     def negation(self, e: n.Expr) -> tuple[str, int]:
-        """``not e``, as ``!=``, ``not in`` and ``is not`` where there is such an operator."""
+        """Format ``not e``, using ``!=``, ``not in`` or ``is not`` where possible."""
         match e:
             case n.Eq():
                 return self.infix("!=", e.left, e.right, COMPARE)

@@ -1,4 +1,4 @@
-"""Sorts of the IR: what kind of value an expression has.
+"""The sorts (types) of the IR.
 
 Sorts are structural and know nothing of Python classes; names are those of the specification.
 A record sort is a subsort of every union that lists it, and needs no conversion to it.
@@ -97,7 +97,7 @@ class RecordSort:
 
 @dataclass(frozen=True, slots=True)
 class UnionSort:
-    """Records of several classes; ``records`` in the order of the annotation."""
+    """A union of record classes; ``records`` is in the order of the annotation."""
 
     records: tuple[RecordSort, ...]
 
@@ -179,7 +179,7 @@ INT = IntSort()
 
 
 def records_of(sort: Sort) -> tuple[RecordSort, ...]:
-    """The record classes that a value of this sort can be of."""
+    """Return the record sorts that a value of this sort can have."""
     match sort:
         case RecordSort():
             return (sort,)
@@ -190,7 +190,7 @@ def records_of(sort: Sort) -> tuple[RecordSort, ...]:
 
 
 def common_sort(a: Sort, b: Sort) -> Sort | None:
-    """The least sort that has the values of both; None if they differ in more than records."""
+    """Return the least common supersort, or None if the sorts differ in more than records."""
     match a, b:
         case _ if a == b:
             return a
@@ -210,21 +210,21 @@ def common_sort(a: Sort, b: Sort) -> Sort | None:
 
 @dataclass(frozen=True, slots=True)
 class NeverSort:
-    """The element sort of ``None``, ``()`` and ``frozenset()`` before anything fixes it."""
+    """The bottom sort: the element sort of ``None``, ``()`` and ``frozenset()`` until inferred."""
 
     def __str__(self) -> str:
         return "?"
 
 
 NEVER: Any = NeverSort()
-"""Only the front end has it: it is no sort of finished IR."""
+"""It occurs only inside the front end, never in finished IR."""
 
 
 def subsort(a: Sort, b: Sort) -> bool:
-    """Whether every value of sort ``a`` is, unchanged, a value of sort ``b``.
+    """Return whether every value of sort ``a`` is, unchanged, a value of sort ``b``.
 
     A record belongs to each union that lists it; options, tuples, sequences, sets, bags and maps
-    follow their elements.
+    are covariant in their elements.
     """
     if a is NEVER or a == b:
         return True

@@ -1,4 +1,4 @@
-"""Walking over the IR: what an expression or statement consists of, and rebuilding it from that.
+"""Generic traversal and rewriting of IR expressions and statements.
 
 The node classes are plain dataclasses, so one generic walk serves all passes; a pass names only the
 nodes it changes.
@@ -44,7 +44,7 @@ _PARTS: dict[Any, tuple[str, ...]] = {cls: _parts_of(cls) for cls in get_args(n.
 
 
 def children(e: n.Expr) -> list[n.Expr]:
-    """The direct parts of an expression, in order of evaluation; generators before the body."""
+    """Return the direct subexpressions in evaluation order, generators before the body."""
     if type(e) is n.Fold:
         first = [x for g in e.generators for x in (g.domain, g.where)]
         return [x for x in (*first, e.body, e.default) if x is not None]
@@ -59,7 +59,7 @@ def children(e: n.Expr) -> list[n.Expr]:
 
 
 def map_children(f: Callable[[n.Expr], n.Expr], e: n.Expr) -> n.Expr:
-    """The same expression with ``f`` applied to each direct part. Keeps its span and sort."""
+    """Rebuild an expression with ``f`` applied to each child, keeping its span and sort."""
     if isinstance(e, n.Fold):
         generators = tuple(
             replace(g, domain=f(g.domain), where=None if g.where is None else f(g.where))
@@ -82,7 +82,7 @@ def map_children(f: Callable[[n.Expr], n.Expr], e: n.Expr) -> n.Expr:
 
 
 def renamed(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
-    """The expression with its variables renamed, those that it binds included."""
+    """Rename the variables of an expression, including those that it binds."""
     match e:
         case n.Var():
             return replace(e, name=renaming.get(e.name, e.name))
@@ -104,10 +104,10 @@ def renamed(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
 
 
 def loop_of(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
-    """The parts of a LOOP: the name of what it carries, its first value, and the rounds.
+    """Return the parts of a LOOP fold: the accumulator's name, its initial value, the generator.
 
-    The body gives the value for the next round, and the last one is that of the whole. The name is
-    bound as ``for name in (first,)``, so that whatever knows generators knows its scope.
+    The body computes the next value of the accumulator, and the last value is the result. The name
+    is bound as ``for name in (first,)``, so that all code which handles generators knows its scope.
     """
     carried, rounds = e.generators
     assert isinstance(carried.domain, n.Seq)
@@ -115,7 +115,8 @@ def loop_of(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
 
 
 def expressions_of(s: n.Stmt) -> tuple[n.Expr, ...]:
-    """The expressions that a statement itself evaluates; not those of the blocks inside it."""
+    """Return the expressions that a statement itself evaluates; not those of the blocks inside
+    it."""
     match s:
         case n.Require():
             return (s.condition,)
@@ -132,7 +133,7 @@ def expressions_of(s: n.Stmt) -> tuple[n.Expr, ...]:
 
 
 def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
-    """The same statement with ``f`` applied to every expression in it and in its blocks."""
+    """Rebuild a statement with ``f`` applied to every expression in it and in its blocks."""
     match s:
         case n.Require():
             return replace(s, condition=f(s.condition))
@@ -153,7 +154,8 @@ def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
 
 
 def rewritten(f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]) -> tuple[n.Stmt, ...]:
-    """A block with ``f`` applied to every statement, inner ones first; None drops one."""
+    """Apply ``f`` to every statement of a block, bottom-up. A result of None drops the
+    statement."""
 
     def inside(s: n.Stmt) -> n.Stmt:
         if isinstance(s, n.Branch):
@@ -164,7 +166,7 @@ def rewritten(f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]) -> t
 
 
 def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
-    """The same with ``f`` applied in all parts of a specification; not in those that it refines."""
+    """Apply ``f`` to every expression of a specification, but not of those that it refines."""
 
     def block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
         return tuple(map_statement(f, s) for s in body)
@@ -184,7 +186,7 @@ def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
 
 
 def statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
-    """Every statement of a block and of the blocks inside it, outer ones first."""
+    """Yield every statement of a block and of its nested blocks, in preorder."""
     for s in body:
         yield s
         match s:
@@ -198,8 +200,7 @@ def statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
 
 
 def everything_in(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
-    """Every expression inside an expression or a block, outer ones first. A work list, so that
-    deep expressions need no deep stack."""
+    """Yield every subexpression of an expression or block, in preorder, without recursion."""
     work: list[n.Expr]
     if isinstance(root, n.Node):
         work = [root]
@@ -213,7 +214,7 @@ def everything_in(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
 
 
 def may_fail(e: n.Expr) -> bool:
-    """Whether an expression has a part that is an error for some values."""
+    """Return whether an expression has a part that is an error for some values."""
     partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod)
     return any(
         isinstance(x, partial)
@@ -223,19 +224,19 @@ def may_fail(e: n.Expr) -> bool:
 
 
 def conditions_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
-    """The statements of a block that can make an action not enabled, in order."""
+    """Yield the statements of a block that can disable an action, in order."""
     return (s for s in statements_in(body) if isinstance(s, n.Require | n.Choose))
 
 
 def variables(root: n.Expr | Iterable[n.Stmt]) -> set[str]:
-    """The names of all variables that are mentioned, bound inside or not."""
+    """Return the names of all variables that occur, free or bound."""
     return {e.name for e in everything_in(root) if isinstance(e, n.Var)}
 
 
 def names_bound(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
-    """The names that are given a meaning inside: locals, variables of loops and comprehensions.
+    """Return the names bound inside: locals, and variables of loops and comprehensions.
 
-    In the order of the text, statements first.
+    They are in source order, those of statements first.
     """
     found: list[str] = []
     if not isinstance(root, n.Node):
@@ -255,10 +256,10 @@ def names_bound(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
 
 
 def fields_read(root: n.Expr | Iterable[n.Stmt]) -> set[str]:
-    """The state fields that are mentioned; those read by helpers it calls are not included."""
+    """Return the state fields that are read directly, not through helpers."""
     return {e.name for e in everything_in(root) if isinstance(e, n.Field)}
 
 
 def fields_written(body: Iterable[n.Stmt]) -> set[str]:
-    """The state fields that a block assigns."""
+    """Return the state fields that a block assigns."""
     return {s.field for s in statements_in(body) if isinstance(s, n.Assign)}

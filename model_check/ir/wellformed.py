@@ -1,7 +1,7 @@
-"""What every pass may assume of the IR and must restore, stage by stage.
+"""The IR verifier: the invariants that each pass may assume and must preserve.
 
-A violation is a mistake of ours and never of the author of a specification, who has been told of
-all mistakes by the front end before: hence InternalError, with the node as text and its place.
+The front end has already reported all errors of the user, so a violation is a bug in ballotproof.
+It raises InternalError with the node's text and source location.
 """
 
 from __future__ import annotations
@@ -40,15 +40,15 @@ __all__ = ["Stage", "always_returns", "wellformed"]
 
 
 class Stage(Enum):
-    """How far a specification has come on the road."""
+    """How far a specification has been lowered by the passes."""
 
-    READ = "read"  # as the front end leaves it
+    READ = "read"  # the output of the front end
     EFFECTS_INLINED = "effects inlined"  # actions are flat: no Perform, no Return
     INLINED = "inlined"  # no Call either: helpers are gone, properties are one expression
 
 
 def _same_kind(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) -> bool:
-    """Whether both are options, sequences, sets or bags, of elements that are ``related``."""
+    """Return whether both are options, sequences, sets or bags, with ``related`` elements."""
     for kind in (OptionSort, SeqSort, SetSort, BagSort):
         if isinstance(a, kind) and isinstance(b, kind):
             return related(a.of, b.of)
@@ -56,9 +56,9 @@ def _same_kind(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) -> bool:
 
 
 def wellformed(spec: n.Spec, stage: Stage) -> None:
-    """Check that ``spec`` is what passes may assume at this stage.
+    """Check that ``spec`` satisfies the invariants of this stage.
 
-    **Errors** InternalError naming the node and the place it came from.
+    **Errors** InternalError, which names the node and its source location.
     """
     _Checker(spec, stage).spec_()
 
@@ -74,7 +74,7 @@ class _Checker:
     after_allowed: bool = False
     reads_after: dict[str, bool] = field(default_factory=dict)
 
-    # -------------------------------------------------------------------------- complaints
+    # ------------------------------------------------------------------------------ errors
     def fail(self, node: n.Node, what: str) -> NoReturn:
         shown = _shown(node)
         raise InternalError(f"{node.span}: {what}, in `{shown}` ({self.stage.value})")
@@ -84,7 +84,7 @@ class _Checker:
             self.fail(node, what)
 
     def fits(self, e: n.Expr, sort: Sort, node: n.Node) -> None:
-        """``e`` stands where a value of ``sort`` is wanted."""
+        """Check that ``e`` has a subsort of ``sort``."""
         if not subsort(e.sort, sort):
             self.fail(node, f"expected {sort}, found {e.sort} of `{show_expr(e)}`")
 
@@ -103,9 +103,9 @@ class _Checker:
             self.need(not twice, spec, f"{kind} {', '.join(sorted(twice))} declared twice")
         if self.stage is Stage.EFFECTS_INLINED:
             effects = [f for f in spec.functions if f.result is None]
-            self.need(not effects, spec, "helpers called for their effect are left")
+            self.need(not effects, spec, "helpers called for their effect were not inlined")
         elif self.stage is Stage.INLINED:
-            self.need(not spec.functions, spec, "helpers are left")
+            self.need(not spec.functions, spec, "helpers were not inlined")
         for action in (spec.init, *spec.actions):
             self.action(action)
         for function in spec.functions:
@@ -130,7 +130,7 @@ class _Checker:
     def function(self, f: n.Function) -> None:
         scope: Scope = dict(f.parameters)
         effects = f.result is None
-        self.after_allowed = True  # a helper may be read of the state after the step
+        self.after_allowed = True  # a helper may read the state after the step
         self.need(effects or not f.writes, f, "a helper with a value writes fields")
         waiting = dict(f.parameters) if effects else {}
         self.block(f.body, _Block(scope, waiting, effects, f.result, top=True, helper=True))
@@ -142,9 +142,15 @@ class _Checker:
         if self.stage is Stage.INLINED:
             one = len(p.body) == 1 and isinstance(p.body[0], n.Return)
             self.need(one, p, "not one Return")
-        self.need(not p.parameters or p.kind in n.LIVENESS, p, "a claim with parameters")
+        self.need(
+            not p.parameters or p.kind in n.LIVENESS,
+            p,
+            "parameters on a property that is not a liveness property",
+        )
         for x in p.parameters:
-            self.need(_natural(x.sort) and not x.drawn, p, f"{x.name}: {x.sort} is no parameter")
+            self.need(
+                _natural(x.sort) and not x.drawn, p, f"{x.name}: {x.sort} cannot be a parameter"
+            )
         scope: Scope = {x.name: x.sort for x in p.parameters}
         self.block(p.body, _Block(scope, {}, effects=False, result=p.result, top=True))
         self.need(always_returns(p.body), p, "may end without a value")
@@ -224,7 +230,7 @@ class _Checker:
         b.scope[s.name] = s.sort
 
     def perform(self, s: n.Perform, b: _Block) -> None:
-        self.need(self.stage is Stage.READ, s, "a helper that was to be expanded")
+        self.need(self.stage is Stage.READ, s, "a helper call was not inlined")
         self.need(b.effects, s, "a property or helper with a value performs a helper")
         f = self.function_named(s.function, s)
         self.need(f.result is None, s, f"{f.name} has a value")
@@ -240,7 +246,7 @@ class _Checker:
             self.fits(e, sort, s)
 
     def passed_on(self, f: n.Function) -> set[str]:
-        """Parameters that a helper gives to another one, which may choose them."""
+        """Return the parameters that a helper passes to another one, which may choose them."""
         return {
             e.name
             for s in f.body
@@ -269,14 +275,14 @@ class _Checker:
         self.need(name not in scope, node, f"{name} is bound already")
 
     def element(self, domain: n.Expr, node: n.Node) -> Sort:
-        """The sort of the elements of a finite domain."""
+        """Return the sort of the elements of a finite domain."""
         match domain.sort:
             case SetSort() | BagSort() | SeqSort():
                 return domain.sort.of
             case SubsetSort():
                 return domain.sort.of
             case _:
-                self.fail(node, f"{domain.sort} is no domain")
+                self.fail(node, f"{domain.sort} is not a domain")
 
     def fits_element(self, domain: n.Expr, sort: Sort, node: n.Node) -> None:
         found = self.element(domain, node)
@@ -296,7 +302,7 @@ class _Checker:
                 self.fits(e.body, e.sort, e)
             case n.Var():
                 self.need(e.name in scope, e, f"{e.name} is not bound")
-                # A record may be looked at as the union that a helper expects.
+                # A record may be used as the union that a helper expects.
                 bound = scope[e.name]
                 self.need(subsort(bound, e.sort), e, f"{e.name} is of sort {bound}")
             case n.Field() | n.After() | n.Constant() | n.Literal() | n.First() | n.All():
@@ -395,7 +401,7 @@ class _Checker:
             self.need(subsort(implied, e.sort), e, f"sort {e.sort}, implied {implied}")
 
     def call(self, e: n.Call) -> None:
-        self.need(self.stage is not Stage.INLINED, e, "a helper that was to be expanded")
+        self.need(self.stage is not Stage.INLINED, e, "a helper call was not inlined")
         f = self.function_named(e.function, e)
         if f.result is None:
             self.fail(e, f"{f.name} has no value")
@@ -406,7 +412,7 @@ class _Checker:
         self.need(self.after_allowed or not self.looks_after(f), e, "no state after a step here")
 
     def looks_after(self, f: n.Function) -> bool:
-        """Whether a helper, or one it calls, reads the state after the step."""
+        """Return whether a helper, or one it calls, reads the state after the step."""
         if f.name not in self.reads_after:
             self.reads_after[f.name] = False
             self.reads_after[f.name] = any(
@@ -417,7 +423,7 @@ class _Checker:
         return self.reads_after[f.name]
 
     def implied(self, e: n.Expr) -> Sort | None:
-        """The sort that the parts of an operation give it; None if any declared one will do."""
+        """Check the operands of an operation, and return the sort that they imply."""
         e = cast("n.AnyExpr", e)
         match e:
             case n.Record():
@@ -444,7 +450,7 @@ class _Checker:
                 return TupleSort(tuple(x.sort for x in e.items))
             case n.Item():
                 if not isinstance(e.of.sort, TupleSort):
-                    self.fail(e, f"{e.of.sort} is no tuple")
+                    self.fail(e, f"{e.of.sort} is not a tuple")
                 self.need(0 <= e.index < len(e.of.sort.items), e, "no such item")
                 return e.of.sort.items[e.index]
             case n.Some():
@@ -506,14 +512,14 @@ class _Checker:
                     self.fits(e.element, e.sort.of, e)
                 return e.collection.sort
             case n.Count():
-                self.need(isinstance(e.bag.sort, BagSort), e, f"{e.bag.sort} is no bag")
+                self.need(isinstance(e.bag.sort, BagSort), e, f"{e.bag.sort} is not a bag")
                 return INT
             case n.UnionOf():
                 self.need(isinstance(e.sort, SetSort), e, f"sort {e.sort}")
                 self.fits(e.right, e.sort, e)
                 return e.left.sort
             case n.Intersect() | n.Minus() | n.Within():
-                self.need(isinstance(e.left.sort, SetSort), e, f"{e.left.sort} is no set")
+                self.need(isinstance(e.left.sort, SetSort), e, f"{e.left.sort} is not a set")
                 x, y = self.element(e.left, e), self.element(e.right, e)
                 self.need(_comparable(x, y), e, f"{x} is never {y}")
                 return BOOL if isinstance(e, n.Within) else e.left.sort
@@ -528,13 +534,13 @@ class _Checker:
                 return INT
             case n.At():
                 self.fits(e.index, INT, e)
-                self.need(isinstance(e.of.sort, SeqSort), e, f"{e.of.sort} is no sequence")
+                self.need(isinstance(e.of.sort, SeqSort), e, f"{e.of.sort} is not a sequence")
                 return self.element(e.of, e)
             case n.Slice():
                 for bound in (e.low, e.high):
                     if bound is not None:
                         self.fits(bound, INT, e)
-                self.need(isinstance(e.of.sort, SeqSort), e, f"{e.of.sort} is no sequence")
+                self.need(isinstance(e.of.sort, SeqSort), e, f"{e.of.sort} is not a sequence")
                 return e.of.sort
             case n.Concat():
                 self.need(isinstance(e.sort, SeqSort), e, f"sort {e.sort}")
@@ -549,7 +555,7 @@ class _Checker:
                     self.fail(e, f"{e.of.sort} has no members")
                 return SetSort(e.of.sort.of)
             case n.Of():
-                self.need(isinstance(e.collection.sort, SetSort | BagSort), e, "no set or bag")
+                self.need(isinstance(e.collection.sort, SetSort | BagSort), e, "not a set or bag")
                 self.need(
                     _comparable(e.record, self.element(e.collection, e)), e, f"never {e.record}"
                 )
@@ -571,11 +577,11 @@ class _Checker:
         return self.records_of(e.sort, node)
 
     def records_of(self, sort: Sort, node: n.Node) -> tuple[RecordSort, ...]:
-        return records_of(sort) or self.fail(node, f"{sort} is no record")
+        return records_of(sort) or self.fail(node, f"{sort} is not a record")
 
     def lookup(self, e: n.Get | n.Put) -> Sort:
         if not isinstance(e.of.sort, MapSort):
-            self.fail(e, f"{e.of.sort} is no map")
+            self.fail(e, f"{e.of.sort} is not a map")
         self.fits(e.key, e.of.sort.key, e)
         if isinstance(e, n.Get):
             return e.of.sort.value
@@ -585,7 +591,8 @@ class _Checker:
 
 @dataclass
 class _Block:
-    """Where a statement stands: what is in scope, what is still to be chosen, what it may do."""
+    """The context of a statement: its scope, the parameters still to choose, its allowed
+    effects."""
 
     scope: Scope
     waiting: dict[str, Sort]
@@ -600,7 +607,7 @@ class _Block:
 
 # ------------------------------------------------------------------------------------- helpers
 def always_returns(body: Iterable[n.Stmt]) -> bool:
-    """Whether every path through the block ends in a Return."""
+    """Return whether every path through the block ends in a Return."""
     return any(
         isinstance(s, n.Return)
         or (isinstance(s, n.Branch) and always_returns(s.then) and always_returns(s.orelse))
@@ -609,7 +616,7 @@ def always_returns(body: Iterable[n.Stmt]) -> bool:
 
 
 def _after_branch(s: n.Branch, then: Scope, orelse: Scope) -> Scope:
-    """What is in scope after a branch: what both sides define, or the one that goes on."""
+    """Return the scope after a branch: what both sides define, or the side that does not return."""
     if always_returns(s.then):
         return orelse
     if always_returns(s.orelse):
@@ -618,7 +625,7 @@ def _after_branch(s: n.Branch, then: Scope, orelse: Scope) -> Scope:
 
 
 def _natural(sort: Sort) -> bool:
-    """Whether a sort has finitely many values by itself."""
+    """Return whether a sort is finite without bounds, so that its values can be enumerated."""
     match sort:
         case ElementSort() | SubsetSort() | EnumSort():
             return True
@@ -633,13 +640,14 @@ def _key_sorts(sort: MapSort) -> tuple[Sort, ...]:
 
 
 def _wraps(found: Sort, sort: Sort) -> bool:
-    """A field that is optional in some records of a union only: read as optional from all."""
+    """Return whether ``sort`` is the optional form of a field that only some records make
+    optional."""
     return isinstance(sort, OptionSort) and subsort(found, sort.of)
 
 
 def _comparable(a: Sort, b: Sort) -> bool:
-    """Whether values of both sorts can stand on the two sides of ``==``. Records of different
-    classes can: they are never equal, and every engine says so."""
+    """Return whether values of these sorts can be compared with ``==``. Records of different
+    classes can; they are unequal in every engine."""
     match a, b:
         case ((RecordSort() | UnionSort()), (RecordSort() | UnionSort())):
             return True

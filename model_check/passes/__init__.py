@@ -1,1 +1,1 @@
-"""IR to IR."""
+"""The passes: pure transformations from IR to IR."""

@@ -1,4 +1,4 @@
-"""Helpers that read no state: they are given the fields that they need."""
+"""Lambda lifting: pass the fields that a helper reads to it as parameters."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ __all__ = ["close"]
 def close(spec: n.Spec) -> n.Spec:
     """Make each helper a function of its arguments alone.
 
-    **In** a specification after :func:`~.inline.inline`, which may have spared helpers. **Out** no
-    Field or After in a helper: each is a further parameter. **Keeps** the meaning; spans.
+    **In** a specification after :func:`~.inline.inline`, which may have left some helpers. **Out**
+    no Field or After in a helper: each is an extra parameter. **Keeps** the meaning; spans.
     """
     refinements = tuple(replace(r, abstract=close(r.abstract)) for r in spec.refinements)
     spec = replace(spec, refinements=refinements)

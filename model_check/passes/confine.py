@@ -1,4 +1,4 @@
-"""The bounds that a model sets on lengths and ints, as a part of its actions."""
+"""Insert checks of a model's bounds on lengths and ints into its actions."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ MAYBE = s.OptionSort(s.BOOL)
 
 
 def confine(spec: n.Spec, model: Model) -> n.Spec:
-    """Make a step beyond ``lengths`` or ``integers`` a mistake of the action that takes it.
+    """Make a step that exceeds ``lengths`` or ``integers`` a run-time error of its action.
 
     **In** a specification after ``inline_effects``. **Out** each action ends by unwrapping None if
     a field that it wrote is out of bounds. **Keeps** the meaning under this model.

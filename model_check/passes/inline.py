@@ -1,4 +1,4 @@
-"""No helpers at all: each ``Call`` becomes the expression that the helper computes."""
+"""Inlining: replace each ``Call`` by the expression that the helper computes."""
 
 from __future__ import annotations
 
@@ -18,26 +18,26 @@ __all__ = ["inline"]
 
 Block = tuple[n.Stmt, ...]
 Meaning = Mapping[str, n.Expr]
-"""What the names of a helper stand for: variables with names of their own, or constants."""
+"""A substitution for the names of a helper: renamed variables, or constants."""
 
 OWN: Meaning = {}
-"""The names of the text that is expanded, which stand for themselves and are apart already."""
+"""The identity substitution, for the caller's own names, which need no renaming."""
 
 LARGE = 1_000
-"""Helpers may be spared in an action or claim that would come to more nodes than this."""
+"""Calls may be left in an action or property whose full inlining would exceed this many nodes."""
 SMALL = 60
-"""But none of fewer nodes, where a loop counts as two thirds of them."""
+"""A helper of fewer nodes is always inlined. A comprehension counts as two thirds of this."""
 
 
 @once
 def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
-    """Expand every helper that is called for its value.
+    """Inline every helper that is called for its value.
 
     **In** a specification after :func:`~.inline_effects.inline_effects`. **Out** no helper and no
-    Call; a property is one Return, its locals Bind, its branches If and its loops Fold. With
-    ``sparing``, calls stay where the text would grow very long, and their helpers are one Return
-    too. **Keeps** the meaning of actions and properties, their premises, and that arguments are
-    evaluated once; spans.
+    Call; a property is one Return, in which locals are Bind, branches If and loops Fold. With
+    ``sparing``, calls remain where inlining would make the code very large, and their helpers are
+    one Return too. **Keeps** the meaning of actions and properties, their premises, single
+    evaluation of arguments, and spans.
     """
     helpers = _Helpers(spec, sparing)
     return replace(
@@ -51,16 +51,17 @@ def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
 
 
 class _Helpers:
-    """The helpers of a specification, and what they come to."""
+    """The helpers of a specification, and their sizes after inlining."""
 
     def __init__(self, spec: n.Spec, sparing: bool) -> None:
         self.functions = {f.name: f for f in spec.functions}
         self.sparing = sparing
-        self.spared: list[str] = []  # grows while it is read
+        self.spared: list[str] = []  # the list grows during iteration
         self._sizes: dict[str, tuple[int, int]] = {}
 
     def sizes(self, body: Block) -> tuple[int, int]:
-        """The nodes of a block with all helpers expanded, and its weight with the small ones."""
+        """Return a block's size with all helpers inlined, and its weight with only the small
+        ones."""
         whole, weight = 0, SMALL * any(isinstance(s, n.Loop) for s in walk.statements_in(body))
         for e in walk.everything_in(body):
             nodes, its = self.of(e.function) if isinstance(e, n.Call) else (1, 1)
@@ -122,7 +123,7 @@ class _Expander:
         self.sparing = sparing
 
     def opened(self, e: n.Expr) -> n.Expr:
-        """A claim without calls where :func:`~.premise.premise` looks."""
+        """Inline the calls at the positions where :func:`~.premise.premise_of` looks."""
         match e:
             case n.Call():
                 return self.opened(self.call(e, e.args))
@@ -139,7 +140,7 @@ class _Expander:
 
     # ------------------------------------------------------------------------- expressions
     def expr(self, e: n.Expr, meaning: Meaning) -> n.Expr:
-        """``e`` without calls, its names replaced by what they stand for."""
+        """Inline the calls in ``e``, and apply the substitution ``meaning`` to its names."""
         match e:
             case n.Var():
                 new = meaning.get(e.name)
@@ -168,14 +169,14 @@ class _Expander:
                 return walk.map_children(lambda x: self.expr(x, meaning), e)
 
     def as_declared(self, e: n.Expr, sort: Sort) -> n.Expr:
-        """A record as the union that was declared: a helper may always return one class of it."""
+        """Widen a record to its declared union: a helper may always return the same class of it."""
         if e.sort == sort:
             return e
         name = self.names.fresh("record")
         return n.Bind(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
 
     def renamed(self, meaning: Meaning, names: tuple[str, ...]) -> tuple[Meaning, tuple[str, ...]]:
-        """New names for those bound inside a helper."""
+        """Give fresh names to variables that are bound inside a helper."""
         if meaning is OWN:
             return meaning, names
         fresh = tuple(map(self.names.fresh, names))
@@ -212,7 +213,7 @@ class _Expander:
 
     # -------------------------------------------------------------------------- statements
     def block(self, body: Block, meaning: Meaning, result: Sort) -> n.Expr:
-        """What a block returns, as an expression of sort ``result`` or a subsort."""
+        """Convert a block to the expression that it returns, of sort ``result`` or a subsort."""
         for i, s in enumerate(body):
             rest = body[i + 1 :]
             match s:
@@ -246,7 +247,7 @@ class _Expander:
         return _conditional(test, then, orelse, result, s)
 
     def merge(self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
-        """A branch that only gives locals a value: each becomes a conditional of its own."""
+        """Convert a branch that only assigns locals: each local becomes its own conditional."""
         test = self.expr(s.test, meaning)
         chosen = self.names.fresh("test")
         given: list[tuple[str, n.Expr]] = [(chosen, test)]
@@ -270,12 +271,14 @@ class _Expander:
         return made
 
     def for_mistakes(self, body: Block, meaning: Meaning, s: n.Stmt) -> n.Expr:
-        """True, after a block that leaves nothing behind: it can still make a mistake."""
+        """Convert a block without results to True, keeping the run-time errors that it may
+        raise."""
         ending = n.Return(n.Literal(True, BOOL, span=s.span), span=s.span)
         return self.block((*body, ending), meaning, BOOL)
 
     def loop(self, s: n.Loop, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
-        """The locals that a loop changes are carried from round to round as one tuple."""
+        """Convert a loop to a fold, whose accumulator is the tuple of the locals that it
+        changes."""
         at = s.span
         inner, (name,) = self.renamed({**meaning}, (s.name,))
         rounds = n.Generator(name, s.sort, self.expr(s.domain, meaning), None, span=at)
@@ -301,7 +304,7 @@ class _Expander:
 
 
 def _locals_changed(body: Block, meaning: Meaning) -> dict[str, Sort]:
-    """The locals that a block gives a new value, each with the sort of all its values."""
+    """Return the locals that a block reassigns, each with the common sort of its values."""
     found: dict[str, Sort] = {}
     for x in walk.statements_in(body):
         if isinstance(x, n.Let) and x.name in meaning:
@@ -312,7 +315,7 @@ def _locals_changed(body: Block, meaning: Meaning) -> dict[str, Sort]:
 
 
 def _locals_kept(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
-    """The locals with their sorts that a branch gives a value and that have one behind it."""
+    """Return the locals that a branch assigns and that are defined after it, with their sorts."""
     then = [x for x in walk.statements_in(s.then) if isinstance(x, n.Let)]
     orelse = [x for x in walk.statements_in(s.orelse) if isinstance(x, n.Let)]
     in_both = _always_given((s,))
@@ -326,7 +329,7 @@ def _locals_kept(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
 
 
 def _always_given(body: Block) -> set[str]:
-    """The locals that get a value on every path through a block."""
+    """Return the locals that are assigned on every path through a block."""
     found = {s.name for s in body if isinstance(s, n.Let)}
     for s in body:
         if isinstance(s, n.Branch):
@@ -335,7 +338,7 @@ def _always_given(body: Block) -> set[str]:
 
 
 def _without_name(e: n.Expr) -> n.Expr:
-    """``let x = e in x`` is ``e``."""
+    """Simplify ``let x = e in x`` to ``e``."""
     match e:
         case n.Bind(body=n.Var(name=name)) if name == e.name:
             return e.value
@@ -344,6 +347,6 @@ def _without_name(e: n.Expr) -> n.Expr:
 
 
 def _conditional(test: n.Expr, then: n.Expr, orelse: n.Expr, sort: Sort, s: n.Stmt) -> n.Expr:
-    """``then if test else orelse``, of ``sort`` where the two differ."""
+    """Build ``then if test else orelse``; it has ``sort`` if the sorts of the two differ."""
     joined = then.sort if then.sort == orelse.sort else sort
     return n.If(test, then, orelse, joined, span=s.span)

@@ -1,4 +1,4 @@
-"""Actions without helpers: each ``Perform`` becomes the statements that the helper stands for."""
+"""Inline helpers with side effects: replace each ``Perform`` by the helper's statements."""
 
 from __future__ import annotations
 
@@ -21,15 +21,16 @@ Renaming = Mapping[str, str]
 
 @once
 def inline_effects(spec: n.Spec) -> n.Spec:
-    """Expand every helper that is called for its effect.
+    """Inline every helper that is called for its effect.
 
-    **In** any specification as read. **Out** actions without Perform and without Return: what
-    follows a branch that returns moves into the branches that go on; the helpers are gone.
-    **Keeps** the meaning of every action, its parameters and the order of its statements; spans.
+    **In** any specification from the front end. **Out** actions without Perform and without Return:
+    the statements after a branch that returns move into its other paths, and these helpers are
+    removed. **Keeps** the meaning of every action, its parameters, the order of its statements, and
+    spans.
 
-    A parameter of the helper is renamed to the variable given for it, or becomes a local with the
-    value given; locals get names of their own. A Choose for a parameter that is drawn and not yet
-    chosen stays a choice; for anything else it asks whether the value is one of the domain.
+    A parameter of the helper is renamed to its argument if that is a variable, and otherwise
+    becomes a local; locals get fresh names. A Choose for a drawn parameter that has no value yet
+    remains a choice; any other becomes a guard that the value is in the domain.
     """
     functions = {f.name: f for f in spec.functions}
     return replace(
@@ -56,7 +57,7 @@ class _Expander:
         self.undecided: dict[str, Sort] = {p.name: p.sort for p in action.parameters if p.drawn}
 
     def block(self, body: Block, renaming: Renaming) -> Block:
-        """The statements of a block, up to the return that ends it."""
+        """Inline the statements of a block, up to its first return."""
         made: list[n.Stmt] = []
         for i, s in enumerate(body):
             match s:
@@ -70,7 +71,7 @@ class _Expander:
         return tuple(made)
 
     def forked(self, s: n.Branch, rest: Block, renaming: Renaming) -> n.Stmt:
-        """A branch that returns on some path: what follows is done on the others only."""
+        """Move the ``rest`` of a block into those paths of a branch that do not return."""
         then = s.then if always_returns(s.then) else (*s.then, *rest)
         orelse = s.orelse if always_returns(s.orelse) else (*s.orelse, *rest)
         undecided = dict(self.undecided)

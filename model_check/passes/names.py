@@ -1,4 +1,4 @@
-"""Names that are used nowhere else: what keeps an expanded helper apart from its surroundings."""
+"""Fresh names, which keep an inlined helper from capturing its caller's variables."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ class Names:
         self._used = set(used)
 
     def fresh(self, name: str) -> str:
-        """``name`` itself if nothing has it yet, else with the least number that makes it new."""
+        """Return ``name`` if it is unused, and otherwise add the least suffix that makes it
+        unique."""
         made, count = name, 0
         while made in self._used:
             count += 1

@@ -1,4 +1,4 @@
-"""What is made of a specification alone is made once.
+"""Memoise functions of a specification.
 
 The models of one protocol share their IR, and so do the engines and the rounds of one search.
 """
@@ -18,8 +18,8 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 def once(make: F) -> F:
-    """Keep each result as long as its specification lives. It goes by identity: specifications that
-    are equal may stand at different places in the source."""
+    """Cache each result for the lifetime of its specification. The key is its identity, because
+    equal specifications may have different spans."""
     made: dict[object, Any] = {}
 
     @wraps(make)

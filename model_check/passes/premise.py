@@ -1,4 +1,4 @@
-"""The premise of an invariant: what must be true in a state for the invariant to say anything."""
+"""Vacuity detection: extract the premise without which an invariant is trivially true."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ __all__ = ["premise"]
 
 
 def premise(e: n.Expr) -> n.Expr | None:
-    """The premise of a claim, or None if it says something of every state.
+    """Return the premise of a property, or None if it constrains every state.
 
-    **In** the value of an invariant, without calls. **Out** a bool over the same state: there are
-    elements that satisfy all generators and conditions of a universal claim; the left side of an
-    implication; of a conjunction, some part with a premise. Nested claims add their premises.
-    **Keeps** nothing of what is claimed.
+    **In** the value of an invariant, without calls. **Out** a bool over the same state. For a
+    universal quantifier: some elements satisfy all its generators and filters. For an implication:
+    its left side. For a conjunction: the premise of some conjunct. Nested formulas add their
+    premises.
 
-    An invariant whose premise is false in every reachable state holds for no good reason.
+    An invariant whose premise is false in every reachable state holds vacuously.
     """
     match e:
         case n.Fold(op=n.Op.ALL):
@@ -48,19 +48,19 @@ def _of_all(e: n.Fold) -> n.Expr | None:
 
 
 def _restricts(g: n.Generator) -> bool:
-    """Whether a generator can have nothing: it has a condition, or its domain can be empty."""
+    """Return whether a generator can be empty: it has a filter, or its domain can be empty."""
     return g.where is not None or (not isinstance(g.domain, n.All | n.Members) and not _fixed(g))
 
 
 def _fixed(g: n.Generator) -> bool:
-    """A range between literals is as large in every state."""
+    """Return whether the domain is a range between constants, which is the same in every state."""
     return isinstance(g.domain, n.Range) and all(
         isinstance(x, n.Literal | n.Constant) and x.sort == INT for x in walk.children(g.domain)
     )
 
 
 def _of_branches(e: n.If) -> n.Expr | None:
-    """A side that is simply true says nothing; a side without a premise says something."""
+    """Return the premise of a conditional. A branch that is the literal True is vacuous."""
     then, orelse = _side(e.then), _side(e.orelse)
     if then is None and orelse is None:
         return None

@@ -1,15 +1,14 @@
-"""Records that nobody looks into, as elements of a sort of their own.
+"""Abstract records whose fields are never inspected to elements of an uninterpreted sort.
 
-``Entry(command: Command | None)`` has two shapes, so each relation of messages with an entry is two
-relations, and a formula about two messages is four. If entries are only made, passed on and
-compared, a proof does not depend on what they are. Models written by hand in relations have one
-uninterpreted sort ``value`` there.
+We call this *sealing* a record. ``Entry(command: Command | None)`` has two shapes, so each relation
+of messages with an entry becomes two relations, and a formula about two messages becomes four. If
+entries are only constructed, passed on and compared, a proof does not depend on their structure.
+Hand-written relational models use one uninterpreted sort ``value`` there.
 
-**In** declarations after :func:`.inline.inline`. **Out** the record sort is an element sort, and to
-make a record is to look its parts up in a constant map of which nothing is known. **Keeps** every
-behaviour: the original is the instance in which the elements are the records and the maps make
-them. So what is proved of all instances holds of it. The converse fails, because a map may give one
-element for different parts.
+**In** declarations after :func:`.inline.inline`. **Out** the record sort is an element sort, and
+its constructor is a lookup in an uninterpreted constant map. **Keeps** every behaviour: the
+original is the instance in which the elements are the records and the maps construct them. So what
+is proved of all instances holds of it. The converse fails, because a map need not be injective.
 """
 
 from __future__ import annotations
@@ -28,8 +27,8 @@ N = TypeVar("N", bound=n.Node)
 
 
 def sealable(records: Iterable[RecordSort], texts: Iterable[n.Node]) -> frozenset[RecordSort]:
-    """The records of elements, some of them optional, of which the texts ask for no part and never
-    for the class."""
+    """Return the records that can be sealed: their fields are elements, at least one is optional,
+    and ``texts`` never read a field or test the class."""
     found = {r for r in records if _has_shapes(r)}
     work: list[Any] = list(texts)
     seen: set[int] = set()
@@ -60,7 +59,7 @@ _NAMES: dict[type, tuple[str, ...]] = {}
 
 
 def _names(x: Any) -> tuple[str, ...]:
-    """The attributes of a node or sort; nothing else has any."""
+    """Return the attribute names of a node or sort; for any other object, none."""
     if type(x) not in _NAMES:
         every = fields(x) if isinstance(x, n.Node | Sort) else ()
         _NAMES[type(x)] = tuple(f.name for f in every if f.name != "span")
@@ -68,7 +67,8 @@ def _names(x: Any) -> tuple[str, ...]:
 
 
 class Seal:
-    """Rewrites the texts for which ``records`` are :func:`sealable`, each node once."""
+    """Seals ``records`` (see :func:`find_sealable_records`) in IR nodes, rewriting each node
+    once."""
 
     def __init__(self, records: frozenset[RecordSort]) -> None:
         self.records = records
@@ -98,7 +98,7 @@ class Seal:
 
 
 def _looked_up(name: str, sort: Sort, keys: tuple[n.Expr, ...], rest: Sequence[n.Expr]) -> n.Expr:
-    """The element for some parts: there is one map for each choice of the parts that are there."""
+    """Build the element for a record's fields, with one map for each set of non-None fields."""
     if not rest:
         if not keys:
             return n.Constant(name, sort)

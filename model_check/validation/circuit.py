@@ -35,7 +35,7 @@ class _Simulation:
     def __init__(self, circuit: Circuit) -> None:
         self._circuit = circuit
         self._all = (1 << BEHAVIOURS) - 1
-        self._values = [0, self._all]  # by literal
+        self._values = [0, self._all]  # indexed by literal
         self._inputs: dict[Literal, int] = {}
 
     def set(self, literal: Literal, behaviour: int) -> None:
@@ -61,7 +61,7 @@ def simulate_circuit(
 ) -> Exploration:
     """Compare the circuit with the interpreter, and return the states on which that was done, for
     comparing the interpreter with plain Python. ``violated`` has, for each layer in which the
-    solver found no violation, the literal that says that a property is violated.
+    solver found no violation, the literal of each property's violation.
 
     **Errors** Disagreement.
     """
@@ -75,7 +75,7 @@ def simulate_circuit(
 
 
 class _Walks:
-    """Behaviours that prefer the steps that were taken least."""
+    """Random walks through the circuit, which prefer the least frequently taken actions."""
 
     def __init__(self, validator: InterpreterValidator, unrolling: Unrolling) -> None:
         self.validator, self.system = validator, validator.system
@@ -121,7 +121,7 @@ class _Walks:
         self.transitions += len(steps)
         enabled = {(x.action, x.arguments): x for x in self._enabled(behaviour, layer)}
         for name, _ in steps.keys() ^ enabled.keys():
-            raise self._differs(f"{name} has other steps", name, state)
+            raise self._differs(f"{name} has different steps", name, state)
         moving = [step for step, target in steps.items() if target != state] or list(steps)
         if not moving:
             return None
@@ -138,11 +138,13 @@ class _Walks:
         choice: Selected,
         target: State | None,
     ) -> State:
-        """The state that the circuit computes, which must be the interpreter's."""
+        """Return the state that the circuit computes, which must be the interpreter's."""
         fields = tuple(read_value(f.sort, layer.state[f.name], true) for f in self.spec.fields)
         state = self.system.cells.cut(fields)
         if state not in (self.system.initial() if source is None else (target,)):
-            raise self._differs(f"{choice.action} leads to another state", choice.action, source)
+            raise self._differs(
+                f"{choice.action} leads to a different state", choice.action, source
+            )
         return state
 
     def _compare_properties(
@@ -152,13 +154,14 @@ class _Walks:
         source: State | None,
         state: State,
     ) -> None:
-        """The solver has found no violation, so neither the circuit nor the interpreter may."""
+        """Check that neither the circuit nor the interpreter finds a violation, as the solver did
+        not."""
         broken = [*self.system.broken_invariants(state, violated)]
         if source is not None:
             broken += self.system.broken_step_invariants(source, state, violated)
         for name, literal in violated.items():
             if name in broken or true(literal):
-                raise self._differs(f"{name} has another value", name, state)
+                raise self._differs(f"{name} has a different value", name, state)
 
     def _differs(self, what: str, member: str, state: State | None) -> Exception:
         reference = self.validator.reference

@@ -67,11 +67,11 @@ class InterpreterValidator:
         self._compare_names()
 
     def fields(self, state: State) -> Fields:
-        """A state of the interpreter as the values of its fields."""
+        """Convert a state of the interpreter to the values of its fields."""
         return self.system.cells.whole(cast("Fields", state))
 
     def _compare_names(self) -> None:
-        """Nothing that plain Python has may be missing from the translation, nor added to it."""
+        """Check that plain Python and the translation have the same actions and properties."""
         system, python, spec = self.system, self.reference.python, self.system.spec
         kinds = (
             "actions",
@@ -174,7 +174,7 @@ class InterpreterValidator:
                 self._require(choice.name, expected, found, state)
 
     def _is_true(self, name: str, state: State, target: State | None = None) -> bool:
-        """The interpreter's value of a property, by the function that a search calls."""
+        """Return the interpreter's value of a property, by the function that a search calls."""
         if target is not None:
             return not self.system.broken_step_invariants(state, target, (name,))
         if name in self.claims.invariants:
@@ -227,7 +227,8 @@ class InterpreterValidator:
     def _require(
         self, name: str, expected: Outcome, found: Outcome, state: State, where: str = ""
     ) -> None:
-        """A property has the same outcome in both, and is true if the run says that it holds."""
+        """Check that a property has the same outcome in both, and is true if reported as
+        holding."""
         failed = isinstance(expected, SpecError)
         agree = isinstance(found, SpecError) if failed else expected == found
         if agree and (expected is True or name not in self.holding):

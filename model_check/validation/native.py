@@ -22,8 +22,10 @@ def compare_native(
     *,
     complete: bool,
 ) -> None:
-    """Let the native code of the run expand these states again, all at once as in the search.
-    After a ``complete`` search it must find nothing to stop at. **Errors** Disagreement."""
+    """Expand these states again with the run's native code, in one batch as in the search.
+
+    After a ``complete`` search it must find no reason to stop. **Errors** Disagreement.
+    """
     stored = dict.fromkeys(map(probe.representative, states))
     if None in stored:
         raise validator.reference.disagreement("native code cannot store a state", None, None)
@@ -31,7 +33,7 @@ def compare_native(
     if _difference(validator, probe, states, symmetry, complete) is None:
         return
     reference = validator.reference
-    for some in (*([state] for state in states), states):  # find the one state, if there is one
+    for some in (*([state] for state in states), states):  # isolate a single state if possible
         if (found := _difference(validator, probe, some, symmetry, complete)) is not None:
             name, what = found
             raise reference.disagreement(what, reference.span(name), validator.fields(some[0]))
@@ -45,7 +47,7 @@ def _difference(
     symmetry: Symmetry | None,
     complete: bool,
 ) -> tuple[str, str] | None:
-    """The action on which native code differs, and how."""
+    """Return the action on which native code differs and a description, or None."""
     system = validator.system
     try:
         steps = [step for state in states for step in system.triples(state)]

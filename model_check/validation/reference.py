@@ -53,7 +53,7 @@ class Steps(NamedTuple):
 
 
 def outcome(evaluate: Callable[[], Outcome]) -> Outcome:
-    """What a property evaluates to, a run-time error included."""
+    """Evaluate a property, returning a run-time error instead of raising it."""
     try:
         return evaluate()
     except SpecError as error:
@@ -100,14 +100,15 @@ class _MeteredExecution(Execution):
         if product > MAX_CHOICES or len(found) > MAX_CHOICES:
             found = self.tried = self._sample(domains, found)
         elif None in domains:
-            self.meter.calls += product  # each has computed what a parameter is drawn from
+            self.meter.calls += product  # each combination evaluated a drawn parameter's domain
         self.meter.calls += len(found)
         return iter(found)
 
     def _sample(
         self, domains: Sequence[list[Any] | None], known: Sequence[tuple[Any, ...]]
     ) -> list[tuple[Any, ...]]:
-        """Suggested choices, their neighbours, which an engine may have missed, and random ones."""
+        """Sample the suggested choices, neighbours that an engine may have missed, and random
+        ones."""
         choice = self._random.choice
         seeds = [choice(some) for some in (self.suggested(), known) if some for _ in range(25)]
         finite = [(i, domain) for i, domain in enumerate(domains) if domain]
@@ -123,10 +124,10 @@ class _MeteredExecution(Execution):
 class Reference:
     """A model run by plain Python. States and arguments are values of ``codec``.
 
-    The codec is part of the translation, so every value is converted both ways and must survive.
+    The codec is part of the translation, so every value is converted both ways and must round-trip.
     If the codec's specification does not count restarts, any number of them is allowed.
 
-    **Errors** Disagreement when a value does not survive the conversion.
+    **Errors** Disagreement when a value does not round-trip.
     """
 
     def __init__(self, model: Model, codec: Codec) -> None:
@@ -151,7 +152,7 @@ class Reference:
 
     # ------------------------------------------------------------------------------- states
     def snapshot(self, state: State) -> Snapshot:
-        """The state as plain Python has it."""
+        """Convert a state to a snapshot of plain Python."""
         if state not in self._snapshots:
             fields = zip(self.spec.fields, state, strict=True)
             self._snapshots[state] = (*(self._decoded(f, v) for f, v in fields), *self._padding)
@@ -169,7 +170,7 @@ class Reference:
         raise Disagreement(what, field.span, None)
 
     def _state(self, snapshot: Snapshot, source: State | None, method: Span | None) -> State:
-        """The state for a snapshot that ``method`` has made of ``source``."""
+        """Convert a snapshot, which ``method`` produced from ``source``, to a state."""
         before = () if source is None else self.snapshot(source)
         values = []
         for i, (field, x) in enumerate(zip(self.spec.fields, snapshot, strict=False)):
@@ -183,12 +184,15 @@ class Reference:
             except Exception:
                 fits = False
             if not fits:
-                what = f"plain Python stores {render(x)} in {field.name}, which is no {field.sort}"
+                what = (
+                    f"plain Python stores {render(x)} in {field.name}, which is not of type "
+                    f"{field.sort}"
+                )
                 raise self.disagreement(what, method, source)
         return tuple(values)
 
     def initial(self) -> tuple[list[State], bool]:
-        """The initial states, and whether these are all of them. **Errors** SpecError."""
+        """Return the initial states, and whether these are all of them. **Errors** SpecError."""
         execution = self._execution
         execution.reset()
         span = self.span("init")
@@ -197,8 +201,9 @@ class Reference:
 
     # -------------------------------------------------------------------------------- steps
     def steps(self, action: n.Action, state: State, suggested: Sequence[Arguments] = ()) -> Steps:
-        """The steps of an action out of a state. ``suggested`` are the arguments of the engine's
-        steps, which guide the sample if there are too many choices. **Errors** SpecError."""
+        """Return the steps of an action out of a state. ``suggested`` are the arguments of the
+        engine's steps, which guide the sample if there are too many choices. **Errors**
+        SpecError."""
         execution, sorts = self._execution, [p.sort for p in action.parameters]
         execution.may_sample = action.added is None
         execution.reset(lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested])
@@ -248,14 +253,14 @@ class Reference:
 
     # --------------------------------------------------------------------------- properties
     def holds(self, name: str, state: State, target: State | None = None) -> Outcome:
-        """The value of a property in a state, or on the step to ``target``."""
+        """Return the value of a property in a state, or on the step to ``target``."""
         self._meter.calls += PROPERTY_CALLS
         after = None if target is None else self.snapshot(target)
         return outcome(partial(self._execution.holds, name, self.snapshot(state), after))
 
     def liveness_atoms(self, name: str, arguments: tuple[Any, ...], state: State) -> Outcome:
-        """The premise and the conclusion of a liveness property in a state. The arguments are
-        Python objects."""
+        """Return the premise and the conclusion of a liveness property in a state. The arguments
+        are Python objects."""
         self._meter.calls += PROPERTY_CALLS
         found = outcome(partial(self._execution.judge, name, arguments, self.snapshot(state)))
         if isinstance(found, tuple):
@@ -263,8 +268,8 @@ class Reference:
         return found if isinstance(found, SpecError) else (True, bool(found))
 
     def broken_refinements(self, state: State, target: State | None) -> Sequence[str] | None:
-        """The refinements that a step breaks, or without ``target`` an initial state. None if an
-        abstract protocol has too many parameter choices to tell. **Errors** SpecError."""
+        """Return the refinements that a step breaks, or without ``target`` an initial state. None
+        if an abstract protocol has too many parameter choices to tell. **Errors** SpecError."""
         abstract, source = self._executions[1:], self.snapshot(state)
         if any(execution.tried is not None for execution in abstract):
             return None
@@ -277,11 +282,11 @@ class Reference:
 
     # ---------------------------------------------------------------------------- reporting
     def show(self, state: State) -> Mapping[str, Any]:
-        """The fields of a state as Python objects."""
+        """Return the fields of a state as Python objects."""
         return self.codec.show_state(state)
 
     def span(self, member: str) -> Span | None:
-        """Where a method or field of the protocol is written."""
+        """Return the span of a method or field of the protocol."""
         protocol = self.model.protocol
         method = getattr(protocol, member, None)
         if inspect.isfunction(method):
@@ -289,10 +294,10 @@ class Reference:
         return member_span(protocol, member) or class_span(protocol)
 
     def disagreement(self, what: str, span: Span | None, state: State | None) -> Disagreement:
-        """The error for a difference in this state."""
+        """Build the error for a difference in this state."""
         return Disagreement(what, span, None if state is None else self.show(state))
 
     def raised(self, error: SpecError, engine: str, state: State | None) -> Disagreement:
-        """The error for a run-time error of plain Python that an engine does not have."""
+        """Build the error for a run-time error that plain Python raises and an engine does not."""
         what = f"plain Python raises an error ({error.message}), but {engine} does not"
         return self.disagreement(what, error.span, state)

@@ -17,7 +17,7 @@ from .symmetry import compare_permuted
 __all__ = ["validate_search"]
 
 BASE_CALLS = 1_500
-"""Calls of plain Python that every run may spend: some 30 ms. A tiny model is compared whole."""
+"""The budget of every run, in calls of plain Python: about 30 ms. It covers a tiny model fully."""
 
 STEPS_PER_CALL = 200
 NATIVE_STEPS_PER_CALL = 50_000
@@ -90,7 +90,7 @@ def validate_search(
 
 
 def _holding(claims: Claims, found: Exploration) -> set[str]:
-    """The properties that the search says are true of every state and step."""
+    """Return the properties that the search says are true of every state and step."""
     if not found.complete:
         return set()
     names = {*claims.invariants, *claims.step_invariants, *claims.refinements, "deadlock"}
@@ -98,7 +98,7 @@ def _holding(claims: Claims, found: Exploration) -> set[str]:
 
 
 def _enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[State]:
-    """States of the run in which an action is enabled."""
+    """Yield states of the run in which an action is enabled."""
     if action in found.enabling:
         yield found.enabling[action]
     for state in found.expanded:
@@ -107,6 +107,6 @@ def _enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[
 
 
 def _shuffled(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
-    """The states in a random order, without a copy of all."""
+    """Yield the states in random order, without copying the sequence."""
     for i in validator.random.sample(range(len(states)), min(len(states), MAX_CALLS // 50)):
         yield states[i]

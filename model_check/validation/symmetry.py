@@ -1,4 +1,4 @@
-"""Validate symmetry reduction: a permuted state must behave like the state that stands for it."""
+"""Validate symmetry reduction: a permuted state must behave like its representative."""
 
 from __future__ import annotations
 

@@ -89,7 +89,7 @@ __all__ = [
     "weighted",
 ]
 
-if not TYPE_CHECKING:  # to a type checker, any name would then be there
+if not TYPE_CHECKING:  # otherwise type checkers would accept any name
     _HOMES = (
         "values",
         "protocol",
@@ -105,7 +105,7 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
     )
 
     def __getattr__(name):
-        """A public name, on first use: `--help` and TLA+ modules do not need the language."""
+        """Import a public name on first use: `--help` and TLA+ modules do not need the language."""
         if name not in __all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         modules = (import_module(f"{__name__}.{home}") for home in _HOMES)

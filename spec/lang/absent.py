@@ -1,4 +1,4 @@
-"""None where a type has no None. Python stores it without a word; in a state it is a mistake."""
+"""Detect None in a non-optional position. Python stores it silently; in a state it is an error."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Test = Callable[[Any], bool]
 
 
 def misplaced_none(annotation: Any) -> Test:
-    """Tells whether a value of this type has None at a place that is not optional.
+    """Return a predicate: does a value of this type contain None where that is not optional?
 
     >>> wrong = misplaced_none(tuple[int | None, frozenset[int]])
     >>> wrong((None, frozenset({1}))), wrong((1, frozenset({None})))

@@ -1,4 +1,4 @@
-"""The types and ranges of the arguments of a model, which no engine checks again."""
+"""Check the types and ranges of a model's arguments. No engine checks them again."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ COUNT = "an int of 0 or more"
 
 
 def check_arguments(model: Any) -> None:
-    """**Errors** BP623 for the first argument of a model that has a wrong type or range."""
+    """Raise BP623 for the first argument of a model that has a wrong type or range."""
     for argument, given, wanted, example in _wrong(model):
         raise Diagnostic.MODEL_ARGUMENT.error(
             model.at(argument if hasattr(model, argument) else "network"),
@@ -27,7 +27,7 @@ def check_arguments(model: Any) -> None:
 
 
 def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
-    """Each wrong argument with its value, what it should be, and an example."""
+    """Yield each invalid argument with its value, what it should be, and an example."""
     if not isinstance(model.name, str):
         yield "name", model.name, "a string", '"3 servers"'
     for argument, example in (

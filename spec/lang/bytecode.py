@@ -1,4 +1,4 @@
-"""Whether the source text of a function is what Python runs.
+"""Check that the source text of a function is what Python runs.
 
 The two differ when a file is edited after it was imported, when stale bytecode was loaded, or when
 a function was compiled from other text under the name of the file.
@@ -19,20 +19,21 @@ _CALL_PROTOCOL = frozenset({"PUSH_NULL", "EXTENDED_ARG", "NOP"})
 
 @lru_cache(maxsize=16)
 def compiled_functions(tree: ast.Module, file: str, flags: int) -> dict[tuple[str, int], CodeType]:
-    """The functions of a module by name and first line, compiled with these compiler flags."""
-    flags |= ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # in the cell of a notebook
+    """Compile a module with these compiler flags, and index its functions by name and first
+    line."""
+    flags |= ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # allowed in a notebook cell
     try:
-        with warnings.catch_warnings(action="ignore"):  # Python has shown them once
+        with warnings.catch_warnings(action="ignore"):  # Python has already shown them
             codes = [compile(tree, file, "exec", flags=flags, dont_inherit=True)]
     except SyntaxError:  # edited since it was imported
         return {}
-    for code in codes:  # grows while it is read
+    for code in codes:  # the list grows during iteration
         codes += [x for x in code.co_consts if isinstance(x, CodeType)]
     return {(code.co_name, code.co_firstlineno): code for code in codes}
 
 
 def same_code(a: CodeType, b: CodeType) -> bool:
-    """Whether two code objects do the same.
+    """Return whether two code objects are equivalent.
 
     A notebook compiles each statement separately, and Python then calls the attributes of imported
     names with other instructions. That difference is ignored.

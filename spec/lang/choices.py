@@ -1,7 +1,7 @@
-"""Sets to choose from, and the one element of a set.
+"""Sets for nondeterministic choice, and the only element of a singleton set.
 
-The sets are built whole, and grow exponentially. Where a parameter can range over a sort, such as a
-``SubsetOf``, that is quicker to search, and proofs can speak of it.
+These sets are built in full and grow exponentially. If a parameter can range over a sort instead,
+such as a ``SubsetOf``, the search is faster and proofs can reason about it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 
 def the(values: Iterable[T]) -> T:
-    """The value that all of these are. **Errors** BP516 if there is none, or they differ.
+    """Return the single distinct value. **Errors** BP516 if there is none or several.
 
     >>> the(x % 2 for x in (3, 5))
     1
@@ -32,7 +32,7 @@ def the(values: Iterable[T]) -> T:
 
 
 def subsets(values: Iterable[T]) -> frozenset[frozenset[T]]:
-    """All sets of some of the values, the empty one too.
+    """Return the power set of the values.
 
     >>> len(subsets(range(3)))
     8
@@ -43,7 +43,7 @@ def subsets(values: Iterable[T]) -> frozenset[frozenset[T]]:
 
 
 def sequences(values: Iterable[T], length: int) -> frozenset[tuple[T, ...]]:
-    """All sequences of so many of the values; a length below 0 counts as 0.
+    """Return all sequences of ``length`` of the values; a negative length counts as 0.
 
     >>> sorted(sequences((0, 1), 2))
     [(0, 0), (0, 1), (1, 0), (1, 1)]
@@ -52,7 +52,7 @@ def sequences(values: Iterable[T], length: int) -> frozenset[tuple[T, ...]]:
 
 
 def functions(keys: Iterable[K], values: Iterable[T]) -> frozenset[frozenset[tuple[K, T]]]:
-    """All ways to give each key one of the values, as sets of pairs.
+    """Return all total functions from the keys to the values, each as a set of pairs.
 
     >>> sorted(map(sorted, functions((7,), (False, True))))
     [[(7, False)], [(7, True)]]

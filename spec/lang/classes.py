@@ -1,9 +1,9 @@
-"""``@dataclass``, for a program that must answer in a quarter of a second.
+"""A ``@dataclass`` that generates its methods lazily, to keep start-up fast.
 
 The standard decorator compiles up to six methods for each class, which takes a millisecond, and a
-check loads two hundred classes. Here the standard one only collects the fields, so ``fields``,
-``replace``, ``match`` and msgspec work as ever. A method is made when it is first looked up, from
-code that all classes of the same shape share. Type checkers see the standard decorator.
+check loads two hundred classes. Here the standard decorator only collects the fields, so
+``fields``, ``replace``, ``match`` and msgspec work as usual. A method is generated on first lookup,
+from code that all classes of the same shape share. Type checkers see the standard decorator.
 """
 
 from __future__ import annotations
@@ -34,8 +34,10 @@ def _made(
     kw_only: bool = False,
 ) -> Any:
     own = {name for name, value in vars(cls).items() if value is not None}
-    cls.__doc__ = cls.__doc__ or cls.__name__  # or `inspect` is asked for a signature
-    # Told that a class is frozen, the standard decorator compiles; and its bases must be as it is.
+    # Otherwise dataclasses calls the slow `inspect.signature`.
+    cls.__doc__ = cls.__doc__ or cls.__name__
+    # With frozen=True the standard decorator compiles methods, and without it, it rejects frozen
+    # bases. So the bases are unfrozen for the moment.
     bases = {getattr(base, "__dataclass_params__", None) for base in cls.__mro__[1:]}
     thawed = [base for base in bases if frozen and base is not None and base.frozen]
     for base in thawed:
@@ -73,7 +75,7 @@ else:
 
 
 class _Later:
-    """A method that is made when it is first looked up, and then takes this one's place."""
+    """A descriptor that generates a method on first lookup and replaces itself with it."""
 
     def __init__(self, cls: type, name: str, make: Callable[[Any], FunctionType]) -> None:
         self.cls, self.name, self.make = cls, name, make
@@ -91,7 +93,7 @@ def _code(text: str) -> CodeType:
 
 
 def _function(text: str, names: Sequence[str], known: dict[str, Any]) -> FunctionType:
-    """The function of a text in which ``_0``, ``_1`` and so on stand for the names."""
+    """Build a function from source in which ``_0``, ``_1`` and so on are placeholders for names."""
     code = _code(text)
     real = {f"_{i}": name for i, name in enumerate(names)}.get
     renamed = code.replace(
@@ -172,7 +174,7 @@ def _repr(self: Any) -> str:
 
 
 def _fixed(self: Any, name: str) -> bool:
-    """A subclass that is no dataclass itself may have attributes of its own."""
+    """Return whether an attribute is frozen. A subclass that is not a dataclass may add its own."""
     return name in self.__dataclass_fields__ or "__dataclass_fields__" in vars(type(self))
 
 

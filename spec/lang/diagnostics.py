@@ -1,10 +1,10 @@
-"""Every mistake that a specification can contain, with its code and what to write instead.
+"""The diagnostics: every error that a specification can contain, with its code and advice.
 
 Codes are stable: BP1xx declarations, BP2xx statements, BP3xx expressions, BP4xx sorts of values,
-BP5xx mistakes at run time, BP6xx models, BP7xx files, BP8xx proofs. ``docs/reference/diagnostics``
-lists them with an example each.
+BP5xx run-time errors, BP6xx models, BP7xx files, BP8xx proofs. ``docs/reference/diagnostics`` lists
+them with an example each.
 
-One table, and so one file however long: codes are read, compared and numbered side by side.
+They are one table in one file, however long, so that codes can be compared and numbered together.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ __all__ = ["Diagnostic"]
 
 
 class Diagnostic(Enum):
-    """One kind of mistake: code, message and advice, with ``{placeholders}`` for :meth:`error`."""
+    """One kind of error: code, message and advice, with ``{placeholders}`` for :meth:`error`."""
 
     # ------------------------------------------------------------------ BP1xx declarations
     NO_SOURCE = (
@@ -33,12 +33,12 @@ class Diagnostic(Enum):
     )
     NO_INIT = (
         "BP103",
-        "{protocol} does not say how it starts",
+        "{protocol} does not define its initial states",
         "write `def init(self) -> None:` and give every field a value there",
     )
     FIELD_NOT_INITIALISED = (
         "BP104",
-        "init() gives self.{name} no value",
+        "init() does not assign self.{name}",
         "assign every declared field in init(), such as `self.{name} = fill(Server, None)`",
     )
     FIELD_TYPE = (
@@ -54,7 +54,7 @@ class Diagnostic(Enum):
     )
     NESTED_STATE = (
         "BP107",
-        "{type} is only for a whole state field",
+        "{type} can only be the type of a whole state field",
         "inside values write frozenset[T] or tuple[T, ...]; for a map of maps write a tuple key, "
         "`Map[tuple[K, L], V]`",
     )
@@ -65,12 +65,12 @@ class Diagnostic(Enum):
     )
     PARAMETER_WITHOUT_DOMAIN = (
         "BP109",
-        "nothing says which {type} the parameter {name} may be",
+        "the parameter {name} of type {type} has no domain",
         "write `require({name} in {domain})` at the top level of the action, before {name} is used",
     )
     PARAMETER_DEFAULT = (
         "BP110",
-        "a parameter has no default here",
+        "a parameter cannot have a default value here",
         "remove it: every possible value of an action's parameter is tried, and a helper is given "
         "all of its arguments",
     )
@@ -93,7 +93,7 @@ class Diagnostic(Enum):
     PROPERTY_WRITES = (
         "BP114",
         "{name}() is marked @{kind}, and must not change the state",
-        "a property only looks; move the change into an action",
+        "a property may only read the state; move the change into an action",
     )
     OVERRIDE_NOT_MARKED = (
         "BP115",
@@ -103,8 +103,8 @@ class Diagnostic(Enum):
     RECURSIVE_HELPER = (
         "BP116",
         "{name}() calls itself",
-        "say it without recursion, as in `any(... for b in Ballot if b < c)`, or, if the helper "
-        "has a value, say how deep it goes: `@recursive(depth=4)`",
+        "rewrite it without recursion, as in `any(... for b in Ballot if b < c)`, or, if the "
+        "helper returns a value, declare its depth: `@recursive(depth=4)`",
     )
     HELPER_WITHOUT_RETURN_TYPE = (
         "BP117",
@@ -118,19 +118,19 @@ class Diagnostic(Enum):
     )
     SUBSET_WITHOUT_BASE = (
         "BP119",
-        "{sort} does not say of which sort its elements are subsets",
+        "{sort} does not name the sort that its elements are subsets of",
         "write `class {sort}(QuorumOf[Server])`",
     )
     VOLATILE_KEY = (
         "BP120",
-        "the volatile field {name} is not kept per node",
+        "the volatile field {name} is not indexed by node",
         "make it `Volatile[Map[Node, ...]]` with the same node sort in every volatile field: a "
         "restart resets the entries of one node",
     )
     RESTART_DEFINED = (
         "BP121",
         "{protocol} has its own {what}, and the model asks for restarts={restarts}",
-        "leave restarts out of the model, or remove this and mark fields Volatile",
+        "remove restarts from the model, or remove this and mark fields Volatile",
     )
     NOTHING_VOLATILE = (
         "BP122",
@@ -140,13 +140,12 @@ class Diagnostic(Enum):
     ASYNC_OR_GENERATOR = (
         "BP123",
         "{name}() is a generator or async function",
-        "write an ordinary method: a step is taken as a whole",
+        "write an ordinary method: a step is atomic",
     )
     ACTION_RETURNS = (
         "BP124",
-        "{name}() is there to change the state, and returns a value",
-        "write `return` alone; what an action or a helper with `-> None` finds out, it stores in a "
-        "field",
+        "{name}() is an action or a helper with `-> None`, but returns a value",
+        "write `return` without a value, and store the result in a field",
     )
     NO_ACTIONS = (
         "BP125",
@@ -178,61 +177,62 @@ class Diagnostic(Enum):
     )
     VOLATILE_INIT = (
         "BP130",
-        "a restart cannot tell the initial value of {name}",
-        "give it in init() by `fill(...)` or `Map({{... for ... }})`, which say it for each node",
+        "a restart cannot determine the initial value of {name}",
+        "assign it in init() with `fill(...)` or `Map({{... for ... }})`, which give a value for "
+        "each node",
     )
     RECURSIVE_RECORD = (
         "BP131",
-        "a {record} would hold another {record}",
-        "let it hold what identifies the other one, such as a number or an element of a sort: "
-        "values are finite",
+        "a {record} would contain another {record}",
+        "store an identifier of the other record instead, such as a number or an element of a "
+        "sort: values must be finite",
     )
     TOO_DEEP = (
         "BP132",
-        "{name} is nested too deeply to be read",
-        "give parts of its longest expressions names of their own, as locals or helpers",
+        "{name} is nested too deeply to be translated",
+        "move parts of its longest expressions into locals or helpers",
     )
     NO_SELF = (
         "BP133",
-        "{name}() has no parameter for the state",
+        "{name}() has no `self` parameter",
         "write `def {name}(self, ...)`",
     )
     CLASS_WITH_BEHAVIOUR = (
         "BP134",
-        "{cls} has {what}, which is not read",
-        "a record has fields only, a sort its name, an enumeration its members: what they do would "
-        "be unknown to every engine but Python; write a helper method of the protocol",
+        "{cls} has {what}, which is not supported",
+        "records, sorts and enumerations cannot define behaviour, because only the Python engine "
+        "would run it; write a helper method of the protocol",
     )
     LIVENESS_PARAMETER = (
         "BP135",
         "{name}() is marked @{kind}, and its parameter {parameter} has the type {type}",
-        "a claim with parameters is made for each element of a sort, member of an enumeration or "
-        "bool; quantify over other values inside",
+        "the parameters of a liveness property range over a sort, an enumeration or bool; "
+        "quantify over other values in its body",
     )
     SAME_NAME = (
         "BP136",
-        "there are two classes {name} in one specification; the other one is in {module}",
-        "sorts, records and enumerations go by their names in every verdict: rename one of them, "
-        "or import the one that is meant",
+        "there are two classes named {name} in one specification; the other one is in {module}",
+        "verdicts identify sorts, records and enumerations by name: rename one of them, or import "
+        "the one that is meant",
     )
     DEFINED_TWICE = (
         "BP137",
-        "{name} is defined twice, and what line {line} says of it has no effect",
-        "give one of them another name, or remove the one in line {line}",
+        "{name} is defined twice, so the definition in line {line} has no effect",
+        "rename one of them, or remove the one in line {line}",
     )
     FIELD_VALUE = (
         "BP138",
-        "the value that the class gives to the field {name} has no effect",
-        "write `self.{name} = {value}` in init(), and leave it out here",
+        "the class-level value of the field {name} has no effect",
+        "write `self.{name} = {value}` in init(), and remove the value here",
     )
     HIDDEN_BY_BASE = (
         "BP139",
-        "{protocol} has {name}() of {used}, and that of {hidden} in {place} has no effect",
-        "give one of them another name, or define {name}() in {protocol}",
+        "{protocol} inherits {name}() from {used}, which hides the one of {hidden} in {place}",
+        "rename one of them, or define {name}() in {protocol}",
     )
     SAME_MEMBER = (
         "BP140",
-        "{cls}.{name} and {cls}.{other} have one value, and are one member to Python",
+        "{cls}.{name} and {cls}.{other} have the same value, so Python treats them as one member",
         "give {name} a value that no other member has",
     )
     SOURCE_DIFFERS = (
@@ -255,7 +255,7 @@ class Diagnostic(Enum):
     WHILE = (
         "BP202",
         "`while` is outside the specification language",
-        "let each round be a step of its own, or write `for x in` a sort, range or sequence",
+        "make each iteration a separate step, or write `for x in` a sort, range or sequence",
     )
     UNDECLARED_FIELD = (
         "BP203",
@@ -270,23 +270,23 @@ class Diagnostic(Enum):
     )
     ASSIGN_TO_CONSTANT = (
         "BP205",
-        "self.{name} is a {what}, and stays as it is",
-        "declare a state field for what changes",
+        "self.{name} is a {what} and cannot be assigned",
+        "declare a state field for a value that changes",
     )
     ASSIGN_TO_ATTRIBUTE = (
         "BP206",
-        "a record cannot be changed",
-        "make a new one: `self.f[k] = Vote(ballot, value)`",
+        "a record is immutable",
+        "assign a new record: `self.f[k] = Vote(ballot, value)`",
     )
     ASSIGN_TO_OTHER_STATE = (
         "BP207",
         "only the state `self` can be changed",
-        "the state after a step is there to be read",
+        "the state after a step is read-only",
     )
     LOOP_ORDER = (
         "BP208",
-        "the result depends on the order in which the loop runs: {reason}",
-        "{domain} has no order; write `self.f[x] = ...` for each x from what was there before, or "
+        "the result depends on the iteration order of the loop: {reason}",
+        "{domain} is unordered; compute each `self.f[x] = ...` from the state before the loop, or "
         "use sum, min, max, any or all",
     )
     LOOP_ELSE = (
@@ -297,12 +297,12 @@ class Diagnostic(Enum):
     LOOP_JUMP = (
         "BP210",
         "`{word}` is outside the specification language",
-        "put a condition on the loop: `for x in xs: if ...`, or ask any(...) first",
+        "put a condition on the loop: `for x in xs: if ...`, or test any(...) first",
     )
     LOOP_TARGET = (
         "BP211",
         "this loop variable is outside the specification language",
-        "use one name, or a tuple of names to take an element apart",
+        "use one name, or a tuple of names to unpack an element",
     )
     RETURN_IN_LOOP = (
         "BP212",
@@ -317,7 +317,7 @@ class Diagnostic(Enum):
     MATCH_SUBJECT = (
         "BP214",
         "{type} is never a {cls}",
-        "remove the test, or ask it of a value whose type includes {cls}",
+        "remove the test, or apply it to a value whose type includes {cls}",
     )
     EXPRESSION_STATEMENT = (
         "BP215",
@@ -336,8 +336,8 @@ class Diagnostic(Enum):
     )
     UNDEFINED_LOCAL = (
         "BP218",
-        "{name} may have no value here",
-        "give it a value before the branches, or in each of them",
+        "{name} may be unassigned here",
+        "assign it before the branches, or in each of them",
     )
     LOCAL_TYPE_CHANGES = (
         "BP219",
@@ -346,7 +346,7 @@ class Diagnostic(Enum):
     )
     REQUIRE_IN_PROPERTY = (
         "BP220",
-        "require() is for actions",
+        "require() is allowed only in actions",
         "return a bool: `return implies(premise, conclusion)`",
     )
     SUPER_CALL = (
@@ -366,18 +366,18 @@ class Diagnostic(Enum):
     )
     ALIAS = (
         "BP224",
-        "{name} would be a second name for self.{field}, and change with it",
+        "{name} would be an alias of self.{field}, and change with it",
         "write `self.{field}` where it is needed{copy}",
     )
     ASSIGN_TO_ELEMENT = (
         "BP225",
         "an element of {type} cannot be replaced",
-        "make a new sequence, as in `log[:i] + (x,) + log[i + 1:]`",
+        "build a new sequence, as in `log[:i] + (x,) + log[i + 1:]`",
     )
     SHARED_SET = (
         "BP226",
         "`{operator}=` changes the set {name} in place, and {other} may be the same set",
-        "write `{name} = {name} {operator} ...`, which makes a new set",
+        "write `{name} = {name} {operator} ...`, which creates a new set",
     )
     # ------------------------------------------------------------------- BP3xx expressions
     EXPRESSION = (
@@ -392,15 +392,15 @@ class Diagnostic(Enum):
     )
     FOREIGN_OBJECT = (
         "BP303",
-        "{name} is {kind}, which has no meaning here",
-        "what is visible from outside the class are sorts, records and enumerations, and constants "
-        "that are an int, a bool or a member of an enumeration",
+        "{name} is {kind}, which a specification cannot use as a value",
+        "from outside the class, a specification can use sorts, records, enumerations, and "
+        "constants that are an int, a bool or a member of an enumeration",
     )
     FOREIGN_CALL = (
         "BP304",
         "{name}() cannot be called in a specification",
-        "write a helper method of the protocol; of the built-in functions there are all, any, sum, "
-        "min, max, len, range, isinstance, frozenset and tuple",
+        "write a helper method of the protocol; the supported built-in functions are all, any, "
+        "sum, min, max, len, range, isinstance, frozenset and tuple",
     )
     LAMBDA = (
         "BP305",
@@ -410,21 +410,21 @@ class Diagnostic(Enum):
     LIST_DISPLAY = (
         "BP306",
         "lists are outside the specification language",
-        "write a tuple `(x, y)` or `tuple(... for ...)`: values never change in place",
+        "write a tuple `(x, y)` or `tuple(... for ...)`: values are immutable",
     )
     DICT_DISPLAY = (
         "BP307",
-        "a dict is only for the value of a whole map",
+        "a dict can only be the value of a whole map",
         "write `fill(Server, 0)`, or `Map({{k: ... for k in Server}})`",
     )
     FLOAT = (
         "BP308",
         "{value} is not a value of the specification language",
-        "write an int, and count in smaller units if need be",
+        "write an int, and count in smaller units if necessary",
     )
     ARITHMETIC = (
         "BP309",
-        "there is no `{operator}` between {left} and {right}",
+        "`{operator}` is not defined for {left} and {right}",
         "use +, -, *, // and % on int, + on sequences, and |, & and - on frozensets",
     )
     IS_NOT_NONE = (
@@ -439,13 +439,13 @@ class Diagnostic(Enum):
     )
     NOT_ITERABLE = (
         "BP312",
-        "there is nothing to iterate over in {type}",
+        "{type} is not iterable",
         "iterate over a sort, an enumeration, a set, a quorum, a sequence or range(...)",
     )
     COMPREHENSION_TARGET = (
         "BP313",
         "this comprehension variable is outside the specification language",
-        "use one name, or a tuple of names to take an element apart",
+        "use one name, or a tuple of names to unpack an element",
     )
     SLICE = (
         "BP314",
@@ -454,7 +454,7 @@ class Diagnostic(Enum):
     )
     NEGATIVE_INDEX = (
         "BP315",
-        "a negative index counts from the end, which a specification does not",
+        "negative indices are outside the specification language",
         "write `log[len(log) - 1]` for the last element",
     )
     KEYWORD_ARGUMENTS = (
@@ -494,7 +494,7 @@ class Diagnostic(Enum):
     )
     STRING = (
         "BP323",
-        "text is not a value of the specification language",
+        "strings are not values of the specification language",
         "write a member of an enumeration, as in `Role.LEADER`, and declare it, `class Role(Enum)`",
     )
     GENERATOR_ALONE = (
@@ -505,12 +505,12 @@ class Diagnostic(Enum):
     WALRUS = (
         "BP325",
         "`:=` is outside the specification language",
-        "assign to the name on a line of its own",
+        "assign to the name in a separate statement",
     )
     TUPLE_FROM_SET = (
         "BP326",
-        "the elements of {type} have no order, so there is no sequence of them",
-        "make the sequence from a sequence or range(...)",
+        "{type} is unordered, so its elements cannot form a sequence",
+        "build the sequence from a sequence or range(...)",
     )
     METHOD_NOT_CALLED = (
         "BP327",
@@ -535,14 +535,14 @@ class Diagnostic(Enum):
     NETWORK_VALUE = (
         "BP331",
         "the messages in self.{name} cannot be read as a value",
-        "write `self.{name}.send(m)`, `self.{name}.receive(m)`, `m in self.{name}`, "
-        "`for m in self.{name}` or `for m in self.{name}.of(Message)`; declare a Set to look at "
-        "messages in other ways",
+        "write `self.{name}.send(m)`, `self.{name}.receive(m)`, `m in self.{name}`, `for m in "
+        "self.{name}` or `for m in self.{name}.of(Message)`; declare a Set to inspect messages in "
+        "other ways",
     )
     SORT_AS_VALUE = (
         "BP332",
         "{name} is a sort, not a value",
-        "write `frozenset({name})` for the set of its elements, or let a parameter stand for one",
+        "write `frozenset({name})` for the set of its elements, or choose one with a parameter",
     )
     STATE_OPERATOR = (
         "BP333",
@@ -551,8 +551,8 @@ class Diagnostic(Enum):
     )
     NO_VALUE = (
         "BP334",
-        "{name}() has no value, being declared `-> None`",
-        "call it on a line of its own",
+        "{name}() is declared `-> None` and has no value",
+        "call it as a separate statement",
     )
     PARTIAL_MAP = (
         "BP335",
@@ -561,12 +561,12 @@ class Diagnostic(Enum):
     )
     SET_DISPLAY = (
         "BP336",
-        "a set changes in place, and a value is needed",
+        "a set is mutable, but an immutable value is needed here",
         "write `frozenset({text})`",
     )
     WHOLE_STATE = (
         "BP337",
-        "{name} is a whole state, and no value",
+        "{name} is a whole state, not a value",
         "read its fields, as in `{name}.f`, and compare them one by one",
     )
     NOT_A_TRUTH_VALUE = (
@@ -579,8 +579,7 @@ class Diagnostic(Enum):
     NO_ORDER = (
         "BP401",
         "there is no order on {types}",
-        "compare int, or elements of one TotalOrder; of frozensets, <= and >= say that one is a "
-        "subset of the other",
+        "compare int, or elements of one TotalOrder; on frozensets, <= and >= test for a subset",
     )
     INCOMPARABLE = (
         "BP402",
@@ -614,12 +613,12 @@ class Diagnostic(Enum):
     )
     BRANCHES_DIFFER = (
         "BP408",
-        "the branches give {left} and {right}",
-        "let both give one type; None and T together give T | None",
+        "the branches have different types, {left} and {right}",
+        "give both the same type; None and T together have the type T | None",
     )
     ELEMENT_TYPE = (
         "BP409",
-        "{found} is not what {collection} holds",
+        "{found} is not the element type of {collection}",
         "give an element of the declared type, or declare the field with this type too",
     )
     ISINSTANCE = (
@@ -630,24 +629,24 @@ class Diagnostic(Enum):
     UNION_FIELD = (
         "BP411",
         "not every record in {type} has the field {name}",
-        "tell them apart first: `isinstance({expression}, {record}) and ...`, or `match`",
+        "test the record class first: `isinstance({expression}, {record}) and ...`, or `match`",
     )
     EMPTY_COLLECTION_TYPE = (
         "BP412",
-        "this does not say of what type it is",
+        "the type of this value cannot be inferred",
         "annotate the name, as in `{example}`",
     )
     TUPLE_INDEX = (
         "BP413",
         "{type} has no element `{index}`",
-        "write its number, from 0 to {last}; a record has named fields instead",
+        "write a literal index from 0 to {last}, or use a record with named fields",
     )
     STATE_AS_VALUE = (
         "BP414",
-        "self.{name} is a {kind}, which changes in place, and a value is needed",
+        "self.{name} is a {kind}, which changes in place, but an immutable value is needed here",
         "{advice}",
     )
-    # ----------------------------------------------------------------------- BP5xx running
+    # ---------------------------------------------------------------------- BP5xx run time
     NO_INSTANCE = (
         "BP501",
         "the elements of a sort are only known inside a model",
@@ -686,7 +685,7 @@ class Diagnostic(Enum):
     WRONG_RECORD = (
         "BP508",
         "this is a {found} here, which has no field {name}",
-        "tell the records apart first: isinstance(m, ...) or `match`",
+        "test the record class first: isinstance(m, ...) or `match`",
     )
     NEGATIVE_BOUND = (
         "BP509",
@@ -701,7 +700,7 @@ class Diagnostic(Enum):
     INTEGER_BOUND = (
         "BP511",
         "self.{field} holds {value}; the model allows {low}..{high}",
-        "add a guard or a @constraint that keeps it within, or widen `integers` in the model",
+        "add a guard or a @constraint that keeps it in range, or widen `integers` in the model",
     )
     PYTHON_ERROR = (
         "BP512",
@@ -720,23 +719,24 @@ class Diagnostic(Enum):
     )
     DIVISION_BY_ZERO = (
         "BP515",
-        "{divisor} is 0 here, and nothing can be divided by 0",
+        "division by zero: {divisor} is 0 here",
         "guard it: `require({divisor} != 0)`, or the same before `and`",
     )
     NOT_ONE = (
         "BP516",
         "the() is given {count} different values, and needs exactly one",
-        "guard it so that there is one; among several, choose with min() or by a parameter",
+        "guard it so that there is one; to choose among several, use min() or a parameter",
     )
     RECURSION_DEPTH = (
         "BP517",
         "@recursive needs a depth from 1 to {most}",
-        "say how many calls may be open at a time, as in `@recursive(depth=4)`",
+        "give the maximum number of nested calls, as in `@recursive(depth=4)`",
     )
     RECURSION_TOO_DEEP = (
         "BP518",
-        "{name}() calls itself more than {depth} deep",
-        "raise the depth in `@recursive(depth={depth})`, or see to it that the recursion ends",
+        "{name}() exceeds its recursion depth of {depth}",
+        "raise the depth in `@recursive(depth={depth})`, or make sure that the recursion "
+        "terminates",
     )
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (
@@ -756,8 +756,8 @@ class Diagnostic(Enum):
     )
     QUORUM_OUTSIDE = (
         "BP604",
-        "a quorum names node {node}, and there are {n}",
-        "count the nodes from 1",
+        "a quorum names node {node}, but there are only {n} nodes",
+        "number the nodes from 1",
     )
     WEIGHTS_MISMATCH = (
         "BP605",
@@ -767,7 +767,7 @@ class Diagnostic(Enum):
     GRID_MISMATCH = (
         "BP606",
         "a grid of {rows} rows of {width} does not have {n} nodes",
-        "let rows times width be the number of nodes",
+        "make rows times width equal to the number of nodes",
     )
     UNKNOWN_CONSTANT = (
         "BP607",
@@ -782,7 +782,7 @@ class Diagnostic(Enum):
     CONSTANT_VALUE = (
         "BP609",
         "the constant {name} cannot be {value!r}",
-        "give a value of type {expected}; elements of a sort by number, as they are shown",
+        "give a value of type {expected}; give elements of a sort by the number in their name",
     )
     CONSTANT_TYPE = (
         "BP610",
@@ -791,7 +791,7 @@ class Diagnostic(Enum):
     )
     FIFO_WITHOUT_ENDS = (
         "BP611",
-        "{record} does not say from whom to whom it goes, and the network is FIFO per channel",
+        "{record} has no source and destination, which a FIFO network needs to choose the channel",
         "give it the fields `source` and `dest`",
     )
     NETWORK_FAULT_ACTION = (
@@ -812,34 +812,34 @@ class Diagnostic(Enum):
     QUORUM_SYSTEM_FAILS = (
         "BP615",
         "this quorum system fails for {n} nodes: {error}",
-        "let it be a function from the number of nodes to sets of their indices, from 0",
+        "make it a function from the number of nodes to sets of node indices, counted from 0",
     )
     NOT_FAIRNESS = (
         "BP616",
-        "{given} is no assumption of fairness",
-        "write `fairness=[weakly_fair(...)]`, and in the parentheses the actions",
+        "{given} is not a fairness assumption",
+        "write `fairness=[weakly_fair(...)]`, with the actions in the parentheses",
     )
     FAIR_ACTION = (
         "BP617",
-        "fairness is assumed of {name}, which is no action of {protocol}",
+        "fairness is assumed of {name}, which is not an action of {protocol}",
         "name the methods marked @action themselves, as in `weakly_fair({example})`",
     )
     FAIR_PARAMETER = (
         "BP618",
-        "fairness is assumed for each {name}, which is no parameter that all of its actions have; "
-        "those of {action} are: {known}",
+        "fairness is assumed for each {name}, which is not a parameter of all its actions; the "
+        "parameters of {action} are: {known}",
         "name parameters that every one of the actions has, with the same type",
     )
     LIVENESS_SYMMETRY = (
         "BP619",
-        "{name} is claimed of the long run, and the model explores one state of each orbit only",
-        "leave out the symmetry, or name what else is to be checked as `properties`: a cycle of "
-        "orbits need not be a cycle of states",
+        "{name} is a liveness property, which cannot be checked with symmetry reduction",
+        "turn symmetry off, or select the other properties with `properties`: a cycle of orbits "
+        "need not be a cycle of states",
     )
     MODEL_TWICE = (
         "BP620",
         "two models of {protocol} are called {name}",
-        "give each a name of its own, by which it can be checked alone",
+        "give each a unique name, so that it can be checked alone",
     )
     ENTRY_TWICE = (
         "BP621",
@@ -859,19 +859,19 @@ class Diagnostic(Enum):
     # ------------------------------------------------------------------------- BP7xx files
     NO_MODELS = (
         "BP701",
-        "MODELS of {name} is no list of models",
+        "MODELS of {name} is not a list of models",
         'write `MODELS = [Model(name="...", protocol=..., sizes={{...}})]`',
     )
     NOT_PYTHON = (
         "BP702",
-        "this is no Python: {error}",
-        "correct what is marked, or what stands just before it",
+        "this is not valid Python: {error}",
+        "correct the marked code, or the code just before it",
     )
     IMPORT_FAILS = (
         "BP703",
         "an import fails: {error}",
-        "specifications import `from ballotproof.spec.lang import *`, and their neighbours by file "
-        "name",
+        "specifications import `from ballotproof.spec.lang import *`, and other files of their "
+        "folder by name",
     )
     LOADING_FAILS = (
         "BP704",
@@ -880,30 +880,30 @@ class Diagnostic(Enum):
     )
     ENCODING = (
         "BP705",
-        "this file is not in {encoding}, as which Python reads it: {found}",
+        "this file is not in {encoding}, the encoding that Python expects: {found}",
         "{advice}",
     )
 
     # ------------------------------------------------------------------------ BP8xx proofs
     NO_PROOFS = (
         "BP801",
-        "PROOFS of {name} is no list of proofs",
+        "PROOFS of {name} is not a list of proofs",
         'write `PROOFS = [Proof(name="...", protocol=..., of=...)]`',
     )
     PROOF_NOT_EXTENSION = (
         "BP802",
-        "{name} does not extend {of}, of which it is to be a proof",
+        "{name} does not extend {of}, the protocol that it is to prove",
         "write `class {name}({of}):`, and add ghost fields and invariants there",
     )
     PROOF_FIELD = (
         "BP803",
-        "the proof gives the field {name} another type than {protocol} does",
-        "leave the fields of the protocol as they are; add ghost fields under names of their own",
+        "the proof changes the type of the field {name} of {protocol}",
+        "leave the fields of the protocol as they are; add ghost fields under new names",
     )
     PROOF_ACTION_ADDED = (
         "BP804",
         "the action {name} is new, and it changes {field}, which is a field of {protocol}",
-        "let an added action change ghost fields only",
+        "an added action may change only ghost fields",
     )
     GHOST_CHANGES_ACTION = (
         "BP805",
@@ -914,12 +914,13 @@ class Diagnostic(Enum):
     GHOST_READ = (
         "BP806",
         "{action} depends on the ghost field {name}",
-        "a ghost only records: read it in invariants and in assignments to ghost fields",
+        "a ghost field only records history: read it only in invariants and in assignments to "
+        "ghost fields",
     )
     PROOF_CLAIM = (
         "BP807",
-        "the proof changes {name}, which {protocol} states",
-        "prove it as it stands; give a stronger claim a name of its own",
+        "the proof changes {name}, which {protocol} defines",
+        "prove it unchanged; give a stronger property a new name",
     )
     PROOF_ASSUMPTION = (
         "BP808",
@@ -929,17 +930,18 @@ class Diagnostic(Enum):
     PROOF_GOAL = (
         "BP809",
         "{protocol} has no invariant or step invariant {name}",
-        "what it claims is: {known}",
+        "its properties are: {known}",
     )
     PROOF_LEMMA = (
         "BP810",
-        "{protocol} has no {name} that could be meant here",
+        "{protocol} has no {name} that can be named in `lemmas`",
         'write `lemmas={{"action/claim": ("invariant", ...)}}`',
     )
     PROOF_CANDIDATE = (
         "BP811",
-        "{name} is no invariant that the proof {protocol} adds, so no candidate for a lemma",
-        "it adds {known}; what the protocol claims is always part of the proof",
+        "{name} is not an invariant that the proof {protocol} adds, so it cannot be a candidate "
+        "lemma",
+        "it adds {known}; the protocol's own properties are always part of the proof",
     )
     PROOF_ARGUMENT = (
         "BP812",
@@ -948,13 +950,14 @@ class Diagnostic(Enum):
     )
     PROOF_INSTANCE = (
         "BP813",
-        "the instance {name} is one of {other}, and the proof is about {protocol}",
-        "write `protocol={protocol}` in it: what another protocol does shows nothing of this one",
+        "the instance {name} is a model of {other}, but the proof is about {protocol}",
+        "write `protocol={protocol}` in it: a model of another protocol is no evidence for this "
+        "proof",
     )
     PROOF_TWICE = (
         "BP814",
         "two proofs of {protocol} are called {name}",
-        "give each a name of its own",
+        "give each a unique name",
     )
 
     def __init__(self, code: str, message: str, advice: str) -> None:
@@ -963,7 +966,7 @@ class Diagnostic(Enum):
         self.advice = advice
 
     def error(self, span: Span | None = None, **values: Any) -> SpecError:
-        """The error to raise, at ``span`` where it is known, with the placeholders filled."""
+        """Build the error to raise, at ``span`` if it is known, with the placeholders filled."""
         return SpecError(
             self.code, self.message.format(**values), self.advice.format(**values), span
         )

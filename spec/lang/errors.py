@@ -1,4 +1,4 @@
-"""What can be wrong, and where: spans, and the one base class of our errors."""
+"""Source spans and the exception classes of ballotproof."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """A stretch of source text.
+    """A range of source text.
 
-    **Units** Lines count from 1 and columns from 0, in characters, as in ``ast``; ``end_column``
-    is exclusive. People are shown columns from 1.
+    **Units** Lines count from 1 and columns from 0, in characters, as in ``ast``; ``end_column`` is
+    exclusive. Messages show columns counted from 1.
     """
 
     file: str
@@ -46,7 +46,7 @@ class Span:
         return SOURCE_MAPS[self.file](self) if self.file in SOURCE_MAPS else self
 
     def excerpt(self) -> str:
-        """The first source line of the span, with a caret under every character meant."""
+        """Return the first source line of the span, with the span underlined by carets."""
         if self.file in SOURCE_MAPS:
             return self.original().excerpt()
         source = linecache.getline(self.file, self.line).rstrip("\n")
@@ -61,8 +61,8 @@ SOURCE_MAPS: dict[str, Callable[[Span], Span]] = {}
 
 
 def shown_path(file: str) -> str:
-    """The real path of a source file, relative to the working directory when it lies below it; of a
-    cell of a notebook, its number: ``In[3]``."""
+    """Return the real path of a source file, relative to the working directory if it is below it.
+    For a notebook cell, return its number: ``In[3]``."""
     if file.startswith("<ipython-input-"):
         return f"In[{file.split('-')[2]}]"
     ipython = sys.modules.get("IPython")
@@ -79,18 +79,18 @@ def shown_path(file: str) -> str:
 
 
 class BallotproofError(Exception):
-    """Base of every error that ballotproof reports to a person."""
+    """The base class of every error that ballotproof reports to a user."""
 
     def _render_traceback_(self) -> list[str]:
-        """What a notebook shows: where the mistake is made is said, and how we noticed is not."""
+        """Make IPython show the message, which has its own location, without a traceback."""
         return str(self).splitlines()
 
 
 class SpecError(BallotproofError):
-    """The author of a specification made a mistake; exit code 65.
+    """An error in a specification; exit code 65.
 
-    ``code`` is stable (``BP203``), ``advice`` says what to write instead, ``again`` where else the
-    same mistake is made.
+    ``code`` is stable (``BP203``), ``advice`` says what to write instead, and ``again`` lists the
+    other places with the same error.
     """
 
     again: tuple[Span, ...] = ()
@@ -104,11 +104,11 @@ class SpecError(BallotproofError):
 
     @property
     def each(self) -> tuple[SpecError, ...]:
-        """The mistakes one by one: here, this one."""
+        """The individual errors; for a single error, just itself."""
         return (self,)
 
     def advised(self, advice: str | None) -> SpecError:
-        """The same mistake with better advice, if there is any."""
+        """Replace the advice, unless ``advice`` is None or empty, and return this error."""
         self.advice = advice or self.advice
         return self
 
@@ -128,8 +128,7 @@ class SpecError(BallotproofError):
 
 
 class SpecErrors(SpecError):
-    """Several mistakes of which none follows from another. Code, message, advice and place are
-    those of the first."""
+    """Several independent errors. The code, message, advice and span are those of the first."""
 
     def __init__(self, mistakes: Sequence[SpecError]) -> None:
         first = mistakes[0]
@@ -145,9 +144,9 @@ class SpecErrors(SpecError):
 
 
 class Mistakes:
-    """The mistakes of one text, collected so that all are reported in one run.
+    """Collects the errors of a specification, so that one run reports them all.
 
-    The same mistake in several places is one, with the places.
+    The same error in several places is reported once, with all its places.
     """
 
     def __init__(self) -> None:
@@ -164,20 +163,20 @@ class Mistakes:
                     known.again += (span,)
 
     def into(self, others: Mistakes) -> None:
-        """Add these to others."""
+        """Add these errors to another collection."""
         for error in self._found.values():
             others.add(error)
 
     @contextmanager
     def noted(self) -> Iterator[None]:
-        """Collect the mistake for which this block ends early."""
+        """Catch and record a SpecError that the block raises."""
         try:
             yield
         except SpecError as error:
             self.add(error)
 
     def report(self) -> None:
-        """**Errors** SpecError if there are mistakes: all of them, in the order of the text."""
+        """Raise a SpecError with all recorded errors in source order, if there are any."""
         files = list(dict.fromkeys(e.span.file for e in self._found.values() if e.span is not None))
 
         def place(error: SpecError) -> tuple[int, int, int]:
@@ -190,11 +189,11 @@ class Mistakes:
 
 
 class UsageError(BallotproofError):
-    """The command was asked for something that does not exist; exit code 64."""
+    """A command was given an invalid option or a name that does not exist; exit code 64."""
 
 
 class CheckpointError(BallotproofError):
-    """A checkpoint that is damaged, or is of another search than the one to be taken up."""
+    """A checkpoint is damaged, or belongs to another search than the one to be resumed."""
 
 
 class Unsupported(BallotproofError):
@@ -202,4 +201,4 @@ class Unsupported(BallotproofError):
 
 
 class InternalError(BallotproofError):
-    """A mistake of ours, or two engines that disagree; exit code 70. Please report it."""
+    """A bug in ballotproof, or two engines that disagree; exit code 70. Please report it."""

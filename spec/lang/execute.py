@@ -1,7 +1,7 @@
-"""Running a protocol as the Python it is: the definition of what a specification means.
+"""The reference semantics: run a protocol as plain Python.
 
-Slow and plain on purpose. Every other engine must agree with this one, transition by transition,
-and a mistake that an engine meets is explained by running the same step here.
+It is deliberately simple, and therefore slow. Every other engine must agree with it, transition by
+transition, and a run-time error in another engine is explained by running the same step here.
 """
 
 from __future__ import annotations
@@ -32,13 +32,13 @@ from .values import Bag, Map, Set, Sort, elements
 __all__ = ["Execution", "Snapshot", "Step"]
 
 Snapshot = tuple[Any, ...]
-"""One state as a hashable value: field by field, in order of declaration. Maps are tuples in key
-order, sets and bags frozensets (bags of (element, count)); networks as :func:`freeze` says."""
+"""A state as a hashable tuple of its fields, in order of declaration. Maps are tuples in key order,
+sets and bags are frozensets (for bags, of (element, count)); for networks see :func:`freeze`."""
 
 
 @dataclass(frozen=True)
 class Step:
-    """An action with the parameters chosen, and the state it leads to."""
+    """A transition: an action, its arguments, and the successor state."""
 
     action: str
     arguments: tuple[Any, ...]
@@ -46,7 +46,7 @@ class Step:
 
 
 def freeze(value: Any) -> Any:
-    """A field value as a hashable value."""
+    """Convert a field value to a hashable value."""
     match value:
         case Map():
             return tuple(v for _, v in value.items())
@@ -61,7 +61,7 @@ def freeze(value: Any) -> Any:
 
 
 def mapped_keys(annotation: Any) -> list[Any]:
-    """The keys of a map with this type, in the order of a snapshot."""
+    """Return the keys of a map with this type, in the order of a snapshot."""
     key = get_args(annotation)[0]
     if get_origin(key) is tuple:
         return list(itertools.product(*(elements(part) for part in get_args(key))))
@@ -70,14 +70,15 @@ def mapped_keys(annotation: Any) -> list[Any]:
 
 @dataclass
 class Extent:
-    """The longest sequence and the extreme ints among values; what the bounds of a model bound."""
+    """The longest sequence and the extreme ints in some values, to compare with a model's
+    bounds."""
 
     length: int = 0
     high: int = 0
     low: int = 0
 
     def add(self, value: Any, annotation: Any) -> None:
-        """Take in a value of this type, and all that is inside it."""
+        """Include a value of this type, and all values nested in it."""
         origin, arguments = get_origin(annotation), get_args(annotation)
         if value is None or annotation is bool:
             return
@@ -87,7 +88,7 @@ class Extent:
             kinds = [a for a in arguments if a is not type(None)]
             self.add(value, type(value) if len(kinds) > 1 else kinds[0])
         elif origin is Map:
-            for _, x in value.items():  # noqa: PERF102  # a Map of ours
+            for _, x in value.items():  # noqa: PERF102  # a Map, not a dict
                 self.add(x, arguments[1])
         elif origin is tuple and arguments[-1] is not Ellipsis:
             for x, part in zip(value, arguments, strict=True):
@@ -106,7 +107,7 @@ class Extent:
 
 
 class Execution:
-    """One model, run by Python itself."""
+    """Executes one model in plain Python: initial states, successors and property values."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -126,7 +127,7 @@ class Execution:
 
     # ------------------------------------------------------------------------------ states
     def freeze(self, state: Protocol, restarts: int = 0) -> Snapshot:
-        """The state as a snapshot; the number of restarts so far is its last component.
+        """Convert a state to a snapshot. If the model has restarts, their count is the last item.
 
         **Errors** BP510 and BP511 if the state is not within the bounds of the model.
         """
@@ -169,7 +170,7 @@ class Execution:
                     )
 
     def thaw(self, snapshot: Snapshot) -> Protocol:
-        """A fresh, mutable state equal to the snapshot. Call inside the universe."""
+        """Convert a snapshot to a new mutable state. Call this inside the model's universe."""
         state = self.protocol.__new__(self.protocol)
         for (name, kind), frozen in zip(self._kinds, snapshot, strict=False):
             value: Any
@@ -188,7 +189,7 @@ class Execution:
         return state
 
     def initial(self) -> Iterator[Snapshot]:
-        """Every initial state; equal ones may come more than once."""
+        """Yield each initial state once."""
         with self.universe:
             seen = set()
             for arguments in self.choices(self.protocol.init, self._blank):
@@ -204,14 +205,14 @@ class Execution:
                         yield snapshot
 
     def successors(self, snapshot: Snapshot) -> Iterator[Step]:
-        """Every step out of a state: action by action, choice by choice, in a fixed order."""
+        """Yield every step from a state, by action and then by arguments, in a fixed order."""
         with self.universe:
             for name in self.actions:
                 yield from self._steps(name, snapshot)
             yield from self._faults(snapshot)
 
     def steps_of(self, action: str, snapshot: Snapshot) -> Iterator[Step]:
-        """The steps of one action, or of one fault of the model, out of a state."""
+        """Yield the steps of one action, or of one fault of the model, from a state."""
         with self.universe:
             if action in self.actions:
                 yield from self._steps(action, snapshot)
@@ -226,14 +227,16 @@ class Execution:
                 yield Step(action, arguments, self._made(method, state, snapshot))
 
     def _made(self, method: Callable[..., Any], state: Protocol, before: Snapshot) -> Snapshot:
-        """What a method has made of a state. **Errors** BP505 if it has stored None where the type
-        has none; those of :meth:`freeze`."""
+        """Freeze the state that a method has produced.
+
+        **Errors** BP505 if it stored None where the type is not optional; those of :meth:`freeze`.
+        """
         after = self.freeze(state, before[-1] if before and self.counts_restarts else 0)
         for name, value in self._changed(state, before, after):
             if self._misplaced[name](value):
                 raise Diagnostic.NONE_USED.error(
                     span_of(method),
-                    expression=f"what goes into self.{name}",
+                    expression=f"the value assigned to self.{name}",
                     advice="test it first, `require(x is not None)`, or add `| None` to the type",
                 )
         return after
@@ -246,17 +249,18 @@ class Execution:
                 yield name, getattr(state, name)
 
     def _faults(self, snapshot: Snapshot) -> Iterator[Step]:
-        """What the network does by itself, and restarts."""
+        """Yield the steps of network faults and restarts."""
         restarts = snapshot[-1] if self.counts_restarts else 0
         yield from self._network_faults(snapshot, restarts)
         if restarts < self.model.restarts:
             yield from self._restarts(snapshot, restarts)
 
     def take(self, snapshot: Snapshot, action: str, arguments: tuple[Any, ...]) -> Snapshot | None:
-        """The state after one step of a named action, or of ``restart``; None if it is not enabled.
-        The arguments are taken as they are, whether or not the specification would choose them.
+        """Return the state after one step of an action or of ``restart``, or None if it is
+        disabled.
 
-        **Errors** KeyError if there is no such action; SpecError when it makes a mistake.
+        The arguments are used as given, even if the specification would not choose them. **Errors**
+        KeyError if there is no such action; SpecError for a run-time error.
         """
         if action == "restart":
             steps = list(self.steps_of(action, snapshot))
@@ -274,14 +278,14 @@ class Execution:
 
     # ------------------------------------------------------------------------- properties
     def holds(self, name: str, snapshot: Snapshot, after: Snapshot | None = None) -> bool:
-        """The truth of a property (of a step, if ``after`` is given)."""
+        """Evaluate a property in a state, or on a step if ``after`` is given."""
         with self.universe:
             method = getattr(self.protocol, name)
             arguments = (self.thaw(snapshot),) + ((self.thaw(after),) if after is not None else ())
             return bool(self._located(lambda: self._looked(lambda: method(*arguments))))
 
     def choices_of_claim(self, name: str) -> Iterator[tuple[Any, ...]]:
-        """Every choice of the parameters of a claim about the long run. **Errors** BP135."""
+        """Yield every choice of the parameters of a liveness property. **Errors** BP135."""
         method = getattr(self.protocol, name)
         hints = hints_of(method)
         with self.universe:
@@ -302,8 +306,8 @@ class Execution:
     def judge(
         self, name: str, arguments: tuple[Any, ...], snapshot: Snapshot
     ) -> bool | tuple[bool, bool]:
-        """What a claim about the long run says of one state, for these parameters: the pair of
-        premise and conclusion if it is marked ``leads_to``, else a truth value."""
+        """Evaluate the state predicate of a liveness property for these arguments: the pair of
+        premise and conclusion for ``leads_to``, otherwise a bool."""
         with self.universe:
             method = getattr(self.protocol, name)
             state = self.thaw(snapshot)
@@ -313,7 +317,7 @@ class Execution:
             return bool(found)
 
     def image(self, name: str, snapshot: Snapshot) -> Protocol:
-        """The abstract state to which a ``@refines`` method maps a state."""
+        """Return the abstract state to which a ``@refines`` method maps a state."""
         with self.universe:
             method = getattr(self.protocol, name)
             image: Protocol = self._located(
@@ -322,7 +326,7 @@ class Execution:
             return image
 
     def _looked(self, run: Callable[[], Any]) -> Any:
-        """Evaluate a property, which is true or false and never disabled."""
+        """Evaluate a property. It cannot be disabled, so a failing ``require`` is an error."""
         try:
             return run()
         except Disabled as error:
@@ -364,7 +368,7 @@ class Execution:
     def choices(
         self, method: Callable[..., Any], state: Callable[[], Protocol]
     ) -> Iterator[tuple[Any, ...]]:
-        """Every way to choose the parameters of an action in this state."""
+        """Yield every choice of the arguments of an action in this state."""
         if method not in self._orders:
             self._orders[method] = self._order(method)
         names, order = self._orders[method]
@@ -385,7 +389,8 @@ class Execution:
         yield from choose({}, order)
 
     def _order(self, method: Callable[..., Any]) -> tuple[list[str], list[str]]:
-        """The parameters as they are written, and as they are chosen."""
+        """Return the parameter names in declaration order and in the order in which they are
+        chosen."""
         names = list(inspect.signature(method).parameters)[1:]
         hints = hints_of(method)
         for name in names:
@@ -407,8 +412,8 @@ class Execution:
         return source
 
     def _places(self, method: Callable[..., Any], name: str, annotation: Any) -> tuple[int, ...]:
-        """Where a parameter is drawn: how many statements come before, in the method and, where it
-        is an overridden method that draws it, in that one."""
+        """Return the position at which a parameter is drawn: the index of the statement in this
+        method, followed by its position in the callee if that draws it."""
         source = self._source(method, name, annotation)
         if source.parent is None:
             return (source.place,)
@@ -426,9 +431,9 @@ class Execution:
         state: Protocol,
         annotation: Any,
     ) -> list[Any]:
-        """The values that ``require(name in ...)`` in the method allows, in a fixed order.
+        """Return the values that ``require(name in ...)`` in the method allows, in a fixed order.
 
-        ``chosen`` are the parameters that have a value already; ``state`` is changed.
+        ``chosen`` are the parameters that have a value already; ``state`` may be modified.
         """
         try:
             domain = self._domain(method, name, chosen, state, annotation)
@@ -449,7 +454,7 @@ class Execution:
         state: Protocol,
         annotation: Any,
     ) -> Any:
-        """What a parameter is drawn from. **Errors** Disabled if a guard before it is false."""
+        """Evaluate the domain of a parameter. **Errors** Disabled if an earlier guard is false."""
         source = self._source(method, name, annotation)
         domain = self._located(lambda: source.evaluate(method, state, chosen))
         if source.parent is None:
@@ -470,7 +475,7 @@ class Execution:
         return True
 
     def _located(self, run: Callable[[], Any]) -> Any:
-        """Run, and turn any mistake into a SpecError at the place where Python met it."""
+        """Call ``run``, and convert any exception to a SpecError located where it was raised."""
         try:
             return run()
         except (Disabled, KeyboardInterrupt):
@@ -483,14 +488,14 @@ class Execution:
             raise explained(error) from error
 
 
-# -------------------------------------------------------------------------- where choices come from
+# -------------------------------------------------------------------------------- parameter domains
 @dataclass(frozen=True)
 class Source:
-    """The text that names a parameter's domain: statements before it, then the expression.
+    """The source code that computes a parameter's domain: preceding statements and an expression.
 
-    If another action names it, ``parent`` is its name, ``parameter`` the place or name of the
-    parameter there, and the expression a dict of the other arguments. That action is called on
-    ``super()``, or with ``on_self`` on ``self``.
+    If another action gives the domain, ``parent`` is its name, ``parameter`` is the position or
+    name of the parameter there, and the expression is a dict of the other arguments. That action is
+    called on ``super()``, or with ``on_self`` on ``self``.
     """
 
     prefix: tuple[ast.stmt, ...]
@@ -502,11 +507,11 @@ class Source:
 
     @property
     def place(self) -> int:
-        """How many statements come before."""
+        """The number of preceding statements."""
         return len(self.prefix)
 
     def callee(self, protocol: type[Protocol], method: Callable[..., Any]) -> Any:
-        """The action that names the domain."""
+        """Return the other action that gives the domain."""
         assert self.parent is not None
         if not self.on_self:
             return inherited(protocol, method, self.parent)
@@ -522,8 +527,8 @@ class Source:
         return self._compiled[names](state, *chosen.values())
 
     def _function(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> Callable[..., Any]:
-        """The text as a function of ``self`` and the parameters chosen; closed over what the method
-        is closed over, ``super()`` included."""
+        """Compile the source to a function of ``self`` and the parameters chosen so far. It has the
+        same closure as the method, so ``super()`` works."""
         closed = closure_of(method)
         self_name = next(iter(inspect.signature(method).parameters))
         text: list[ast.stmt] = [*self.prefix, ast.Return(self._known(method, chosen))]
@@ -534,12 +539,13 @@ class Source:
         module = ast.fix_missing_locations(ast.Module([outer], []))
         namespace: dict[str, Any] = {}
         code = compile(module, method.__code__.co_filename, "exec")
-        exec(code, known_to(method), namespace)  # the text of the specification itself
+        exec(code, known_to(method), namespace)  # runs the specification's own code
         function: Callable[..., Any] = namespace["made"](*closed.values())
         return function
 
     def _known(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> ast.expr:
-        """Of the arguments for an overridden method, those that mention chosen parameters only."""
+        """Return the domain expression, without the callee's arguments that use unchosen
+        parameters."""
         if self.parent is None or not isinstance(self.domain, ast.Dict):
             return self.domain
         unknown = {*list(inspect.signature(method).parameters)[1:]} - {*chosen}
@@ -559,8 +565,9 @@ _sources: dict[tuple[Any, str], Source | None] = {}
 
 
 def choice_of(method: Callable[..., Any], parameter: str) -> Source | None:
-    """Where the values of a parameter come from: the first ``require(parameter in ...)`` or
-    ``self.network.receive(parameter)`` at the top level of the method, or the overridden method."""
+    """Find the domain of a parameter: the first ``require(parameter in ...)`` or
+    ``self.network.receive(parameter)`` at the top level of the method, or a call of another
+    action."""
     key = (method, parameter)
     if key not in _sources:
         _sources[key] = _find_source(method, parameter)
@@ -598,7 +605,7 @@ def _find_source(method: Callable[..., Any], parameter: str) -> Source | None:
 
 
 def inherited(protocol: type[Protocol], method: Callable[..., Any], name: str) -> Any:
-    """What ``super().name`` means inside ``method``, as a function."""
+    """Return the function that ``super().name`` refers to inside ``method``."""
     mro, owner = protocol.__mro__, _defining_class(method)
     if owner is None or owner not in mro:
         problem = f"{method.__name__}() is not written in the body of {protocol.__name__} or a base"
@@ -606,18 +613,18 @@ def inherited(protocol: type[Protocol], method: Callable[..., Any], name: str) -
     above = next((cls for cls in mro[mro.index(owner) + 1 :] if name in vars(cls)), Protocol)
     if above is not Protocol and inspect.isfunction(found := vars(above)[name]):
         return found
-    problem = f"no class above {owner.__name__} has a method {name}"
+    problem = f"no base class of {owner.__name__} has a method {name}"
     raise Diagnostic.SUPER_CALL.error(span_of(method), method=name, problem=problem)
 
 
 def _defining_class(method: Callable[..., Any]) -> type[Any] | None:
-    """The class after which ``super()`` searches: where the method is written, even if another
-    class has borrowed it."""
+    """Return the class after which ``super()`` searches: the one in whose body the method is
+    written, even if another class has borrowed it."""
     return closure_of(method).get("__class__")
 
 
 def natural_domain(annotation: Any) -> list[Any] | None:
-    """The values of a type that has finitely many by itself; None when a domain must be named."""
+    """Return all values of an enumerable type, or None if a parameter of it needs a domain."""
     if annotation is bool:
         return [False, True]
     if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
@@ -630,7 +637,8 @@ def natural_domain(annotation: Any) -> list[Any] | None:
 
 
 def has_type(value: Any, annotation: Any) -> bool:
-    """Whether a record drawn from a set is of the parameter's type; other values always are."""
+    """Return whether a record drawn from a set is of the parameter's type; other values always
+    are."""
     if get_origin(annotation) in (Union, UnionType):
         return any(has_type(value, a) for a in get_args(annotation))
     if annotation is type(None):
@@ -641,7 +649,7 @@ def has_type(value: Any, annotation: Any) -> bool:
 
 
 def node_sort(protocol: type[Protocol]) -> type[Sort]:
-    """The sort by which all volatile fields are kept: a restart resets one of its elements."""
+    """Return the sort that indexes all volatile fields. A restart resets one of its elements."""
     found: type[Sort] | None = None
     for name, annotation in fields_of(protocol).items():
         inner, persists = persistence(annotation)

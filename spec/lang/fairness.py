@@ -1,12 +1,12 @@
-"""Fairness: which steps a behaviour must take in the long run, as part of an instance.
+"""Weak and strong fairness: the assumptions under which a model's liveness is checked.
 
-Nothing in a protocol says that a step is ever taken: a behaviour may stop anywhere. What is claimed
-of the long run holds only of behaviours that are *fair* in the way that the model assumes, so the
-same protocol can be checked under several assumptions.
+A protocol does not require any step to be taken: a behaviour may stop anywhere. Liveness properties
+are checked only on the behaviours that are *fair* by the model's assumptions, so one protocol can
+be checked under several assumptions.
 
-*Weak* fairness of an action: it is not enabled for ever, without a break, and never taken. *Strong*
-fairness: it is not enabled again and again, and taken only finitely often. A step that changes
-nothing is no step here, neither for being enabled nor for being taken.
+*Weak* fairness: an action that is continuously enabled is eventually taken. *Strong* fairness: an
+action that is enabled infinitely often is taken infinitely often. A stuttering step, which changes
+nothing, counts neither as enabling the action nor as taking it.
 
 **Source** L. Lamport, "The Temporal Logic of Actions" (ACM TOPLAS 16(3), 1994), section 5: WF and
 SF of an action, with the whole state as the subscript.
@@ -30,7 +30,7 @@ __all__ = ["Fairness", "Strength", "strongly_fair", "weakly_fair"]
 
 
 class Strength(Enum):
-    """How often an action must be enabled for it to be taken."""
+    """Whether fairness needs an action to be enabled continuously (weak) or infinitely often."""
 
     WEAK = "weak"
     STRONG = "strong"
@@ -38,11 +38,11 @@ class Strength(Enum):
 
 @dataclass(frozen=True)
 class Fairness:
-    """An assumption on behaviours: one of the actions is taken if it could be, often enough.
+    """A fairness assumption: one of the actions is taken if it is enabled often enough.
 
-    ``actions`` are names; together they are one action, which is enabled where one of them is.
-    ``each`` names parameters: the assumption is then made for every choice of them by itself, and
-    the others are left open.
+    ``actions`` are names; they count as one action, their disjunction. ``each`` names parameters:
+    the assumption is made separately for every choice of them, and the other parameters are
+    existentially quantified.
     """
 
     strength: Strength
@@ -58,14 +58,14 @@ class Fairness:
 
     @property
     def subject(self) -> str:
-        """Of what: ``release``, ``each promise(a, m)``, ``each prepare(r) or refuse(r)``."""
+        """What is fair: ``release``, ``each promise(a, m)``, ``each prepare(r) or refuse(r)``."""
         each = f"({', '.join(self.each)})" if self.each else ""
         return "each " * bool(each) + " or ".join(f"{name}{each}" for name in self.actions)
 
     def places(
         self, protocol: type[Protocol], at: Span | None = None
     ) -> dict[str, tuple[int, ...]]:
-        """For each action, where among its parameters those of ``each`` stand.
+        """Return, for each action, the positions of the parameters named in ``each``.
 
         **Errors** BP617 and BP618, at ``at``, for an action or parameter that the protocol lacks.
         """
@@ -94,7 +94,7 @@ class Fairness:
         return found
 
     def _check_functions(self, protocol: type[Protocol], at: Span | None) -> None:
-        """An action that a function has made may have the ``__name__`` of another action."""
+        """Refuse an action from a factory whose ``__name__`` differs from its name in the class."""
         members = [member for cls in protocol.__mro__ for member in vars(cls).items()]
         for name, function in zip(self.actions, self.functions, strict=False):
             names = [x for x, member in members if member is function]
@@ -109,18 +109,19 @@ class Fairness:
 
 
 def weakly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) -> Fairness:
-    """Taken sooner or later if it stays enabled: ``weakly_fair(Paxos.promise, each="a")``.
+    """Assume weak fairness: an action that stays enabled is eventually taken.
 
-    Without ``each`` the choice of all parameters is left open, which assumes least: something of
-    the kind happens. Several actions are one: whichever of them is taken will do.
+    An example is ``weakly_fair(Paxos.promise, each="a")``, which is fair for every ``a``. Without
+    ``each``, a step with any arguments will do, which is the weakest assumption. Several actions
+    count as one: a step of any of them will do.
     """
     return _fair(Strength.WEAK, actions, each)
 
 
 def strongly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) -> Fairness:
-    """Taken sooner or later if it is enabled again and again, though not all the time.
+    """Assume strong fairness: an action that is enabled infinitely often is eventually taken.
 
-    The parameters are those of :func:`weakly_fair`. It implies weak fairness, and assumes more.
+    The parameters are those of :func:`weakly_fair`. Strong fairness implies weak fairness.
     """
     return _fair(Strength.STRONG, actions, each)
 

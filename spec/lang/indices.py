@@ -1,10 +1,9 @@
-"""Indices that count from the start, also where Python runs the text.
+"""Instrument a protocol's methods so that plain Python follows the language's semantics.
 
-To Python ``log[-1]`` is the last entry. In a specification an index below zero is a mistake, as
-one past the end is: in protocols it comes from ``log[i - 1]`` at the first entry. So the methods of
-a protocol are compiled once more from their text, with each lookup and slice asking first. And what
-stands behind ``implies(p, ...)`` is evaluated only if ``p`` holds, as behind ``and``: a call would
-evaluate it first. A helper marked ``@recursive`` counts its open calls.
+In Python, ``log[-1]`` is the last entry. In a specification a negative index is an error, like one
+past the end, because in protocols it comes from ``log[i - 1]`` at the first entry. So the methods
+are recompiled from their source with a check on each index and slice. Recompilation also makes
+``implies(p, q)`` short-circuit like ``and``, and makes a ``@recursive`` helper count its depth.
 """
 
 from __future__ import annotations
@@ -40,14 +39,14 @@ class NegativeBound(IndexError):
 
 
 def item(of: Any, index: Any) -> Any:
-    """``of[index]``."""
+    """Return ``of[index]``, refusing a negative index into a sequence."""
     if type(index) is int and index < 0 and isinstance(of, tuple):
         raise IndexError(index)
     return of[index]
 
 
 def part(of: Any, low: int | None, high: int | None) -> Any:
-    """``of[low:high]``."""
+    """Return ``of[low:high]``, refusing negative bounds."""
     for bound in (low, high):
         if bound is not None and bound < 0:
             raise NegativeBound(bound)
@@ -55,7 +54,7 @@ def part(of: Any, low: int | None, high: int | None) -> Any:
 
 
 class _Counting(ast.NodeTransformer):
-    """Lookups and slices as calls, at the place of what they replace; implications as ``or``.
+    """Rewrites subscripts and slices to checked calls, and implications to ``or``.
 
     ``implications`` are the names that denote ``implies``. ``limit`` describes a recursive helper:
     its first line, its identity and its depth.
@@ -110,26 +109,26 @@ class _Counting(ast.NodeTransformer):
 
 
 def counting(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
-    """Statements of a method, with indices that count from the start. Those that are given stay."""
+    """Return an instrumented copy of some statements of a method."""
     return [_Counting(_implications(method)).visit(s) for s in copy.deepcopy(body)]
 
 
 def _implications(method: Callable[..., Any]) -> frozenset[str]:
-    """The names that denote ``implies`` in a method."""
+    """Return the names that denote ``implies`` in a method."""
     aliases = [name for name, value in method.__globals__.items() if value is implies]
     names = (*aliases, *method.__code__.co_freevars)
     return frozenset(name for name in names if lookup(method, name) is implies)
 
 
 def known_to(method: Callable[..., Any]) -> dict[str, Any]:
-    """The names that a method can use, with those that a counting text calls."""
+    """Add the run-time support of instrumented code to a method's globals, and return them."""
     names: dict[str, Any] = method.__globals__
     names.update({ITEM: item, PART: part, DEEPER: deeper})
     return names
 
 
 def count_from_start(cls: type[Any]) -> None:
-    """Let the indices of all methods of a class, and of its bases, count from the start."""
+    """Instrument all methods of a class and of its bases, in place."""
     for base in (base for base in cls.__mro__ if base is not Protocol):
         for method in written_methods(base).values():
             if method not in _prepared:
@@ -140,7 +139,7 @@ def count_from_start(cls: type[Any]) -> None:
 def _prepare(method: FunctionType) -> None:
     try:
         text = module_text(method)
-    except SpecError:  # it runs as it is; the front end refuses it if the protocol uses it
+    except SpecError:  # run it unchanged; the front end refuses it if it is used
         return
     old, depth = method.__code__, getattr(method, "__depth__", None)
     flags = old.co_flags & __future__.annotations.compiler_flag
@@ -156,5 +155,5 @@ def _prepare(method: FunctionType) -> None:
 def _counted(
     file: str, text: str, flags: int, implications: frozenset[str], limit: Limit | None
 ) -> dict[tuple[str, int], CodeType]:
-    """The functions of a file, compiled again, by name and first line."""
+    """Instrument and compile a file, and index its functions by name and first line."""
     return compiled_functions(_Counting(implications, limit).visit(ast.parse(text)), file, flags)

@@ -1,4 +1,4 @@
-"""How a decorator records the role of a method, without changing the role that it has elsewhere."""
+"""Record a method's role (action or property) without changing its role in another class."""
 
 from __future__ import annotations
 
@@ -14,8 +14,9 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 def marked(kind: str, f: F) -> F:
-    """``f`` in the role ``kind``. A function that has a role already, or that a class takes from
-    elsewhere, is copied: ``bounded = constraint(Base.small)`` must not constrain ``Base``."""
+    """Return ``f`` tagged with the role ``kind``. A function that already has a role, or that is
+    borrowed from elsewhere, is copied: ``bounded = constraint(Base.small)`` must not constrain
+    ``Base``."""
     made: Any = f
     if isinstance(made, FunctionType) and (hasattr(made, "__kind__") or _is_borrowed(made)):
         made = _copy(made)
@@ -24,7 +25,8 @@ def marked(kind: str, f: F) -> F:
 
 
 def _is_borrowed(f: FunctionType) -> bool:
-    """Whether the decorator is applied in the body of a class that does not have ``f`` yet."""
+    """Return whether the decorator is applied in the body of a class that does not have ``f``
+    yet."""
     frame = inspect.currentframe()
     while frame is not None and frame.f_globals.get("__package__") == __package__:
         frame = frame.f_back

@@ -1,7 +1,7 @@
-"""What went wrong at run time: a Python exception as one of our diagnostics.
+"""Diagnostics for run-time errors, including the conversion of Python exceptions.
 
-Engines that read the IR meet the same mistakes without any exception; they call the functions
-below with the spans of the IR, so that a mistake reads the same whoever meets it.
+Engines that run the IR detect the same errors without an exception. They call these functions with
+the IR's spans, so that an error reads the same in every engine.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ __all__ = [
 
 # ------------------------------------------------------------------------------ for all engines
 def none_used(expression: Span) -> SpecError:
-    """BP505: an optional expression is None where its value is needed."""
+    """Build error BP505: an optional expression is None where its value is needed."""
     text = text_of(expression)
     name, first = text, "test it first"
     if not text.replace(".", "").isidentifier():
@@ -42,25 +42,25 @@ def none_used(expression: Span) -> SpecError:
 def index_outside(
     whole: Span, sequence: Span, position: Span, *, index: int, length: int
 ) -> SpecError:
-    """BP504: in ``sequence[position]``, which stands at ``whole``."""
+    """Build error BP504: the index of ``sequence[position]``, at ``whole``, is out of range."""
     least = "" if text_of(position).isdigit() else "0 <= "
     guard = f"{least}{text_of(position)} < len({text_of(sequence)})"
     return Diagnostic.INDEX_OUT_OF_RANGE.error(whole, index=index, length=length, guard=guard)
 
 
 def negative_bound(position: Span, *, bound: int) -> SpecError:
-    """BP509: a bound of a slice is below zero."""
+    """Build error BP509: a bound of a slice is negative."""
     guard = f"0 <= {text_of(position)}"
     return Diagnostic.NEGATIVE_BOUND.error(position, bound=bound, guard=guard)
 
 
 def divided_by_zero(whole: Span, divisor: Span) -> SpecError:
-    """BP515: the right side of a ``//`` or ``%`` is 0."""
+    """Build error BP515: the right operand of ``//`` or ``%`` is 0."""
     return Diagnostic.DIVISION_BY_ZERO.error(whole, divisor=text_of(divisor))
 
 
 def bag_lacks(call: Span | None, *, element: object) -> SpecError:
-    """BP506: ``call`` is a ``bag.remove(element)``."""
+    """Build error BP506: the ``bag.remove(element)`` at ``call`` finds no such element."""
     node = node_at(call) if call is not None else None
     guard = "m in self.messages"
     match node:
@@ -72,22 +72,22 @@ def bag_lacks(call: Span | None, *, element: object) -> SpecError:
 
 
 def nothing_to_take(call: Span, name: str) -> SpecError:
-    """BP507: ``min`` or ``max`` of no values, and no default."""
+    """Build error BP507: ``min`` or ``max`` has no values and no default."""
     return Diagnostic.MIN_OF_EMPTY.error(call, name=name)
 
 
 # ----------------------------------------------------------------------------- for plain Python
 def innermost_span(error: BaseException) -> Span | None:
-    """The expression in the author's text in which an exception was raised."""
+    """Return the span of the expression in the user's code that raised an exception."""
     found = innermost_frame(error)
     return found[1] if found is not None else None
 
 
 def explained(error: Exception) -> SpecError:
-    """A Python exception as one of our diagnostics.
+    """Convert a Python exception to a diagnostic.
 
-    What the message needs beyond the exception, such as the index that was outside, is found by
-    evaluating the parts of the failing expression once more: expressions have no effects.
+    Details that the exception lacks, such as the offending index, are found by evaluating parts of
+    the failing expression again, which is safe because expressions have no side effects.
     """
     found = innermost_frame(error)
     if found is not None:
@@ -135,7 +135,8 @@ def _recognised(error: Exception, frame: FrameType, span: Span) -> SpecError | N
 
 
 def _expression(span: Span) -> ast.expr | None:
-    """The expression at a span. Python gives the last part only of a chain over several lines."""
+    """Return the expression at a span. For a chain over several lines, Python reports only the span
+    of the last part."""
     exact = node_at(span)
     if exact is not None:
         return exact
@@ -154,16 +155,16 @@ _UNKNOWN = object()
 
 
 def _value(node: ast.expr, frame: FrameType) -> Any:
-    """The value of an expression in a frame, or ``_UNKNOWN``."""
+    """Return the value of an expression in a frame, or ``_UNKNOWN``."""
     code = compile(ast.Expression(node), "<explained>", "eval")
     try:
-        return eval(code, {**frame.f_globals, **frame.f_locals})  # text of the specification
+        return eval(code, {**frame.f_globals, **frame.f_locals})  # the specification's own code
     except Exception:
         return _UNKNOWN
 
 
 def _none_in(node: ast.expr, frame: FrameType) -> ast.expr | None:
-    """The operand that is None, of an operation for which that was a mistake."""
+    """Find the operand whose value None made an operation fail."""
     match node:
         case ast.Call(func=ast.Name("min" | "max"), args=[ast.GeneratorExp() as all_]):
             found = _value(ast.copy_location(ast.ListComp(all_.elt, all_.generators), all_), frame)

@@ -35,12 +35,13 @@ __all__ = ["AssumptionFails", "Deadlocks", "Expectation", "Holds", "Model", "Vio
 
 @dataclass(frozen=True)
 class Holds:
-    """Every property holds in all reachable states, of which there are so many.
+    """The expected verdict that every property holds in all reachable states.
 
-    ``orbits`` is how many they are if states that differ by exchanging elements of sorts count
-    once; a model with ``symmetry=True`` and no ``orbits`` means them by ``states``. ``depth`` is
-    the number of states on the longest of the shortest paths from an initial state, initial states
-    being at depth 1 (as TLC counts). ``None`` when not known beforehand.
+    ``states`` is the number of reachable states. ``orbits`` is their number under symmetry
+    reduction, where states that differ by a permutation of sort elements count once; in a model
+    with ``symmetry=True`` and no ``orbits``, ``states`` counts orbits. ``depth`` is the number of
+    states on the longest shortest path from an initial state, so initial states have depth 1 (as in
+    TLC). Each is ``None`` if it is not known beforehand.
     """
 
     states: int | None = None
@@ -50,10 +51,10 @@ class Holds:
 
 @dataclass(frozen=True)
 class Violated:
-    """The named property is violated; its shortest counterexample has ``steps`` steps.
+    """The expected verdict that a property is violated, after ``steps`` steps at the earliest.
 
-    The counterexample to a claim about the long run has ``steps`` steps and then repeats a cycle of
-    ``cycle`` steps for ever; a cycle of 0 steps means that nothing happens any more.
+    The counterexample to a liveness property is a lasso: ``steps`` steps, and then a cycle of
+    ``cycle`` steps repeated forever. A cycle of 0 steps means that the behaviour stutters.
     """
 
     property: str
@@ -63,14 +64,15 @@ class Violated:
 
 @dataclass(frozen=True)
 class Deadlocks:
-    """A state without successors, and not terminal, is reached after ``steps`` steps."""
+    """The expected verdict of a deadlock: a non-terminal state without successors is reached after
+    ``steps`` steps."""
 
     steps: int | None = None
 
 
 @dataclass(frozen=True)
 class AssumptionFails:
-    """The named assumption is false of this instance."""
+    """The expected verdict that the named assumption is false in this instance."""
 
     assumption: str
 
@@ -84,23 +86,24 @@ class Model:
     """A finite instance of a protocol.
 
     ``sizes`` gives the number of elements of each sort; sorts of subsets get theirs from
-    ``quorums`` (majorities if not named). ``constants`` binds each :class:`~.values.Const` by
-    name; elements are given by index. ``restarts`` adds the step ``restart(node)``, at most so many
-    times in a behaviour. ``deadlock=True`` makes a state without successors an error unless it is
-    terminal. ``assume=False`` goes on although an assumption is false, to see what it guards
-    against. ``symmetry=True`` explores one state of each orbit, that is, of those which differ only
-    by exchanging elements of sorts; the counts are then of orbits. With ``None`` the native engine
-    does so wherever the counts that are expected can still be compared: unless ``expect`` has
-    ``states`` and no ``orbits``. ``properties`` restricts what is
-    checked. ``slow`` marks a model that takes more than a few seconds, left out unless asked for by
-    name or with ``--all``.
+    ``quorums`` (majorities by default). ``constants`` binds each :class:`~.values.Const` by name;
+    elements are given by number. ``restarts`` adds the action ``restart(node)``, taken at most that
+    many times in a behaviour. ``deadlock=True`` reports a state without successors unless it is
+    terminal. ``assume=False`` continues although an assumption is false, to show what it guards
+    against. ``properties`` restricts what is checked. ``slow`` marks a model that takes more than a
+    few seconds; it is skipped unless it is selected by name or with ``--all``.
 
-    ``lengths`` is the longest that a sequence anywhere in a state may be, queues of a FIFO network
-    included, and ``integers`` the least and the greatest int there. They are no guards: a step
-    beyond them is a mistake, which is reported. Engines that lay out a state in memory need them.
+    ``symmetry=True`` enables symmetry reduction: the search explores one state of each orbit
+    (states that differ only by a permutation of sort elements), and the counts are of orbits. With
+    ``None``, the native engine uses it whenever the expected counts can still be compared, that is,
+    unless ``expect`` has ``states`` and no ``orbits``.
 
-    ``fairness`` lists what is assumed of behaviours in the long run, see
-    :func:`~.fairness.weakly_fair`; only what is claimed of the long run depends on it.
+    ``lengths`` is the maximum length of any sequence in a state, including the queues of a FIFO
+    network, and ``integers`` is the least and the greatest int. They are not guards: a step that
+    exceeds them is reported as an error. Engines with a fixed state layout need them.
+
+    ``fairness`` lists the fairness assumptions (see :func:`~.fairness.weakly_fair`). Only liveness
+    properties depend on them.
     """
 
     name: str
@@ -126,22 +129,22 @@ class Model:
             object.__setattr__(self, "span", called_from())
         if isinstance(self.fairness, Iterable):
             object.__setattr__(self, "fairness", tuple(self.fairness))
-        if isinstance(self.properties, Iterator):  # would be empty from the second look on
+        if isinstance(self.properties, Iterator):  # an iterator could be read only once
             object.__setattr__(self, "properties", tuple(self.properties))
         check_arguments(self)
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
-        """Where an argument of the model is written, or one entry of an argument that is a dict."""
+        """Return the span of an argument of the model, or of one entry of a dict argument."""
         return part_of_call(self.span, argument, key)
 
     def universe(self) -> Universe:
-        """Elements for every sort the protocol mentions. **Errors** BP6xx for each without."""
+        """Create the elements of every sort and bind the constants. **Errors** BP6xx."""
         mistakes = Mistakes()
         self._check_names(mistakes)
         sorts = sorts_of(self.protocol, mistakes)
         sizes = [sort for sort in self.sizes if is_class(sort, Sort)]
         quorums = [sort for sort in self.quorums if is_class(sort, SubsetOf)]
-        misnamed = len(sizes) < len(self.sizes)  # a size that seems to be missing may be among them
+        misnamed = len(sizes) < len(self.sizes)  # an invalid key may be the size that is missing
         found: dict[type[Any], tuple[Any, ...]] = {}
         for sort in dict.fromkeys([*sorts, *sizes, *(q.base() for q in quorums)]):
             if not issubclass(sort, SubsetOf) and not (misnamed and sort not in self.sizes):
@@ -158,7 +161,7 @@ class Model:
                     )
         universe = Universe(found, network=self.network)
         declared = constants_of(self.protocol)
-        if not mistakes:  # else an element that a constant names may be missing for that
+        if not mistakes:  # otherwise a constant may name an element of a sort that failed
             for name, const in declared.items():
                 with mistakes.noted():
                     if name not in self.constants:
@@ -173,7 +176,7 @@ class Model:
         return universe
 
     def _size(self, sort: type[Sort]) -> int:
-        """The number of elements of a sort. **Errors** BP601, BP602."""
+        """Return the number of elements of a sort. **Errors** BP601, BP602."""
         size = self.sizes.get(sort)
         if size is None:
             raise Diagnostic.SORT_WITHOUT_SIZE.error(self.at("sizes"), sort=sort.__name__)
@@ -184,7 +187,7 @@ class Model:
         return size
 
     def _check_names(self, mistakes: Mistakes) -> None:
-        """Whatever the model names is there, and is named once. **Errors** BP102, BP621."""
+        """Check that every name in the model exists and occurs once. **Errors** BP102, BP621."""
         protocol = self.protocol
         if not is_class(protocol, Protocol):
             shown = getattr(protocol, "__name__", repr(protocol))
@@ -246,37 +249,37 @@ class Model:
                 condition.places(protocol, self.at("fairness"))
 
     def _sets(self, sort: type[SubsetOf[Any]], nodes: int) -> tuple[frozenset[int], ...]:
-        """The quorums of a sort, as different sets of indices."""
+        """Return the quorums of a sort, as distinct sets of indices."""
         at = self.at("quorums", sort.__name__)
         try:
             sets = self.quorums.get(sort, majority)(nodes)
             outside = [j for q in sets for j in q if not 0 <= j < nodes]
         except SpecError:
             raise
-        except Exception as error:  # a quorum system of the author's own
+        except Exception as error:  # from a user-defined quorum system
             said = f"{type(error).__name__}: {error}"
             raise Diagnostic.QUORUM_SYSTEM_FAILS.error(at, n=nodes, error=said) from error
         if not sets:
             raise Diagnostic.EMPTY_QUORUM_SYSTEM.error(at, sort=sort.__name__)
         if outside:
             raise Diagnostic.QUORUM_OUTSIDE.error(at, node=outside[0] + 1, n=nodes)
-        return tuple(dict.fromkeys(sets))  # equal members make equal elements: there is one of each
+        return tuple(dict.fromkeys(sets))  # quorums with equal members are one element
 
 
 CLAIMS = (
     "invariant", "step_invariant", "reachable", "eventually", "leads_to", "always_eventually",
     "eventually_always", "assumption", "constraint", "terminal", "refines",
 )  # fmt: skip
-"""The kinds of methods that say something of states and steps."""
+"""The kinds of methods that are predicates on states or steps."""
 
 
 def is_class(given: object, base: type[K]) -> TypeGuard[type[K]]:
-    """Whether something that an author gave is a class of the kind asked for."""
+    """Return whether a value from the user is a subclass of ``base``."""
     return isinstance(given, type) and issubclass(given, base)
 
 
 def constants_of(protocol: type[Protocol]) -> dict[str, Const[Any]]:
-    """The constants that the protocol and those it refines declare, base class first."""
+    """Return the constants that the protocol and those it refines declare, base class first."""
     found: dict[str, Const[Any]] = {}
     for cls in reversed(protocol.__mro__):
         for name, value in vars(cls).items():
@@ -288,17 +291,17 @@ def constants_of(protocol: type[Protocol]) -> dict[str, Const[Any]]:
 
 
 def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list[type[Sort]]:
-    """All sorts that occur in fields, constants, parameters or the module of the protocol.
+    """Return all sorts that occur in the fields, constants, parameters or methods of a protocol.
 
-    In order of first occurrence; the base of a subset sort comes with it.
+    They are in order of first occurrence, and a subset sort brings its base sort with it.
 
-    **Errors** BP302 or BP105 for each annotation without a meaning; with ``mistakes``, they are
-    added there instead.
+    **Errors** BP302 or BP105 for each invalid annotation; with ``mistakes``, they are recorded
+    there instead.
     """
     wrong = Mistakes() if mistakes is None else mistakes
     found: dict[type[Sort], None] = {}
     opened: list[type[Any]] = []
-    done: dict[int, Any] = {}  # by identity: a wrong annotation may have no hash
+    done: dict[int, Any] = {}  # by identity: an invalid annotation may be unhashable
 
     def visit(annotation: Any) -> None:
         if id(annotation) not in done:
@@ -358,7 +361,7 @@ def _classes_in(annotation: Any) -> Iterator[Any]:
 
 
 def _visit_code(code: CodeType, namespace: Mapping[str, Any], visit: Callable[[Any], None]) -> None:
-    """The sorts that a method names, also in its comprehensions, also as ``module.Sort``."""
+    """Visit the sorts that a method names, including in comprehensions and as ``module.Sort``."""
     for name in code.co_names:
         used = namespace.get(name)
         module = inspect.ismodule(used)
@@ -371,7 +374,7 @@ def _visit_code(code: CodeType, namespace: Mapping[str, Any], visit: Callable[[A
 
 
 def _bound(value: Any, const: Const[Any], universe: Universe, at: Span | None) -> Any:
-    """The constant as a value of its declared type; elements of sorts are given by number."""
+    """Convert a constant to its declared type. Elements of sorts are given by number."""
     declared = const.annotation()
 
     def wrong() -> SpecError:
@@ -387,7 +390,7 @@ def _bound(value: Any, const: Const[Any], universe: Universe, at: Span | None) -
 
 
 UNBINDABLE = object()
-"""Stands for a constant of a type that a model has no way to write."""
+"""The result for a constant whose type a model cannot bind."""
 
 
 def _of_type(
@@ -416,7 +419,8 @@ def _of_type(
             raise wrong()
         return value
     if isinstance(annotation, type) and issubclass(annotation, Enum):
-        if not any(value is member for member in annotation):  # nor is a combination of flags
+        # A combination of flags is not a member.
+        if not any(value is member for member in annotation):
             raise wrong()
         return value
     if isinstance(annotation, type) and issubclass(annotation, Sort):
@@ -430,7 +434,7 @@ def _of_type(
 
 
 def laws_of(protocol: type[Protocol], universe: Universe) -> dict[str, bool]:
-    """Every assumption with its truth in this instance: the laws of quorums, then the declared."""
+    """Evaluate every assumption in this instance: quorum intersection, then the declared ones."""
     found: dict[str, bool] = {}
     with universe:
         for sort, members in universe.elements.items():

@@ -1,8 +1,8 @@
-"""Networks: what may happen to a message between sending and receiving.
+"""Network models: what may happen to a message between sending and receiving.
 
-A protocol declares ``network: Network[Request | Reply]`` and says only :meth:`Network.send` and
-:meth:`Network.receive`; the *model* says which faults there are. A protocol that looks at messages
-otherwise (``m in self.sent``, ``self.sent.of(Promise)``) keeps them in a :class:`~.values.Set`.
+A protocol declares ``network: Network[Request | Reply]`` and calls only :meth:`Network.send` and
+:meth:`Network.receive`; the *model* chooses the faults. A protocol that inspects messages in other
+ways (``m in self.sent``, ``self.sent.of(Promise)``) keeps them in a :class:`~.values.Set`.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ R = TypeVar("R")
 
 @dataclass(frozen=True)
 class SetNetwork:
-    """Messages can be lost, duplicated and reordered: what was sent can be received for ever.
+    """A network that loses, duplicates and reorders: a sent message stays receivable forever.
 
-    A lost message is one that nobody receives, so losing needs no step of its own.
+    A lost message is one that is never received, so loss needs no separate step.
     """
 
     def __str__(self) -> str:
@@ -35,7 +35,7 @@ class SetNetwork:
 
 @dataclass(frozen=True)
 class BagNetwork:
-    """Messages are reordered, and each copy is received at most once.
+    """A network that reorders messages; each copy is received at most once.
 
     ``capacity`` bounds the copies in flight: a send that would exceed it is not enabled.
     ``loses`` and ``duplicates`` add the steps ``lose(m)`` and ``duplicate(m)``.
@@ -72,7 +72,7 @@ NetworkModel = SetNetwork | BagNetwork | FifoNetwork
 
 
 class Network(Generic[T]):
-    """Messages in flight, under the network model of the instance. Empty at first.
+    """Messages in flight, under the network model of the instance. Initially empty.
 
     **Source** the three models are those of Lamport's message sets, of Ongaro's Raft specification
     (a bag with loss and duplication), and of TCP-like channels.
@@ -120,15 +120,15 @@ class Network(Generic[T]):
                     del self._queues[channel]
 
     def __contains__(self, m: object) -> bool:
-        """Whether ``m`` can be received now."""
+        """Return whether ``m`` can be received now."""
         return m in self._bag or any(q[0] == m for q in self._queues.values())
 
     def __iter__(self) -> Iterator[T]:
-        """Each different message that can be received when the iteration begins."""
+        """Iterate over the distinct messages that are receivable when the iteration begins."""
         return iter((*self._bag, *(queue[0] for queue in self._queues.values())))
 
     def of(self, cls: type[R]) -> frozenset[R]:
-        """The different messages of this record class that can be received now."""
+        """Return the distinct messages of this record class that can be received now."""
         return frozenset(m for m in self if isinstance(m, cls))
 
     def __eq__(self, other: object) -> bool:

@@ -1,8 +1,8 @@
-"""The text of classes that were typed at Python's own prompt.
+"""Recover the source of classes that were typed at the interactive Python prompt.
 
-Before 3.13 Python forgets it, but the history of the line editor has it. A text counts as that of
-a method only if it compiles to the very code that the method has: the history also holds earlier
-versions, and it drops empty and repeated lines.
+Before 3.13 Python discards it, but the line editor's history has it. A text is accepted as a
+method's source only if it compiles to exactly the method's code, because the history also holds
+earlier versions and drops empty and repeated lines.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from typing import Any
 __all__ = ["recall", "typed"]
 
 CLASS = re.compile(r"^(?:@.*\n)*class\b.*\n(?:[\s#)].*\n)*", re.MULTILINE)
-"""A class statement among lines, none of which is empty."""
+"""Matches a class statement in text without empty lines."""
 
 _names: dict[str, str] = {}
 
 
 def typed(name: str) -> Iterator[str]:
-    """The inputs that define a class of this name, the latest first, as files of ``linecache``."""
+    """Yield the inputs that define a class of this name, latest first, as ``linecache`` files."""
     for text in reversed(_inputs()):
         if re.search(rf"\bclass\s+{re.escape(name)}\b", text):
             file = _names.setdefault(text, f"<prompt {len(_names) + 1}>")
@@ -34,16 +34,16 @@ def typed(name: str) -> Iterator[str]:
 
 
 def recall(method: Callable[..., Any]) -> None:
-    """Give a method the input that it was typed in as its file, if that is found."""
-    import __future__  # noqa: PLC0415  # here it is a module like any other
+    """Set a method's file name to the input in which it was typed, if that can be found."""
+    import __future__  # noqa: PLC0415  # imported as an ordinary module
 
     old = method.__code__
     flags = old.co_flags & __future__.annotations.compiler_flag
     for file in typed(old.co_qualname.partition(".")[0]):
         with suppress(SyntaxError), warnings.catch_warnings(action="ignore"):
             codes = [compile("".join(linecache.getlines(file)), file, "exec", flags, True)]
-            for code in codes:  # grows while it is read
-                if code == old:  # in all but the name of the file
+            for code in codes:  # the list grows during iteration
+                if code == old:  # the comparison ignores the file name
                     method.__code__ = code
                     return
                 codes += [x for x in code.co_consts if isinstance(x, CodeType)]

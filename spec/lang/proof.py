@@ -1,4 +1,4 @@
-"""A proof: the inductive invariant by which a protocol is safe at every size."""
+"""A proof: an inductive invariant that shows a protocol safe for every size."""
 
 from __future__ import annotations
 
@@ -19,31 +19,32 @@ __all__ = ["Proof"]
 
 @dataclass(frozen=True, kw_only=True)
 class Proof:
-    """Why a protocol is safe for any number of nodes, ballots, terms, values and entries.
+    """A parameterized safety proof: for any number of nodes, ballots, terms, values and entries.
 
-    ``protocol`` extends ``of``, the specification as it is shipped, by invariants and by *ghost*
-    fields: fields that record what has happened, and that no guard and no other field depends on.
-    All invariants of ``protocol``, inherited ones included, are proved together by induction: they
-    hold initially, and every action keeps them. Its step invariants are proved of every step from
-    a state in which the invariants hold. ``goals`` names what is claimed of ``of`` in the end, by
-    default all its invariants and step invariants; the others are lemmas.
+    ``protocol`` extends the specification ``of`` with invariants and *ghost* fields: history
+    variables on which no guard and no other field depends. All invariants of ``protocol``,
+    inherited ones included, are proved together by induction: they hold initially, and every action
+    preserves them. Its step invariants are proved for every step from a state in which the
+    invariants hold. ``goals`` names the properties of ``of`` to be established, by default all its
+    invariants and step invariants; the others are lemmas.
 
-    ``instances`` are finite: they show that assumptions and actions are not contradictory, and
-    steps that break an invariant are looked for there. ``network`` is the network proved for, by
-    default a set that only grows, which covers loss, repetition and reordering. ``restarts`` lets
-    nodes crash and restart any number of times, if fields are declared durable and volatile.
+    ``instances`` are finite models. They show that the assumptions and actions are satisfiable, and
+    they are searched for steps that break an invariant. ``network`` is the network model of the
+    proof, by default a set that only grows, which covers loss, duplication and reordering.
+    ``restarts`` lets nodes crash and restart any number of times, if fields are declared durable
+    and volatile.
 
-    ``order`` says what the solver is told of a total order: its axioms, or that it lies among the
-    integers. Both are true of every total order there can be; now one is quicker, now the other.
-    ``lemmas`` names for a condition, such as ``"accept/agreement"``, the invariants that it follows
-    from, where the solver needs to be told; ``"agreement"`` means all conditions of that claim.
-    ``"votes_final'"`` is an invariant in the state after the step; it has to come earlier in the
-    argument than the claim, lemmas in the order of the text before claims of the protocol. What the
-    text of a claim names in backquotes is tried without being told.
+    ``order`` selects the encoding of total orders: by axioms, or embedded in the integers. Both are
+    sound for every total order; which is faster depends on the proof. ``lemmas`` is a hint for the
+    solver: for a proof obligation such as ``"accept/agreement"``, it names the invariants from
+    which it follows. The key ``"agreement"`` means all obligations of that property.
+    ``"votes_final'"`` is an invariant in the state after the step; it must come before the property
+    in the argument, where lemmas in source order precede the protocol's properties. Invariants that
+    a property's docstring names in backquotes are tried without a hint.
 
-    ``candidates`` names invariants of ``protocol`` that are held back: they are neither assumed nor
-    proved. ``prove --bounded`` says which of them would exclude the state that a counterexample to
-    induction begins in.
+    ``candidates`` names invariants of ``protocol`` that are neither assumed nor proved.
+    ``prove --bounded`` says which of them would exclude the first state of a counterexample to
+    induction.
     """
 
     name: str
@@ -64,7 +65,7 @@ class Proof:
             object.__setattr__(self, "span", called_from())
 
     def check(self) -> None:
-        """**Errors** SpecError for an argument of another kind, or an instance of another class."""
+        """Raise SpecError for an argument of the wrong type, or an instance of another protocol."""
         self.check_arguments()
         for model in self.instances:
             if model.protocol is not self.protocol:
@@ -76,7 +77,7 @@ class Proof:
                 )
 
     def check_arguments(self, *some: str) -> None:
-        """**Errors** SpecError for an argument, or one of ``some``, of another kind."""
+        """Raise SpecError for an argument of the wrong type; with ``some``, check only those."""
         for argument, is_right, wanted, example in self._wanted():
             given = getattr(self, argument)
             if (not some or argument in some) and not is_right(given):
@@ -89,7 +90,7 @@ class Proof:
                 )
 
     def _wanted(self) -> Iterator[tuple[str, Callable[[Any], bool], str, str]]:
-        """What each argument has to be: a test, in words, and an example."""
+        """Yield each argument's name, its validator, a description of its type, and an example."""
         yield "name", lambda x: isinstance(x, str), "a string", 'name="any size"'
         for argument in ("protocol", "of"):
             yield argument, _is_protocol, "a protocol", f"{argument}=Voting"
@@ -107,7 +108,7 @@ class Proof:
         yield "lemmas", _is_lemmas, "a dict of tuples of names", example
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
-        """Where an argument of the proof is written, or one entry of an argument that is a dict."""
+        """Return the span of an argument of the proof, or of one entry of a dict argument."""
         return part_of_call(self.span, argument, key)
 
 
@@ -124,7 +125,7 @@ def _is_list_of(kind: type[Any]) -> Callable[[Any], bool]:
 
 
 def _is_names(given: object) -> bool:
-    """A string is a collection of strings too, and never what was meant."""
+    """Return whether this is a collection of strings, and not itself a string."""
     if isinstance(given, str) or not isinstance(given, Collection):
         return False
     return all(isinstance(x, str) for x in given)

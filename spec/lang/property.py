@@ -1,11 +1,11 @@
-"""What is claimed of a protocol: decorators that say how a method is to be read.
+"""Decorators that declare the properties of a protocol.
 
-Every property is a method without side effects that returns a bool; its name is a claim
-(``agreement``, ``log_matching``), its docstring says it in a sentence and names the source.
+A property is a method without side effects that returns a bool. Its name is a statement
+(``agreement``, ``log_matching``), and its docstring gives it in a sentence and names the source.
 
-What is claimed of the long run (``eventually`` and the three after it) is claimed of every *fair*
-behaviour, see :mod:`.fairness`. Such a method may have parameters, which range over sorts,
-enumerations and bool: the claim is then made for each choice of them by itself.
+Liveness properties (``eventually`` and the three after it) must hold in every *fair* behaviour, see
+:mod:`.fairness`. They may have parameters, which range over sorts, enumerations and bool; the
+property is then checked separately for each choice of them.
 """
 
 from __future__ import annotations
@@ -35,58 +35,62 @@ P = TypeVar("P")
 
 
 def invariant(f: F) -> F:
-    """True in every reachable state."""
+    """Declare an invariant: it is true in every reachable state."""
     return marked("invariant", f)
 
 
 def step_invariant(f: F) -> F:
-    """True of every step: ``self`` is the state before it, the argument the state ``after``."""
+    """Declare a property of every step from the state ``self`` to the state ``after``."""
     return marked("step_invariant", f)
 
 
 def reachable(f: F) -> F:
-    """True in at least one reachable state: guards against a model in which nothing happens."""
+    """Declare that some reachable state satisfies this, which guards against a vacuous model."""
     return marked("reachable", f)
 
 
 def eventually(f: F) -> F:
-    """True at some time in every fair behaviour: ``◇P``."""
+    """Declare that this is true at some point in every fair behaviour: ``◇P``."""
     return marked("eventually", f)
 
 
 def leads_to(f: F) -> F:
-    """Returns the pair ``premise, conclusion``: whenever the first is true, the second is true then
-    or later, in every fair behaviour: ``□(P ⇒ ◇Q)``. Both are evaluated in every state."""
+    """Declare ``□(P ⇒ ◇Q)`` for a method that returns the pair ``P, Q``.
+
+    In every fair behaviour, whenever the premise is true, the conclusion is true then or later.
+    Both are evaluated in every state.
+    """
     return marked("leads_to", f)
 
 
 def always_eventually(f: F) -> F:
-    """True again and again, for ever, in every fair behaviour: ``□◇P``."""
+    """Declare that this is true infinitely often in every fair behaviour: ``□◇P``."""
     return marked("always_eventually", f)
 
 
 def eventually_always(f: F) -> F:
-    """True from some time on, for ever, in every fair behaviour: ``◇□P``."""
+    """Declare that this is true from some point on in every fair behaviour: ``◇□P``."""
     return marked("eventually_always", f)
 
 
 def assumption(f: F) -> F:
-    """True of the constants and quorums of every instance; reads no state. Exit code 10 if not."""
+    """Declare an assumption on constants and quorums; it reads no state. Exit code 10 if false."""
     return marked("assumption", f)
 
 
 def constraint(f: F) -> F:
-    """A bound on the search, not a guard: states outside are checked, not counted or expanded."""
+    """Declare a state constraint, which bounds the search and is not a guard. States that violate
+    it are checked, but not counted or expanded."""
     return marked("constraint", f)
 
 
 def terminal(f: F) -> F:
-    """States in which it is right that nothing more can happen: they are no deadlocks."""
+    """Declare the states in which the protocol may stop: they are not deadlocks."""
     return marked("terminal", f)
 
 
 def refines(abstract: type[A]) -> Callable[[Callable[[P], A]], Callable[[P], A]]:
-    """The method maps each state to a state of ``abstract``.
+    """Declare a refinement mapping: the method maps each state to a state of ``abstract``.
 
     Initial states must be mapped to initial states, and every step to a step of ``abstract`` or to
     no change at all (stuttering).

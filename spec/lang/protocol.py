@@ -1,7 +1,6 @@
 """A protocol: state fields, the initial states, and the actions that change them.
 
-Running a method *is* its meaning: everything else in ballotproof has to agree with what Python
-does with this text.
+Python's own execution of a method defines its meaning: every engine must agree with it.
 """
 
 from __future__ import annotations
@@ -36,32 +35,32 @@ Volatile: TypeAlias = Annotated[T, "volatile"]
 
 
 class Disabled(Exception):
-    """Raised by :func:`require`: this action cannot be taken with these parameters here."""
+    """Raised by :func:`require`: the action is not enabled with these arguments in this state."""
 
 
 def require(condition: bool) -> None:
-    """The action is enabled only if the condition holds."""
+    """State a guard: the action is enabled only if the condition holds."""
     if not condition:
         raise Disabled
 
 
 def implies(premise: bool, conclusion: bool) -> bool:
-    """``not premise or conclusion``. The conclusion is evaluated only if the premise holds."""
+    """Return ``not premise or conclusion``, evaluating the conclusion only if the premise holds."""
     return (not premise) or conclusion
 
 
 def action(f: F) -> F:
-    """A step of the protocol, taken as a whole. Its parameters are the choices it leaves open.
+    """Declare an action: an atomic step, whose parameters are nondeterministic choices.
 
     A parameter ranges over the elements of its sort, its enumeration, or bool. A parameter that is
-    a record, an int or another value needs a ``require(m in ...)`` that says where it comes from.
+    a record, an int or another value needs a ``require(m in ...)`` that gives its domain.
     """
     return marked("action", f)
 
 
 @dataclass_transform(kw_only_default=True)
 class Protocol:
-    """Base of every specification.
+    """The base class of every specification.
 
     A subclass declares its state as annotated fields and gives them values in :meth:`init`. A
     variant is a subclass that overrides what differs; ``super().action(...)`` keeps the rest.
@@ -111,9 +110,9 @@ _fields: dict[type[Protocol], dict[str, Any]] = {}
 
 
 def fields_of(protocol: type[Protocol]) -> dict[str, Any]:
-    """The state fields in order of declaration, base class first, with their annotations.
+    """Return the state fields in order of declaration, base class first, with their annotations.
 
-    ``Durable`` and ``Volatile`` are still around the types; :func:`persistence` reads them.
+    ``Durable`` and ``Volatile`` still wrap the types; :func:`persistence` reads them.
     """
     if protocol not in _fields:
         hints = hints_of(protocol)
@@ -122,7 +121,7 @@ def fields_of(protocol: type[Protocol]) -> dict[str, Any]:
 
 
 def field_names(protocol: type[Protocol]) -> list[str]:
-    """The state fields in order of declaration, base class first."""
+    """Return the state fields in order of declaration, base class first."""
     classes = reversed(protocol.__mro__)
     names = (name for cls in classes for name in annotated_names(cls))
     return list(dict.fromkeys(name for name in names if not name.startswith("_")))
@@ -137,10 +136,10 @@ def persistence(annotation: Any) -> tuple[Any, str | None]:
 
 
 def methods_of(protocol: type[Protocol], kind: str) -> dict[str, Callable[..., Any]]:
-    """The methods marked ``kind``, base class first; an override keeps the place of the first."""
+    """Return the methods marked ``kind``, base class first. An override keeps its position."""
     names: dict[str, Any] = {}
     for cls in reversed(protocol.__mro__):
-        names.update(vars(cls))  # an override takes the value, and keeps the place
+        names.update(vars(cls))  # an override replaces the value and keeps the position
     return {
         name: method
         for name, method in names.items()

@@ -26,11 +26,11 @@ __all__ = [
 ]
 
 QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
-"""From the number of nodes to the quorums, as sets of node indices, each minimal."""
+"""A function from the number of nodes to the minimal quorums, as sets of node indices."""
 
 
 def at_least(size: int) -> QuorumSystem:
-    """All sets of exactly ``size`` nodes (and so, by waiting, all larger ones).
+    """All sets of exactly ``size`` nodes (larger sets contain one of them).
 
     >>> at_least(2)(3)
     (frozenset({0, 1}), frozenset({0, 2}), frozenset({1, 2}))
@@ -43,9 +43,11 @@ def at_least(size: int) -> QuorumSystem:
 
 
 def any_set(n: int) -> tuple[frozenset[int], ...]:
-    """All sets but the empty one: which of them decide, the protocol says, and it may change.
+    """All non-empty sets, for a protocol that decides itself, perhaps dynamically, which are
+    quorums.
 
-    They do not meet pairwise, so a model that binds a sort of quorums to them has ``assume=False``.
+    They do not intersect pairwise, so a model that uses them for a quorum sort needs
+    ``assume=False``.
 
     >>> [sorted(q) for q in any_set(2)]
     [[0], [1], [0, 1]]
@@ -54,7 +56,7 @@ def any_set(n: int) -> tuple[frozenset[int], ...]:
 
 
 def majority(n: int) -> tuple[frozenset[int], ...]:
-    """All sets of ``n // 2 + 1`` nodes: any two have a node in common.
+    """All sets of ``n // 2 + 1`` nodes: any two intersect.
 
     >>> [sorted(q) for q in majority(3)]
     [[0, 1], [0, 2], [1, 2]]
@@ -82,7 +84,8 @@ def explicit(*quorums: Iterable[int]) -> QuorumSystem:
 
 
 def weighted(weights: Sequence[int], threshold: int | None = None) -> QuorumSystem:
-    """The minimal sets whose weights add up to ``threshold``, by default more than half of all.
+    """Return the minimal sets whose weights add up to ``threshold``, by default more than half of
+    all.
 
     >>> [sorted(q) for q in weighted([2, 1, 1, 1])(4)]
     [[0, 1], [0, 2], [0, 3], [1, 2, 3]]
@@ -105,7 +108,8 @@ def weighted(weights: Sequence[int], threshold: int | None = None) -> QuorumSyst
 
 
 def rows(count: int, width: int) -> QuorumSystem:
-    """The rows of a grid of ``count`` rows with ``width`` nodes each. Two rows do not meet.
+    """Return the rows of a grid of ``count`` rows with ``width`` nodes each. Two rows do not
+    intersect.
 
     >>> [sorted(q) for q in rows(2, 2)(4)]
     [[0, 1], [2, 3]]
@@ -120,7 +124,8 @@ def rows(count: int, width: int) -> QuorumSystem:
 
 
 def columns(count: int, width: int) -> QuorumSystem:
-    """The columns of the same grid: every column meets every row (Flexible Paxos, section 5.3).
+    """Return the columns of the same grid: every column intersects every row (Flexible Paxos,
+    section 5.3).
 
     >>> [sorted(q) for q in columns(2, 2)(4)]
     [[0, 2], [1, 3]]
@@ -135,7 +140,7 @@ def columns(count: int, width: int) -> QuorumSystem:
 
 
 def grid(count: int, width: int) -> QuorumSystem:
-    """One full row together with one full column: any two of these sets meet.
+    """One full row together with one full column: any two of these sets intersect.
 
     >>> sorted(grid(2, 2)(4)[0])
     [0, 1, 2]

@@ -1,7 +1,7 @@
-"""Helpers that call themselves, to a stated depth.
+"""Recursive helpers with a declared maximum depth.
 
-Engines expand helpers in place, so the depth must be known beforehand. A call that goes deeper is a
-mistake in every engine, and in Python too: :mod:`.indices` puts the body under :func:`deeper`.
+Engines inline helpers, so the depth must be known in advance. A deeper call is an error in every
+engine, and in Python too: :mod:`.indices` wraps the body in :func:`deeper`.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ _open: ContextVar[tuple[tuple[str, int], ...]] = ContextVar("open", default=())
 
 
 def recursive(depth: int) -> Callable[[F], F]:
-    """A helper with a value that may call itself, also by way of others: at most ``depth`` calls of
-    it are open at a time. **Errors** BP517 for a depth outside 1..32."""
+    """Allow a helper that returns a value to recurse, directly or indirectly, with at most
+    ``depth`` nested calls. **Errors** BP517 for a depth outside 1..32."""
     if type(depth) is not int or not 0 < depth <= DEEPEST:
         raise Diagnostic.RECURSION_DEPTH.error(called_from(), most=DEEPEST)
 
@@ -36,7 +36,7 @@ def recursive(depth: int) -> Callable[[F], F]:
 
 
 def deeper(name: str, helper: int, depth: int) -> ExitStack:
-    """One more call is open of the helper with this identity. **Errors** BP518."""
+    """Return a context that counts one more nested call of a helper. **Errors** BP518."""
     if _open.get().count((name, helper)) >= depth:
         raise Diagnostic.RECURSION_TOO_DEEP.error(called_from(), name=name, depth=depth)
     call = ExitStack()

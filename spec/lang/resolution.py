@@ -19,11 +19,11 @@ __all__ = ["Missing", "closure_of", "denoted", "local_names", "lookup"]
 
 
 class Missing:
-    """Stands for a name that is not defined."""
+    """The result of looking up a name that is not defined."""
 
 
 def lookup(method: Callable[..., Any], name: str) -> Any:
-    """What a name denotes in a method: a closure cell, a module global or a builtin, in that order.
+    """Resolve a name in a method: to a closure cell, a module global or a builtin, in that order.
 
     The result is ``Missing`` for a local, for an undefined name, and for a private name such as
     ``__limit``, which Python would mangle.
@@ -38,7 +38,7 @@ def lookup(method: Callable[..., Any], name: str) -> Any:
 
 
 def denoted(method: Callable[..., Any], node: ast.expr) -> Any:
-    """What ``name`` or ``module.name`` denotes in a method; ``Missing`` for other expressions."""
+    """Resolve ``name`` or ``module.name`` in a method. Other expressions give ``Missing``."""
     match node:
         case ast.Name(id=name):
             return lookup(method, name)
@@ -49,7 +49,7 @@ def denoted(method: Callable[..., Any], node: ast.expr) -> Any:
 
 
 def closure_of(method: Callable[..., Any]) -> dict[str, Any]:
-    """The closure cells of a method that have a value, ``__class__`` included."""
+    """Return the closure cells of a method that have a value, ``__class__`` included."""
     found = {}
     for name, cell in zip(method.__code__.co_freevars, method.__closure__ or (), strict=True):
         with suppress(ValueError):  # the cell is empty
@@ -59,7 +59,8 @@ def closure_of(method: Callable[..., Any]) -> dict[str, Any]:
 
 @lru_cache(maxsize=256)
 def local_names(function: ast.FunctionDef | ast.AsyncFunctionDef) -> frozenset[str]:
-    """The names that a function binds anywhere, even in dead code; not those of comprehensions.
+    """Return the names that a function binds anywhere, even in dead code; not those of
+    comprehensions.
 
     **Source** The Python Language Reference, section 4.2.1, "Binding of names".
     """

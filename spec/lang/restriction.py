@@ -18,7 +18,7 @@ _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()
 def restrict(
     *protocols: type, sizes: Mapping[str, int] | None = None, conditions: Sequence[str] = ()
 ) -> None:
-    """Say for which instances these protocols, and their subclasses, stand. It changes no verdict.
+    """Declare which instances these protocols and their subclasses model. It changes no verdict.
 
     ``sizes`` has the number of elements of each set that is written out, as an ``Enum`` is.
     ``conditions`` are phrases that can follow "if".
@@ -48,7 +48,7 @@ def dropped_properties(protocol: type) -> tuple[str, ...]:
 
 
 def restrictions_of(*protocols: type) -> tuple[dict[str, int], tuple[str, ...]]:
-    """The sizes and conditions that are declared for these classes and their bases."""
+    """Return the sizes and conditions that are declared for these classes and their bases."""
     found = [_DECLARED[c] for p in protocols for c in reversed(p.__mro__) if c in _DECLARED]
     sizes = {name: size for declared, _ in found for name, size in declared.items()}
     return sizes, tuple(dict.fromkeys(x for _, conditions in found for x in conditions))

@@ -1,6 +1,6 @@
-"""Where something stands in the author's text: methods, classes, fields, calls, failing steps.
+"""Source locations in the user's code: of methods, classes, fields, calls and exceptions.
 
-Positions are those of the whole file, so a caret is under the very characters that were written.
+Positions are relative to the whole file, so a caret points at exactly the characters written.
 """
 
 from __future__ import annotations
@@ -86,25 +86,25 @@ def _source(file: str) -> _Source:
 
 
 def _statements_of(node: ast.AST) -> Iterator[ast.AST]:
-    """The statements and clauses directly inside of one. They are few beside its expressions."""
+    """Yield the statements and clauses directly inside a node, skipping its expressions."""
     for block in ("body", "handlers", "cases", "orelse", "finalbody"):
         yield from getattr(node, block, ())
 
 
 def statements_in(node: ast.AST) -> Iterator[ast.AST]:
-    """The statements and clauses inside of one, at any depth."""
+    """Yield the statements and clauses inside a node, at any depth."""
     for child in _statements_of(node):
         yield child
         yield from statements_in(child)
 
 
 def tree_of(file: str) -> ast.Module:
-    """The syntax tree of a source file; an empty one if it cannot be read."""
+    """Return the syntax tree of a source file; an empty one if it cannot be read."""
     return _source(file).tree
 
 
 def span_in(file: str, node: Any) -> Span:
-    """The span of a syntax node, with columns in characters (``ast`` counts UTF-8 bytes)."""
+    """Return the span of a syntax node, with columns in characters (``ast`` counts UTF-8 bytes)."""
     end_line = node.end_lineno or node.lineno
     return Span(
         file,
@@ -121,7 +121,7 @@ def _characters(file: str, line: int, offset: int) -> int:
 
 
 def text_of(span: Span) -> str:
-    """The source text of a span, on one line."""
+    """Return the source text of a span, on one line."""
     lines = [linecache.getline(span.file, i) for i in range(span.line, span.end_line + 1)]
     if not lines:
         return ""
@@ -131,9 +131,9 @@ def text_of(span: Span) -> str:
 
 
 def node_at(span: Span) -> ast.expr | None:
-    """The expression that stands at a span; of several, the outermost."""
+    """Return the outermost expression that has exactly this span, or None."""
     around: list[ast.AST] = [tree_of(span.file)]
-    for node in around:  # grows while it is read
+    for node in around:  # the list grows during iteration
         if isinstance(node, ast.expr) and span_in(span.file, node) == span:
             return node
         for child in ast.iter_child_nodes(node):
@@ -149,13 +149,13 @@ _classes: dict[type[Any], tuple[str, ast.ClassDef]] = {}
 
 
 def written_methods(cls: type[Any]) -> dict[str, FunctionType]:
-    """The methods in the body of a class. Python 3.14 adds a function for its annotations."""
+    """Return the methods in a class body, without the annotation function that Python 3.14 adds."""
     members = vars(cls).items()
     return {n: x for n, x in members if inspect.isfunction(x) and not n.startswith("__annotate")}
 
 
 def annotated_names(cls: type[Any]) -> list[str]:
-    """The names that the body of a class annotates, also where an annotation has no meaning."""
+    """Return the names that a class body annotates, even if an annotation is invalid."""
     if sys.version_info >= (3, 14):
         import annotationlib  # noqa: PLC0415  # new in 3.14
 
@@ -164,7 +164,7 @@ def annotated_names(cls: type[Any]) -> list[str]:
 
 
 def method_ast(method: Callable[..., Any]) -> Function:
-    """The syntax tree of a method, with the line and column numbers of its file.
+    """Return the syntax tree of a method, with the line and column numbers of its file.
 
     **Errors** BP101 if there is no source text, BP141 if it is not what Python runs, BP305 for a
     lambda.
@@ -184,7 +184,7 @@ def method_ast(method: Callable[..., Any]) -> Function:
 
 
 def module_text(method: Callable[..., Any]) -> str:
-    """The text of the file from which :func:`method_ast` has read a method."""
+    """Return the text of the file from which :func:`method_ast` has read a method."""
     method_ast(method)
     return _methods[method][1]
 
@@ -193,7 +193,7 @@ def _is_compiled_from(method: Callable[..., Any], tree: ast.Module) -> bool:
     if hasattr(method, "__wrapped__") or hasattr(method, "__signature__"):
         return False
     code: CodeType = method.__code__
-    if code.co_filename.startswith(_SHIPPED):  # to compile them again would slow every start
+    if code.co_filename.startswith(_SHIPPED):  # recompiling them would slow every start
         return True
     functions = compiled_functions(tree, code.co_filename, code.co_flags & _FUTURE_ANNOTATIONS)
     written = functions.get((code.co_name, code.co_firstlineno))
@@ -202,25 +202,25 @@ def _is_compiled_from(method: Callable[..., Any], tree: ast.Module) -> bool:
 
 def _file_of(method: Callable[..., Any]) -> str:
     if method.__module__ == "__main__" and not linecache.getlines(method.__code__.co_filename):
-        from .prompt import recall  # noqa: PLC0415  # seldom needed
+        from .prompt import recall  # noqa: PLC0415  # rarely needed
 
         recall(method)
     return method.__code__.co_filename
 
 
 def span_of(method: Callable[..., Any]) -> Span:
-    """The name of a method where it is defined."""
+    """Return the span of a method's name in its definition."""
     return name_span(_file_of(method), method_ast(method))
 
 
 def name_span(file: str, node: Function | ast.ClassDef) -> Span:
-    """The name in the head of a definition."""
+    """Return the span of the name in a ``def`` or ``class`` statement."""
     start = linecache.getline(file, node.lineno).find(node.name, node.col_offset + len("def "))
     return Span(file, node.lineno, start, node.lineno, start + len(node.name))
 
 
 def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
-    """The file and syntax tree of a class. **Errors** BP101 if there is no source text."""
+    """Return the file and syntax tree of a class. **Errors** BP101 if there is no source text."""
     if cls not in _classes:
         wanted = cls.__qualname__.replace(".<locals>", "")
         for file in _files_of(cls):
@@ -234,13 +234,13 @@ def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
 
 
 def _files_of(cls: type[Any]) -> Iterator[str]:
-    """Where a class may be written: in its module, or else in a cell of a notebook or at the
-    prompt. A class with methods knows where; of one without, the last such class counts."""
+    """Yield the files that may define a class: its module, then notebook cells and prompt inputs. A
+    class with methods knows its file; for one without, the latest definition counts."""
     module = sys.modules.get(cls.__module__)
     if module is not None and getattr(module, "__file__", None):
         yield module.__file__ or ""
     if cls.__module__ == "__main__":
-        from .prompt import typed  # noqa: PLC0415  # seldom needed
+        from .prompt import typed  # noqa: PLC0415  # rarely needed
 
         yield from [_file_of(m) for m in written_methods(cls).values()]
         yield from typed(cls.__name__)
@@ -248,7 +248,7 @@ def _files_of(cls: type[Any]) -> Iterator[str]:
 
 
 def _classes_in(node: ast.AST, prefix: str) -> Iterator[tuple[str, ast.ClassDef]]:
-    """Every class below a node, with its qualified name."""
+    """Yield every class below a node, with its qualified name."""
     for child in _statements_of(node):
         if isinstance(child, ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef):
             if isinstance(child, ast.ClassDef):
@@ -259,13 +259,13 @@ def _classes_in(node: ast.AST, prefix: str) -> Iterator[tuple[str, ast.ClassDef]
 
 
 def class_span(cls: type[Any]) -> Span:
-    """The name of a class where it is defined."""
+    """Return the span of a class's name in its definition."""
     return name_span(*class_ast(cls))
 
 
 def member_span(cls: type[Any], name: str) -> Span | None:
-    """The annotation of a field, or the value of a constant, where a class or its nearest base
-    declares it; None where that is nowhere."""
+    """Return the span of a field's annotation or a constant's value, in the class or its nearest
+    base that declares it; None if there is none."""
     for base in cls.__mro__:
         if name not in vars(base) and name not in annotated_names(base):
             continue
@@ -289,9 +289,9 @@ _hints: dict[Any, dict[str, Any]] = {}
 
 
 def hints_of(annotated: Any) -> dict[str, Any]:
-    """The annotations of a class or method as types, ``Durable`` and ``Volatile`` kept.
+    """Return the annotations of a class or method as types, ``Durable`` and ``Volatile`` kept.
 
-    **Errors** BP302 or BP105 at each annotation that has no meaning.
+    **Errors** BP302 or BP105 at each annotation that is invalid.
     """
     if annotated in _hints:
         return _hints[annotated]
@@ -301,7 +301,7 @@ def hints_of(annotated: Any) -> dict[str, Any]:
 
 
 def sound_hints(annotated: Any) -> tuple[dict[str, Any], Mistakes]:
-    """The annotations that have a meaning, and what is wrong with the others."""
+    """Return the valid annotations, and the errors of the invalid ones."""
     wrong = Mistakes()
     if annotated not in _hints:
         try:
@@ -319,7 +319,7 @@ def sound_hints(annotated: Any) -> tuple[dict[str, Any], Mistakes]:
 
 
 def show_type(annotation: Any) -> str:
-    """A type as its author would write it: ``tuple[Server, ...]``, ``Vote | None``."""
+    """Format a type as the user would write it: ``tuple[Server, ...]``, ``Vote | None``."""
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
     if annotation is type(None):
         return "None"
@@ -335,7 +335,7 @@ def show_type(annotation: Any) -> str:
 
 
 def part_of_annotation(span: Span | None, shown: str) -> Span | None:
-    """The part of an annotation that is written like ``shown``; the whole where there is none."""
+    """Return the span of the part of an annotation that reads ``shown``, or else of the whole."""
     whole = node_at(span) if span is not None else None
     if span is None or whole is None:
         return span
@@ -367,7 +367,7 @@ def _annotations_of(annotated: Any) -> Iterator[tuple[str, ast.expr, str]]:
 
 
 def _evaluated(annotated: Any, name: str, part: ast.expr, file: str) -> Any:
-    """The type that one annotation names. **Errors** BP302 or BP105 if it has no meaning."""
+    """Evaluate one annotation to a type. **Errors** BP302 or BP105 if it is invalid."""
     module = sys.modules.get(annotated.__module__)
     namespace = {**vars(module)} if module is not None else {}
     probe = type("probe", (), {"__annotations__": {name: ast.unparse(part)}})
@@ -384,20 +384,22 @@ def _evaluated(annotated: Any, name: str, part: ast.expr, file: str) -> Any:
     except Exception:
         written = ast.unparse(part)
         advice = (
-            "write `Map[Node, int]`, the keys and the values" if written[:4] == "Map[" else None
+            "write `Map[Node, int]`, with a key type and a value type"
+            if written[:4] == "Map["
+            else None
         )
         wrong = Diagnostic.FIELD_TYPE.error(span_in(file, part), type=written)
         raise wrong.advised(advice) from None
 
 
 def nearest(word: str, known: Iterable[str], text: str) -> str | None:
-    """``text`` with the name that is most like this one for ``{}``; None if none is like it."""
+    """Format ``text`` with the known name closest to ``word``, or return None if none is close."""
     near = get_close_matches(word, list(known), n=1)
     return text.format(near[0]) if near else None
 
 
 def import_of(name: str) -> str | None:
-    """What to write where a name of the language is used and was not imported."""
+    """Suggest the import for a name of the language that is used but was not imported."""
     language = sys.modules[__name__.rpartition(".")[0]]
     known = name in getattr(language, "__all__", ())
     return f"add `{name}` to `from ballotproof import ...`" if known else None
@@ -411,7 +413,8 @@ _MACHINE = (_LANGUAGE, _PACKAGE + "model_check", _PACKAGE + "asking")
 
 
 def _is_authors(frame: FrameType) -> bool:
-    """Whether code is the author's: not of the language, nor of the checker, nor generated."""
+    """Return whether a frame runs user code, and not the language, the checker or generated
+    code."""
     name = frame.f_code.co_filename
     if name.startswith("<") and not name.startswith("<ipython-input-"):
         return False
@@ -433,7 +436,7 @@ def _span_of_frame(frame: FrameType, instruction: int) -> Span | None:
 
 
 def called_from() -> Span | None:
-    """The call in the author's text that the language is working on."""
+    """Return the span of the innermost call in user code on the current stack."""
     frame = inspect.currentframe()
     while frame is not None and not _is_authors(frame):
         frame = frame.f_back
@@ -441,7 +444,7 @@ def called_from() -> Span | None:
 
 
 def innermost_frame(error: BaseException) -> tuple[FrameType, Span] | None:
-    """Where in the author's text an exception was raised: the frame, and the expression."""
+    """Return the innermost user frame of an exception, and the span of the failing expression."""
     found: tuple[FrameType, Span] | None = None
     trace: TracebackType | None = error.__traceback__
     while trace is not None:
@@ -454,8 +457,8 @@ def innermost_frame(error: BaseException) -> tuple[FrameType, Span] | None:
 
 
 def part_of_call(span: Span | None, keyword: str, key: str | None = None) -> Span | None:
-    """The value of a keyword argument of the call at ``span``; with ``key``, that entry of the
-    dict which is the value. The call itself where there is no such thing."""
+    """Return the span of a keyword argument of the call at ``span``, or with ``key`` of that entry
+    of its dict. Fall back to the enclosing span if there is no such part."""
     call = node_at(span) if span is not None else None
     if span is None or not isinstance(call, ast.Call):
         return span
@@ -471,8 +474,8 @@ def part_of_call(span: Span | None, keyword: str, key: str | None = None) -> Spa
 
 
 def repeated_keys(span: Span | None) -> Iterator[tuple[str, str, Span]]:
-    """The keys that stand again in a dict which the call at ``span`` gives as an argument, each
-    after the name of that: Python keeps the last entry alone."""
+    """Yield each repeated key in a dict argument of the call at ``span``, as (argument, key, span).
+    Python keeps only the last entry."""
     call = node_at(span) if span is not None else None
     if span is None or not isinstance(call, ast.Call):
         return

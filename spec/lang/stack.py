@@ -1,8 +1,8 @@
-"""Room for deep recursion.
+"""Speed up deep recursion by reserving frame space in advance.
 
-CPython keeps frames in blocks of 16 KiB. It asks the system for a block whenever a call passes the
-end of one, and gives it back on return, so a walk over a tree can spend a fifth of its time there.
-A very large frame gets a block of twice its size, and the calls below it use the other half.
+CPython keeps frames in chunks of 16 KiB. It allocates a chunk whenever a call passes the end of one
+and frees it on return, so a tree traversal can spend a fifth of its time there. A very large frame
+gets a chunk of twice its size, and the calls below it use the other half.
 """
 
 from __future__ import annotations

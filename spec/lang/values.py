@@ -1,9 +1,8 @@
 """Sorts and the values of a state: elements, subsets, records, maps, sets and bags.
 
-A *sort* is a class whose elements are known only once a :class:`~.model.Model` gives it a size.
-Nothing but equality holds between the elements of a :class:`Sort`, so they are interchangeable;
-a :class:`TotalOrder` adds ``<`` and a least element. The elements of the sort in force are those
-of the current :class:`Universe`.
+A *sort* is a class whose elements are known only once a :class:`~.model.Model` gives it a size. The
+elements of a :class:`Sort` support only equality, so they are symmetric; a :class:`TotalOrder` adds
+``<`` and a least element. A sort's elements come from the current :class:`Universe`.
 """
 
 from __future__ import annotations
@@ -56,10 +55,9 @@ K3 = TypeVar("K3")
 # ------------------------------------------------------------------------------------- sorts
 @dataclass
 class Universe:
-    """What one instance of a protocol fixes: elements of every sort, and constants.
+    """The elements of every sort and the values of the constants, in one instance of a protocol.
 
-    ``network`` is the network model of :mod:`.network`; ``constants`` maps (class, name) to the
-    value bound there.
+    ``network`` is the network model of :mod:`.network`; ``constants`` maps each name to its value.
     """
 
     elements: dict[type[Any], tuple[Any, ...]]
@@ -68,7 +66,7 @@ class Universe:
     _tokens: list[Token[Universe]] = field(default_factory=list, repr=False, compare=False)
 
     def __enter__(self) -> Universe:
-        self._tokens.append(_current.set(self))  # entered again inside itself, it is left in turn
+        self._tokens.append(_current.set(self))  # a stack, so that it is re-entrant
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -79,7 +77,7 @@ _current: ContextVar[Universe] = ContextVar("universe")
 
 
 def current_universe() -> Universe:
-    """The instance in force. **Errors** BP501 outside of one."""
+    """Return the universe of the current instance. **Errors** BP501 outside of one."""
     try:
         return _current.get()
     except LookupError:
@@ -108,7 +106,7 @@ class _SortMeta(type):
 
 
 class Sort(metaclass=_SortMeta):
-    """A set of elements that can be told apart, and nothing else.
+    """An uninterpreted sort: a finite set of elements that support only equality.
 
     ``class Server(Sort)`` shows its elements as ``s1, s2, ...``, or as ``server1, server2, ...`` if
     another sort has that letter already; give ``prefix="srv"`` for another name.
@@ -129,7 +127,7 @@ class Sort(metaclass=_SortMeta):
 
     @classmethod
     def tell_from(cls, others: Iterable[type[Sort]]) -> None:
-        """Show elements under the whole name of the sort, if those of others have its letter."""
+        """Use the sort's full name as the prefix of its elements if another sort has its letter."""
         for other in others:
             if Sort in (cls, other) or other.__module__ == __name__ or issubclass(other, SubsetOf):
                 continue  # they have no elements, or show them as sets
@@ -138,7 +136,7 @@ class Sort(metaclass=_SortMeta):
 
     @classmethod
     def element(cls, index: int) -> Self:
-        """The element with this index; equal indices give the identical object."""
+        """Return the element with this index; equal indices give the identical object."""
         if index not in cls._pool:
             made = cls.__new__(cls)
             made.index = index
@@ -149,7 +147,8 @@ class Sort(metaclass=_SortMeta):
         return f"{self.prefix}{self.index + self.origin}"
 
     def is_named(self, text: str) -> bool:
-        """Whether a text names this element: as it is shown, or by the first letter of its sort."""
+        """Return whether a text names this element: as it is shown, or by the first letter of its
+        sort."""
         letter = type(self).__name__[0].lower()
         return text in (repr(self), f"{letter}{self.index + self.origin}")
 
@@ -164,7 +163,7 @@ class TotalOrder(Sort):
 
     @classmethod
     def first(cls) -> Self:
-        """The least element."""
+        """Return the least element."""
         return elements(cls)[0]
 
     def _other(self, other: object) -> int:
@@ -186,13 +185,13 @@ class TotalOrder(Sort):
 
 
 class SubsetOf(Sort, Generic[T]):
-    """A sort whose elements are sets of ``T``; which sets, the instance says (:mod:`.quorum`)."""
+    """A sort whose elements are sets of ``T``. The model chooses the sets (:mod:`.quorum`)."""
 
     members: frozenset[T]
 
     @classmethod
     def base(cls) -> type[Any]:
-        """The sort of which the elements of this one are subsets."""
+        """Return the sort of which the elements of this one are subsets."""
         for parent in cls.__mro__:
             for generic in getattr(parent, "__orig_bases__", ()):
                 for base in get_args(generic):
@@ -203,7 +202,8 @@ class SubsetOf(Sort, Generic[T]):
 
     @classmethod
     def subset(cls, index: int, members: frozenset[T]) -> Self:
-        """The element number ``index``, holding ``members``. Not shared between instances."""
+        """Create the element ``index`` with these ``members``. It is not shared between
+        instances."""
         made = cls.__new__(cls)
         made.index = index
         made.members = members
@@ -232,16 +232,16 @@ class SubsetOf(Sort, Generic[T]):
 
 
 class QuorumOf(SubsetOf[T]):
-    """A sort of subsets of ``T`` **any two of which intersect**: the law every proof relies on.
+    """A sort of subsets of ``T`` **any two of which intersect**; every proof relies on that.
 
-    The law is an assumption that is checked for every instance before anything else.
+    Quorum intersection is an assumption that is checked first for every instance.
     """
 
 
 # ----------------------------------------------------------------------------------- records
 @dataclass_transform(frozen_default=True, eq_default=True)
 def record(cls: type[T]) -> type[T]:
-    """An immutable record: a message, a vote, a log entry. Equal when all fields are equal."""
+    """Declare an immutable record, such as a message or a log entry, compared field by field."""
     written = dict(vars(cls))
     made = dataclass(frozen=True, repr=False)(cls)
     generated = {name: x for name, x in vars(made).items() if x is not written.get(name)}
@@ -250,7 +250,7 @@ def record(cls: type[T]) -> type[T]:
         inside = ", ".join(repr(getattr(self, f.name)) for f in fields(self))
         return f"{type(self).__name__}({inside})"
 
-    made.__repr__ = __repr__  # type: ignore[method-assign]  # dataclass made none
+    made.__repr__ = __repr__  # type: ignore[method-assign]  # repr=False above
     made.__record__ = True  # type: ignore[attr-defined]  # marks it for the front end
     made.__generated__ = generated  # type: ignore[attr-defined]  # to tell them from overrides
     return made
@@ -283,7 +283,7 @@ class Map(Generic[K, V]):
     __hash__ = None  # type: ignore[assignment]  # mutable
 
     def items(self) -> Iterator[tuple[K, V]]:
-        """The pairs of key and value, for tools; a specification iterates over the sort."""
+        """Yield the pairs of key and value, for tools; a specification iterates over the sort."""
         return iter(self._entries.items())
 
     def __repr__(self) -> str:
@@ -297,7 +297,8 @@ def fill(keys: tuple[type[K1], type[K2]], value: V) -> Map[tuple[K1, K2], V]: ..
 @overload
 def fill(keys: type[K], value: V) -> Map[K, V]: ...
 def fill(keys: Any, value: Any) -> Any:
-    """The map with one value at every key: ``fill(Server, 0)``, ``fill((Server, Slot), None)``."""
+    """Return the map with one value at every key: ``fill(Server, 0)``,
+    ``fill((Server, Slot), None)``."""
     if isinstance(keys, tuple):
         return Map(dict.fromkeys(itertools.product(*map(elements, keys)), value))
     return Map(dict.fromkeys(elements(keys), value))
@@ -329,15 +330,15 @@ class Set(Generic[T]):
     __hash__ = None  # type: ignore[assignment]  # mutable
 
     def of(self, cls: type[R]) -> frozenset[R]:
-        """The elements that are records of this class."""
+        """Return the elements that are records of this class."""
         return frozenset(x for x in self._elements if isinstance(x, cls))
 
     def add(self, x: T) -> None:
-        """Put ``x`` in; nothing happens if it is there already."""
+        """Add ``x``; nothing happens if it is already present."""
         self._elements |= {x}
 
     def discard(self, x: T) -> None:
-        """Take ``x`` out; nothing happens if it is not there."""
+        """Remove ``x``; nothing happens if it is absent."""
         self._elements -= {x}
 
     def __repr__(self) -> str:
@@ -358,11 +359,11 @@ class Bag(Generic[T]):
         return x in self._counts
 
     def __iter__(self) -> Iterator[T]:
-        """Each different element once, of those that are there when the iteration begins."""
+        """Iterate over the distinct elements that are present when the iteration begins."""
         return iter(tuple(self._counts))
 
     def __len__(self) -> int:
-        """All copies counted."""
+        """Return the total number of copies."""
         return sum(self._counts.values())
 
     def __eq__(self, other: object) -> bool:
@@ -371,19 +372,19 @@ class Bag(Generic[T]):
     __hash__ = None  # type: ignore[assignment]  # mutable
 
     def count(self, x: T) -> int:
-        """The number of copies of ``x``, 0 if there is none."""
+        """Return the number of copies of ``x``, 0 if there is none."""
         return self._counts.get(x, 0)
 
     def of(self, cls: type[R]) -> frozenset[R]:
-        """The different elements that are records of this class."""
+        """Return the distinct elements that are records of this class."""
         return frozenset(x for x in self._counts if isinstance(x, cls))
 
     def add(self, x: T) -> None:
-        """One more copy of ``x``."""
+        """Add one copy of ``x``."""
         self._counts[x] = self._counts.get(x, 0) + 1
 
     def remove(self, x: T) -> None:
-        """One copy of ``x`` less. **Errors** BP506 when there is none."""
+        """Remove one copy of ``x``. **Errors** BP506 if there is none."""
         if x not in self._counts:
             raise bag_lacks(called_from(), element=x)
         left = self._counts[x] - 1
@@ -415,7 +416,7 @@ class Const(Generic[T]):
         return cast("T", constants[self.name])
 
     def annotation(self) -> Any:
-        """The type between the brackets. **Errors** BP118 when it was left out."""
+        """Return the type between the brackets. **Errors** BP118 when it was left out."""
         made = getattr(self, "__orig_class__", None)
         if made is None:
             span = member_span(self.owner, self.name)

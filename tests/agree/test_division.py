@@ -84,5 +84,5 @@ def test_proofs_divide_by_numbers() -> None:
         left, right = n.Literal(a, INT), n.Literal(b, INT)
         assert evaluator.value(n.Div(left, right), nothing) is t.number(a // b)
         assert evaluator.value(n.Mod(left, right), nothing) is t.number(a % b)
-    with pytest.raises(Unsupported, match="no fixed number other than 0"):
+    with pytest.raises(Unsupported, match="other than a non-zero constant"):
         evaluator.value(n.Div(n.Literal(1, INT), n.Literal(0, INT)), nothing)

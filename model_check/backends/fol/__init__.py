@@ -1,1 +1,1 @@
-"""Many-sorted first-order logic: a specification for every size at once."""
+"""Encode a specification in many-sorted first-order logic, for proofs about every size."""

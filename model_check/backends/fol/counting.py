@@ -1,4 +1,4 @@
-"""A count beside a small number, as quantifiers: at least two means two that are different."""
+"""Encode cardinality constraints with quantifiers: "at least two" is "two distinct ones"."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from .values import Family, joined, same
 __all__ = ["compared_count"]
 
 LARGEST = 3
-"""The largest number that a count may be compared with: each element takes its own variables."""
+"""The largest number that a count may be compared with; each element needs its own variables."""
 
 
 def compared_count(
     e: n.Eq | n.Lt | n.Le, elements: Callable[[n.Expr], list[Family]]
 ) -> Term | None:
-    """The comparison as a formula, if it is of that kind. ``elements`` gives those of a set, with
-    new variables each time."""
+    """Encode a comparison of a count with a small literal, or return None for any other.
+    ``elements`` returns the families of a set, with fresh variables on each call."""
     count, number = (e.right, e.left) if isinstance(e.left, n.Literal) else (e.left, e.right)
     k, of = number.value if isinstance(number, n.Literal) else None, _counted(count)
     if of is None or k is None or not 0 <= k <= LARGEST:
         return None
-    first = elements(of)  # even for 0: what may go wrong in counting is noted here
+    first = elements(of)  # even for 0, to collect definedness obligations
 
     def at_least(many: int) -> Term:
         return _different([first, *(elements(of) for _ in range(many - 1))]) if many else t.TRUE
@@ -41,7 +41,8 @@ def compared_count(
 
 
 def _counted(e: n.Expr) -> n.Expr | None:
-    """The set of which this is the size. A sequence will not do: it may have an element twice."""
+    """Return the set whose size ``e`` is, or None. A sequence may have duplicates, so it is not
+    one."""
     match e:
         case n.Size() if not isinstance(e.of.sort, SeqSort):
             return e.of
@@ -59,7 +60,7 @@ def _counted(e: n.Expr) -> n.Expr | None:
 
 
 def _different(copies: list[list[Family]]) -> Term:
-    """Whether each copy of a set can give an element of its own."""
+    """Build the formula that the copies of a set have pairwise distinct elements."""
     ways = []
     for places in combinations_with_replacement(range(len(copies[0])), len(copies)):
         chosen = [copy[i] for copy, i in zip(copies, places, strict=True)]

@@ -1,18 +1,17 @@
-"""Names for what is said of quorums inside other formulas, so that it is looked at on demand.
+"""Name nested quantifier alternations, so that the solver unfolds them only on demand.
 
 *There is a quorum of which every member has done this or may yet do that* says of a term and an
-index that an entry may still be committed. Said in the middle of a conjunct it costs a solver dear:
-for whatever the conjunct is instantiated by, and for each quorum, there is a member that stands for
-the claim being false; that member has a term, and the conjunct can be instantiated by it. It goes
-on for ever.
+index that an entry may still be committed. Inside a conjunct, such a formula causes a matching
+loop: for each instance of the conjunct and each quorum there is a Skolem member that falsifies it,
+that member has a term, and the conjunct can be instantiated with that term again.
 
-In the style with ``named`` each such formula, an ``exists`` around a ``forall``, becomes a relation
-of its free variables, with its meaning as an axiom. The same formula, under whatever variables, is
-the same relation. Where a hypothesis has it as a premise, the hypothesis is instantiated only for
-what the goal *mentions* in such a formula. What an action makes of a formula mentions the formula
-of the state before, for the same arguments.
+With the option ``named``, each such formula, an ``exists`` around a ``forall``, becomes a relation
+of its free variables that an axiom defines. Formulas that differ only in variable names share a
+relation. A hypothesis that has it as a premise is instantiated only for the arguments that the goal
+*mentions* in such a formula. The formula after an action mentions the one before it, for the same
+arguments.
 
-Naming what is defined changes no answer, and *mentioned*, like a tag, is true of everything.
+Definitions do not change satisfiability, and *mentioned*, like a tag, is true of everything.
 """
 
 from __future__ import annotations
@@ -31,10 +30,10 @@ __all__ = ["Definitions"]
 
 @dataclass
 class Definitions:
-    """The named formulas of one signature, whose ``axioms`` get their meanings.
+    """The named formulas of one signature, whose definitions are added to ``axioms``.
 
-    ``numbered`` makes names; ``lookups`` are the functions whose last argument is a place to
-    instantiate hypotheses by; ``meanings`` are variables, and what is said of them.
+    ``numbered`` makes fresh names. ``lookups`` are the functions whose last argument is a sequence
+    index that triggers hypotheses. ``meanings`` maps each relation to its variables and formula.
     """
 
     axioms: dict[Function, list[Term]]
@@ -44,7 +43,8 @@ class Definitions:
     _known: dict[object, Function] = field(default_factory=dict)
 
     def named(self, found: Term, before: Term | None = None) -> Term:
-        """A formula by its name; ``before`` is the same formula of the state before the step."""
+        """Replace a formula by its name. ``before`` is the same formula in the state before the
+        step."""
         if not _alternates(found):
             return found
         key, variables = _canonical(found)
@@ -66,8 +66,8 @@ class Definitions:
 
     # ------------------------------------------------------------------------------ in formulas
     def unfolded(self, f: Term, keep: bool | None = None) -> Term:
-        """Named formulas replaced by what they mean; those in a positive place are kept if ``keep``
-        is True, those in a negative place if it is False."""
+        """Replace named formulas by their definitions. Those of positive polarity are kept if
+        ``keep`` is True, and those of negative polarity if it is False."""
         if not self.meanings:
             return f
 
@@ -94,12 +94,12 @@ class Definitions:
         return go(f, True)
 
     def hypothesis(self, f: Term) -> Term:
-        """A formula to be assumed, instantiated on demand where a named formula is a premise."""
+        """Prepare a hypothesis: it is instantiated on demand where a named formula is a premise."""
         kept = self.unfolded(f, keep=False)
         return t.both(self._on_demand(part) for part in t.parts(kept))
 
     def goal(self, f: Term) -> Term:
-        """A formula to be refuted, already negated: what holds by name, and is looked into."""
+        """Prepare a negated goal: keep the names that it asserts, and mark its sequence lookups."""
         looked = t.negate(looking(t.negate(f), self.lookups)) if self._looks(f) else f
         return self.unfolded(looked, keep=True)
 
@@ -130,7 +130,7 @@ class Definitions:
 
 
 def _mentioned(named: Term) -> Term:
-    """That a named formula is mentioned of these arguments."""
+    """Build the trigger atom that a named formula is mentioned with these arguments."""
     assert named.function is not None
     f = Function(f"mentioned.{named.name}", named.function.domain, t.BOOL)
     return t.app(f, named.args)
@@ -141,7 +141,7 @@ def _alternates(f: Term) -> bool:
 
 
 def _canonical(f: Term) -> tuple[object, tuple[Term, ...]]:
-    """A form that tells formulas apart but for the names of variables; and the free ones."""
+    """Return a key that identifies a formula up to variable names, and its free variables."""
     variables: dict[Term, int] = {}
 
     def go(f: Term, bound: dict[Term, int]) -> object:

@@ -1,9 +1,9 @@
-"""Expressions of the IR over unknown states, as first-order terms.
+"""Symbolic evaluation of IR expressions to first-order terms.
 
-What may go wrong when Python evaluates an expression, an index outside a sequence or None used as a
-value, is collected as *obligations*, if asked for. In formulas such a read has some value, always
-the same; where the obligations are proved, that value is never looked at. It must not depend
-on how the state was computed: a claim would then be true after a step and false before the next.
+Python's run-time errors, such as an index out of range or None used as a value, are collected on
+request as definedness *obligations*. In formulas such a read has a fixed unspecified value, which
+does not matter once the obligations are proved. That value must not depend on how the state was
+computed: a property could then be true after one step and false before the next.
 """
 
 from __future__ import annotations
@@ -68,7 +68,8 @@ R = TypeVar("R")
 
 @dataclass(frozen=True, slots=True)
 class Env:
-    """Names in scope, the fields as they are now, and those after the step, if there is one."""
+    """The symbolic variables in scope, the current fields, and the fields after the step, if
+    any."""
 
     names: Mapping[str, Value]
     fields: Fields
@@ -80,11 +81,11 @@ class Env:
 
 @dataclass
 class Evaluator:
-    """Evaluates one specification in the symbols of one signature.
+    """Symbolically evaluates the expressions of one specification over one signature.
 
-    ``obligations`` are what must hold for nothing to go wrong, each with the expression concerned;
-    they are collected while ``collecting``. With ``definitions``, formulas about quorums are named;
-    ``before`` is the state before a step.
+    ``obligations`` are the definedness conditions, each with its expression; they are recorded
+    while ``collecting``. With ``definitions``, formulas about quorums are named. ``before`` is the
+    state before a step.
     """
 
     spec: n.Spec
@@ -98,7 +99,7 @@ class Evaluator:
     definitions: Definitions | None = None
 
     def state(self) -> dict[str, Value]:
-        """A state of which nothing is known. **Errors** Unsupported."""
+        """Return a state of unconstrained symbols. **Errors** Unsupported."""
         made = {}
         for f in self.spec.fields:
             try:
@@ -109,11 +110,11 @@ class Evaluator:
 
     # --------------------------------------------------------------------------- expressions
     def formula(self, e: n.Expr, env: Env) -> Term:
-        """A bool as a formula."""
+        """Evaluate a bool expression to a formula."""
         return scalar(self.value(e, env))
 
     def value(self, e: n.Expr, env: Env) -> Value:
-        """The value of an expression. **Errors** Unsupported."""
+        """Evaluate an expression to a symbolic value. **Errors** Unsupported."""
         try:
             return self._value(e, env)
         except Unlowerable as error:
@@ -128,7 +129,7 @@ class Evaluator:
                 return self.signature.first(e.sort)
             case n.Var():
                 if e.name not in env.names:
-                    self.cannot(e, f"the local `{e.name}`, which not every way to it gives a value")
+                    self.cannot(e, f"the local `{e.name}`, which is not assigned on every path")
                 return env.names[e.name]
             case n.Field():
                 return env.fields[e.name]
@@ -203,7 +204,7 @@ class Evaluator:
             case n.Count():
                 self.cannot(e, "counting in a bag")
             case n.Call():
-                raise InternalError(f"{e.span}: a helper that was to be expanded")
+                raise InternalError(f"{e.span}: a helper call was not inlined")
             case _:
                 assert_never(e)
 
@@ -231,7 +232,7 @@ class Evaluator:
         return made
 
     def _narrowed(self, v: Value, sort: Sort) -> Value:
-        """A union value known to be one of these records."""
+        """Narrow a union value that is known to be one of these records."""
         cases = [(when, r) for when, r in fields_of(v) if r.sort in records_of(sort)]
         if not cases:
             return self._junk(sort)
@@ -253,7 +254,7 @@ class Evaluator:
         return choice(given.some, given.value, self._junk(e.sort))
 
     def _junk(self, sort: Sort) -> Value:
-        """The value of a read that Python refuses: some value, always the same."""
+        """Return the fixed unspecified value of a read that is an error in Python."""
         name = f"undefined.{sort}".replace(" ", "").replace("|", "/or/")  # SMT-LIB quotes with bars
         return self.signature.base(name, sort)
 
@@ -323,11 +324,12 @@ class Evaluator:
         return t.add(left, right, 1 if isinstance(e, n.Add) else -1)
 
     def _divided(self, e: n.Div | n.Mod, env: Env) -> Term:
-        """By a number, since solvers decide that. Theirs leaves a rest that is never negative."""
+        """Encode division by a constant, which is decidable. SMT-LIB's remainder is never
+        negative."""
         left, right = scalar(self.value(e.left, env)), scalar(self.value(e.right, env))
         if right.op != "number" or right.value == 0:
-            self.cannot(e, "a division by what is no fixed number other than 0")
-        below = right.value < 0  # both sides change their sign then
+            self.cannot(e, "division by something other than a non-zero constant")
+        below = right.value < 0  # then negate both operands
         if below:
             left, right = t.add(t.number(0), left, -1), t.number(-right.value)
         if isinstance(e, n.Div):
@@ -429,7 +431,7 @@ class Evaluator:
         return filtered(s, lambda v: t.negate(same(v, x)))
 
     def is_in(self, v: Value, collection: n.Expr, env: Env) -> Term:
-        """Membership in a set, sequence, subset element or range."""
+        """Encode membership in a set, sequence, subset element or range."""
         sort = collection.sort
         if isinstance(collection, n.Range):
             low, high = self._bounds(collection, env)
@@ -445,7 +447,8 @@ class Evaluator:
         return scalar(self.value(e.low, env)), scalar(self.value(e.high, env))
 
     def families_of(self, e: n.Expr, env: Env, sort: Sort | None = None) -> list[Family]:
-        """The elements of a domain, or those of one sort; with variables of their own."""
+        """Return the elements of a domain, or those of one sort, as families with fresh
+        variables."""
         found: Iterable[Family]
         if isinstance(e, n.Range):
             low, high = self._bounds(e, env)
@@ -461,16 +464,18 @@ class Evaluator:
             elif isinstance(e.sort, SubsetSort):
                 found = self._members(scalar(made), e.sort).families()
             else:
-                self.cannot(e, f"going through {e.sort}")
+                self.cannot(e, f"iteration over {e.sort}")
         if isinstance(sort, RecordSort | UnionSort):
             found = of_class(found, records_of(sort))
         return [f for f in found if f.guard is not t.FALSE]
 
     def _indices(self, low: Term, high: Term) -> Family:
-        """The integers from ``low`` up to ``high``, counted from 0 where ``low`` is a number.
+        """Return the family of integers from ``low`` up to ``high``; its variable starts at 0 if
+        ``low`` is a literal.
 
-        Of an ``n`` from 1 on what is looked at is the place ``n - 1``. Were ``n`` the variable,
-        each instance would mention the place before, and so ask for an instance of its own.
+        For ``n`` from 1 on, the formula typically reads index ``n - 1``. With ``n`` as the
+        variable, each instance would mention the previous index and trigger another instance: a
+        matching loop.
         """
         shift = low if low.op == "number" else t.number(0)
         start, end = t.add(low, shift, -1), t.add(high, shift, -1)
@@ -551,14 +556,14 @@ class Evaluator:
             case n.Op.SUM:
                 self.cannot(e, "a sum")
             case n.Op.MIN | n.Op.MAX:
-                self.cannot(e, "the least or greatest of a set")
+                self.cannot(e, "the minimum or maximum of a set")
             case n.Op.SEQ:
-                self.cannot(e, "a sequence made element by element")
+                self.cannot(e, "a sequence comprehension")
             case _:
                 assert_never(e.op)
 
     def quantified(self, e: n.Fold, generators: Sequence[n.Generator], env: Env) -> Term:
-        """``all`` or ``any``, one quantifier for each generator and family."""
+        """Encode ``all`` or ``any``, with one quantifier for each generator and family."""
         if not generators:
             return self.formula(e.body, env)
         g, rest = generators[0], generators[1:]
@@ -574,7 +579,7 @@ class Evaluator:
         return t.both(made) if e.op is n.Op.ALL else t.either(made)
 
     def _named(self, e: n.Fold, found: Term, env: Env) -> Term:
-        """An ``any`` by its name, if names are given."""
+        """Replace the formula of an ``any`` by its name, if formulas are being named."""
         if self.definitions is None or self.before is None or found.op != "exists":
             return found
         if env.fields is self.before or env.after is not None:
@@ -593,13 +598,14 @@ class Evaluator:
         return self.gathered(elements)
 
     def gathered(self, elements: Callable[[], list[Family]]) -> SetValue:
-        """A set whose elements are evaluated when they are wanted, and now for the obligations."""
+        """Build a set whose elements are evaluated lazily, and once now to collect obligations."""
         if self.collecting:
             elements()
         return of_families(self.later(elements))
 
     def rounds(self, generators: Sequence[n.Generator], env: Env) -> Iterator[tuple[Family, Env]]:
-        """Every way of going through the generators: the variables and when they are met."""
+        """Yield the symbolic iterations of the generators: their variables, guard and
+        environment."""
         if not generators:
             yield Family((), t.TRUE, t.TRUE), env
             return
@@ -620,7 +626,7 @@ class Evaluator:
         binders: tuple[Term, ...] = (),
         patterns: tuple[t.Pattern, ...] = (),
     ) -> Iterator[None]:
-        """What is evaluated inside is evaluated only where the condition holds."""
+        """Extend the path condition for the expressions evaluated inside the block."""
         depth = len(self.context)
         self.context.append((binders, condition, patterns))
         try:
@@ -629,7 +635,7 @@ class Evaluator:
             del self.context[depth:]
 
     def oblige(self, condition: Term, e: n.Expr) -> None:
-        """``condition`` has to hold wherever the present expression is evaluated."""
+        """Record that ``condition`` must hold under the current path condition."""
         if not self.collecting or condition is t.TRUE:
             return
         for binders, given, patterns in reversed(self.context):
@@ -638,7 +644,7 @@ class Evaluator:
             self.obligations.append((condition, e))
 
     def later(self, f: Callable[..., R]) -> Callable[..., R]:
-        """``f``, evaluated when its value is wanted; its obligations were collected before."""
+        """Wrap ``f`` for lazy evaluation; its obligations have already been collected."""
 
         def call(*args: Value) -> R:
             before, self.collecting = self.collecting, False
@@ -649,13 +655,13 @@ class Evaluator:
 
         return call
 
-    # --------------------------------------------------------------------------- complaints
+    # ------------------------------------------------------------------------------- errors
     def cannot(self, node: n.Node, what: str) -> NoReturn:
-        """**Errors** Unsupported, at the place of a node."""
+        """Raise Unsupported at the location of a node."""
         excerpt = "" if node.span is n.NOWHERE else f"\n{node.span.excerpt()}"
         raise Unsupported(
-            f"{node.span}: no first-order form: {what}{excerpt}\n"
-            "    = `prove --bounded` can do with it, for the instances of the proof"
+            f"{node.span}: no first-order form: {what}{excerpt}\n    = `prove --bounded` supports "
+            "it, for the instances of the proof"
         )
 
 
@@ -670,5 +676,5 @@ def _with(parts: Value, f: Family) -> Tup:
 
 
 def _as_option(v: Value, sort: Sort) -> Value:
-    """A field that is optional in other records of a union only."""
+    """Wrap a field that is optional only in other records of its union."""
     return Option(t.TRUE, v) if isinstance(sort, OptionSort) else v

@@ -1,8 +1,8 @@
-"""Actions of the IR over unknown states.
+"""Symbolic execution of actions, for weakest preconditions.
 
-An action is executed once, for all states and parameters: what it leads to is a state whose fields
-are terms over the state before. So a claim about the state after is a formula about the state
-before, its weakest precondition, and nothing has to be said of what an action leaves alone.
+An action is executed once, for all states and parameters. The result is a state whose fields are
+terms over the state before. A property of the next state is therefore a formula about the current
+one, its weakest precondition, and no frame conditions are needed.
 """
 
 from __future__ import annotations
@@ -44,12 +44,11 @@ __all__ = ["Case", "cases"]
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """An action for one way of drawing its parameters.
+    """The symbolic execution of an action for one case of its drawn parameters.
 
-    ``label`` tells the way, ``parameters`` are their values in terms of constants that stand for
-    anything; ``facts`` hold of those constants; the action is enabled where ``guard`` holds, and
-    then leads to ``fields``. ``tests`` are the conditions of its branches, as the state before
-    decides them. ``constants`` are those that stand for the parameters.
+    ``label`` names the case. ``parameters`` are their values in terms of the Skolem ``constants``,
+    of which ``facts`` hold. The action is enabled where ``guard`` holds, and then leads to
+    ``fields``. ``tests`` are its branch conditions, as formulas about the state before.
     """
 
     label: str
@@ -62,7 +61,7 @@ class Case:
 
 
 def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
-    """The action from a state, once for each way of drawing its parameters.
+    """Execute an action symbolically, once for each case of its drawn parameters.
 
     **Errors** Unsupported.
     """
@@ -92,7 +91,7 @@ def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
 def _unknown(
     evaluator: Evaluator, name: str, sort: Sort, facts: list[Term], constants: list[Term]
 ) -> Value:
-    """Any value of a sort, as a constant with its tag."""
+    """Return an arbitrary value of a sort as a fresh constant, and record its tag."""
     if isinstance(sort, OptionSort):
         some = evaluator.signature.constant(f"{name}.some", t.BOOL)
         constants.append(some)
@@ -105,7 +104,7 @@ def _unknown(
 
 @dataclass(frozen=True, slots=True)
 class _Run:
-    """How far an action has come."""
+    """The state of a symbolic execution so far."""
 
     env: Env
     guard: tuple[Term, ...]
@@ -131,7 +130,7 @@ class _Local:
 
 @dataclass(frozen=True, slots=True)
 class _Either:
-    """The locals that the two blocks of a branch give a value."""
+    """The assignments to locals in the two blocks of a branch."""
 
     condition: n.Expr
     then: tuple[_Local | _Either, ...]
@@ -139,7 +138,7 @@ class _Either:
 
 
 _Step = n.Loop | _Test | _Local | _Either
-"""What leads to a statement inside a loop: rounds, branches and locals, outer ones first."""
+"""One step of the path to a statement inside a loop: a loop, a branch test or a local."""
 
 
 class _Executor:
@@ -147,7 +146,7 @@ class _Executor:
         self.ev = evaluator
 
     def run(self, body: Sequence[n.Stmt], run: _Run) -> Iterator[_Run]:
-        with self.ev.under(t.TRUE):  # the guards end with the block, also if it has no formula
+        with self.ev.under(t.TRUE):  # restores the path condition, also after Unsupported
             for i, s in enumerate(body):
                 if isinstance(s, n.Choose):
                     for drawn in self.drawn(s, run):
@@ -159,7 +158,7 @@ class _Executor:
 
     # ------------------------------------------------------------------------------ drawing
     def drawn(self, s: n.Choose, run: _Run) -> Iterator[_Run]:
-        """The parameter as every family of elements, with constants for its variables."""
+        """Draw a parameter from each family of the domain, Skolemising the family's variables."""
         for family in self.ev.families_of(s.domain, run.env, s.sort):
             name = s.name
             values = {x: self.ev.signature.constant(name, x.sort) for x in family.binders}
@@ -180,7 +179,7 @@ class _Executor:
 
     # --------------------------------------------------------------------------- statements
     def statement(self, s: n.Stmt, run: _Run, path: Term) -> _Run:
-        """What a statement makes of a run, where it is reached only if ``path`` holds."""
+        """Execute a statement that is reached only if ``path`` holds."""
         env = run.env
         match s:
             case n.Require():
@@ -197,7 +196,7 @@ class _Executor:
             case n.Loop():
                 return self.loop(s, run, path)
             case n.Choose() | n.Perform() | n.Return():
-                raise InternalError(f"{s.span}: a statement that was to be expanded")
+                raise InternalError(f"{s.span}: a statement was not inlined")
             case _:
                 assert_never(s)
 
@@ -221,9 +220,9 @@ class _Executor:
 
     # ------------------------------------------------------------------------------- loops
     def loop(self, s: n.Loop, run: _Run, path: Term) -> _Run:
-        """All rounds at once: each field becomes what the rounds together make of it.
+        """Execute all iterations at once: each field gets their combined effect.
 
-        That needs rounds which change different places, and do not read what others change.
+        The iterations must write different locations, and must not read what others write.
         """
         self.check_rounds(s)
         env = run.env
@@ -248,7 +247,7 @@ class _Executor:
                 match x.value:
                     case n.Put(of=n.Field(name=name), key=key) if name == x.field:
                         if keys.setdefault(name, key) != key:
-                            self.ev.cannot(x, "two keys at which a loop changes one map")
+                            self.ev.cannot(x, "a loop that changes one map at two different keys")
                         own, reads = (name, key) if once else None, [key, x.value.value]
                     case n.With(collection=n.Field(name=name), element=e) if name == x.field:
                         reads = [e]
@@ -276,14 +275,14 @@ class _Executor:
                 ):
                     work.append(key)
                 case n.Field(name=name) if name in changed:
-                    self.ev.cannot(x, "reading in a loop what its rounds change")
+                    self.ev.cannot(x, "a loop that reads what its iterations change")
                 case _:
                     work.extend(walk.children(x))
 
     def statements(
         self, s: n.Stmt, steps: tuple[_Step, ...], env: Env
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
-        """The statements that have an effect, each with what leads to it."""
+        """Yield the statements that have an effect, each with the path to it."""
         match s:
             case n.Require() | n.Assign():
                 yield steps, s
@@ -309,20 +308,20 @@ class _Executor:
             if isinstance(s, n.Branch):
                 steps = (*steps, self.either(s, steps, env))
         if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
-            list(self.rounds(steps, env))  # what leads to no effect may go wrong all the same
+            list(self.rounds(steps, env))  # statements without effect can still raise
 
     def local(self, s: n.Let, steps: Sequence[_Step], env: Env) -> _Local:
-        """A local of one round: no other one has seen it."""
+        """Accept a local that belongs to one iteration, and refuse a loop-carried one."""
         rounds = [i for i, step in enumerate(steps) if isinstance(step, n.Loop)]
         outside = set(env.names)
         for step in steps[: rounds[-1] + 1 if rounds else 0]:
             outside |= _bound(step)
         if s.name in outside:
-            self.ev.cannot(s, "a local that is carried from round to round")
+            self.ev.cannot(s, "a local that is carried from one iteration to the next")
         return _Local(s.name, s.value)
 
     def either(self, s: n.Branch, steps: tuple[_Step, ...], env: Env) -> _Either:
-        """What a branch leaves in locals."""
+        """Collect the assignments to locals in a branch."""
 
         def locals_of(block: Sequence[n.Stmt]) -> tuple[_Local | _Either, ...]:
             made: list[_Local | _Either] = []
@@ -336,7 +335,7 @@ class _Executor:
         return _Either(s.test, locals_of(s.then), locals_of(s.orelse))
 
     def after(self, step: _Local | _Either, env: Env) -> Env:
-        """The locals after a step that only gives them values."""
+        """Return the environment after a step that only assigns locals."""
         if isinstance(step, _Local):
             return env.bound(step.name, self.ev.value(step.value, env))
         test = self.ev.formula(step.condition, env)
@@ -357,7 +356,8 @@ class _Executor:
         return replace(env, names=names)
 
     def rounds(self, steps: Sequence[_Step], env: Env) -> Iterator[tuple[Family, Env]]:
-        """Every way of reaching a statement, as variables and a condition."""
+        """Yield every way of reaching a statement, as variables with a guard, and an
+        environment."""
         if not steps:
             yield Family((), t.TRUE, t.TRUE), env
             return
@@ -419,13 +419,14 @@ class _Executor:
         return union(old, self.ev.gathered(elements))
 
     def put(self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: Env) -> Value:
-        """The map with the entries that the rounds give it. The key tells the round."""
+        """Return the map with the entries that the loop writes. The key determines the
+        iteration."""
         parts = e.key.items if isinstance(e.key, n.Tuple) else (e.key,)
         place = {p.name: i for i, p in enumerate(parts) if isinstance(p, n.Var)}
         for s in steps:
             if isinstance(s, n.Loop) and s.name not in place:
                 self.ev.cannot(
-                    e, f"a key that does not tell the round: `{s.name}` is no part of it"
+                    e, f"a key that does not determine the iteration: `{s.name}` is not part of it"
                 )
         if self.ev.collecting:
             for _, inner in self.rounds(steps, env):
@@ -459,19 +460,19 @@ class _Executor:
         return MapValue(self.ev.later(at))
 
     def inside(self, s: n.Loop, value: Value, env: Env) -> Term:
-        """Whether a value is one that the loop goes through."""
+        """Build the formula that a value is in the loop's domain."""
         return t.TRUE if isinstance(s.domain, n.All) else self.ev.is_in(value, s.domain, env)
 
 
 def _once(s: n.Stmt) -> bool:
-    """Whether no two rounds of a loop are about the same element."""
+    """Return whether no two iterations of a loop have the same element."""
     if not isinstance(s, n.Loop) or isinstance(s.domain, n.All | n.Range):
         return True
     return not isinstance(s.domain.sort, SeqSort | BagSort)
 
 
 def _bound(step: _Step) -> frozenset[str]:
-    """The names to which a step gives a meaning."""
+    """Return the names that a step binds."""
     match step:
         case _Local() | n.Loop():
             return frozenset({step.name})
@@ -484,7 +485,7 @@ def _bound(step: _Step) -> frozenset[str]:
 
 
 def _replaced(v: Value, values: Mapping[Term, Term]) -> Value:
-    """A value with its variables replaced."""
+    """Substitute terms for the variables of a symbolic value."""
 
     def closed(f: Term) -> Term:
         return t.substitute(f, values)

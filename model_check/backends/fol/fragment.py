@@ -1,9 +1,9 @@
-"""In which fragment of logic a proof lies: whether its quantifiers alternate in a circle.
+"""Determine a proof's logical fragment from its quantifier alternation graph.
 
 An edge from sort A to sort B says that elements of A can give rise to elements of B: by a function
-from A to B, or by ``forall x: A. exists y: B``. Where there is no circle, finitely many instances
-settle every question (the *stratified* fragment; *EPR* where there are no such functions). Where
-there is one, a solver may go on for ever, and every proof found is a matter of luck or of skill.
+from A to B, or by ``forall x: A. exists y: B``. If the graph is acyclic, finitely many instances
+decide every query (the *stratified* fragment; *EPR* if there are no such functions). With a cycle
+the solver may not terminate, and finding a proof depends on heuristics.
 
 **Source** O. Padon et al., "Paxos Made EPR" (OOPSLA 2017), section 3.
 """
@@ -22,14 +22,15 @@ __all__ = ["Fragment", "fragment_of"]
 
 @dataclass(frozen=True, slots=True)
 class Fragment:
-    """``edges`` by sort; ``circle`` is a shortest one, its first sort repeated at the end."""
+    """The alternation graph: ``edges`` by sort, and as ``circle`` a shortest cycle, if any, with
+    its first sort repeated at the end."""
 
     edges: Mapping[str, frozenset[str]]
     circle: tuple[str, ...]
     integers: bool
 
     def text(self) -> str:
-        """In words."""
+        """Describe the fragment in words."""
         beside = ", with integer arithmetic" if self.integers else ""
         if self.circle:
             return f"not stratified{beside}: {' -> '.join(map(plain, self.circle))}"
@@ -38,7 +39,7 @@ class Fragment:
 
 
 def fragment_of(formulas: Iterable[Term]) -> Fragment:
-    """The fragment of what is asserted; tags do not count."""
+    """Determine the fragment of the asserted formulas, ignoring tags."""
     edges: dict[str, set[str]] = {}
     integers = False
     for f in formulas:
@@ -59,7 +60,7 @@ def _alternations(
     edges: dict[str, set[str]],
     seen: set[tuple[Term, bool, tuple[str, ...]]],
 ) -> None:
-    """Edges from the universal variables around an existential one, to it."""
+    """Add an edge to each existential variable from the universal variables around it."""
     key = (f, positive, universal)
     if key in seen or f.sort != t.BOOL:
         return
@@ -89,7 +90,7 @@ def _alternations(
 
 
 def _circle(edges: Mapping[str, frozenset[str]]) -> tuple[str, ...]:
-    """A shortest circle, if there is one."""
+    """Return a shortest cycle, or the empty tuple."""
     best: tuple[str, ...] = ()
     for start in edges:
         paths: list[tuple[str, ...]] = [(start,)]
@@ -106,7 +107,7 @@ def _circle(edges: Mapping[str, frozenset[str]]) -> tuple[str, ...]:
 
 
 def _layers(edges: Mapping[str, frozenset[str]]) -> list[str]:
-    """The sorts in an order in which all edges point forward."""
+    """Return the sorts in topological order."""
     order: list[str] = []
     done: set[str] = set()
 

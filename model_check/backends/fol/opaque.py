@@ -1,11 +1,11 @@
-"""Claims kept closed: a part that is said in several formulas becomes a relation of its own.
+"""Abstract quantified subformulas that occur in several formulas to uninterpreted relations.
 
-``safe_at(b, v)`` is a long formula with quantifiers inside, and a solver that meets it in a
-hypothesis and in the goal unfolds both, again and again, for each ballot it hears of. Often the
-proof needs nothing of what is inside: one lemma says that a value is safe, and the goal asks for
-just that. So a quantified part that occurs in two formulas or more, up to the names of variables
-and constants, is replaced everywhere by one relation that takes those as arguments. Nothing is said
-of the relation, so fewer things follow, and what follows is true of the parts it stands for.
+``safe_at(b, v)`` is a long formula with nested quantifiers, and a solver that finds it in a
+hypothesis and in the goal unfolds both for every ballot term. Often the proof does not need its
+content: one lemma says that a value is safe, and the goal asks for exactly that. So a quantified
+subformula that occurs in two or more formulas, up to the names of variables and constants, is
+replaced everywhere by one relation with those as arguments (it is *closed*). The relation has no
+axioms, so this is a sound abstraction: whatever follows is also true of the subformulas.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ def closed(
     sorts: frozenset[str] | None = None,
     meanings: dict[Function, tuple[tuple[Term, ...], Term]] | None = None,
 ) -> Problem | None:
-    """The formulas with such parts closed, the largest ones; None if there are none. With ``sorts``
-    only parts that quantify over one of these. ``meanings`` collects, over any number of calls, the
-    variables and the formula that each relation stands for.
+    """Replace the maximal shared quantified subformulas by relations; None if there are none.
 
-    If they cannot all hold, then neither can those given.
+    With ``sorts``, only subformulas that quantify over one of these sorts are replaced.
+    ``meanings`` collects, across calls, the variables and the formula of each relation. If the
+    result is unsatisfiable, so are the given formulas.
     """
     formulas = list(problem)
 
@@ -69,17 +69,17 @@ def closed(
 
 
 def _variables(leaves: Iterable[Term]) -> tuple[Term, ...]:
-    """What stands for the leaves in a key."""
+    """Return the placeholder variables for the leaves in a key."""
     return tuple(t.variable(f"leaf!{i}", x.sort) for i, x in enumerate(leaves))
 
 
 def _key(part: Term) -> Term:
-    """The part with ``_leaves`` numbered; equal for parts that differ in those alone."""
+    """Return the subformula with its leaves numbered, so that it is equal for all instances."""
     return _taken_apart(part)[0]
 
 
 def _leaves(part: Term) -> tuple[Term, ...]:
-    """Its free variables and constants, as they come."""
+    """Return the free variables and constants of a subformula, in order of occurrence."""
     return _taken_apart(part)[1]
 
 

@@ -1,30 +1,28 @@
-"""What formulas speak of: sorts, functions and relations, and the axioms that come with them.
+"""The first-order signature of a specification: sorts, functions, relations and their axioms.
 
 ========================  ========================================================================
-element, subset sort      an uninterpreted sort
-total order               the same with a relation ``<=`` and its axioms; or some of the integers
-subset, quorum            a relation ``member``; that any two quorums meet, if the type says so
-``Map[K, V]``             a function, or several: one for each part of V
-``T | None``              a relation that says whether there is a value, beside the value
-sequence                  its length, and a function from indices
-``Set`` of records        a relation for each class of records and pattern of present optionals
-========================  ========================================================================
+element, subset sort      an uninterpreted sort total order               the same with a relation
+``<=`` and its axioms; or some of the integers subset, quorum            a relation ``member``;
+quorum intersection, if the type says so ``Map[K, V]``             a function, or several: one for
+each part of V ``T | None``              a relation that says whether there is a value, beside the
+value sequence                  its length, and a function from indices ``Set`` of records        a
+relation for each class of records and pattern of present optionals ========================
+========================================================================
 
-A record with sequences or sets in it does not fit into a relation: such records get a sort of their
-own, whose elements are the records of that class in this set.
+A record that contains sequences or sets does not fit into a relation. Such records get their own
+sort, whose elements are the records of that class in this set.
 
-**Names** What a specification calls its own has a mark: ``$log`` is the field ``log``, ``%Node``
-the sort ``Node``. Without, a field ``log`` would be the solver's logarithm, and a sort ``Int`` its
-integers. What belongs to a field and is no part of its value that has a name follows a slash, as
-in ``$log/len``.
+**Names** The specification's own names have a prefix: ``$log`` is the field ``log``, and ``%Node``
+the sort ``Node``. Without it, a field ``log`` would be the solver's logarithm, and a sort ``Int``
+its integers. Auxiliary symbols of a field follow a slash, as in ``$log/len``.
 
 **Tags** Quantifiers are relativised: each sort has a predicate ``tag`` that is true of everything,
-and a variable is instantiated by every term whose tag is known to hold. The tags of parameters are
-facts, and a function has the tags of its arguments and value. So a solver goes from terms to the
-instances that speak of them, which is complete where sorts are stratified, and it needs no search
-for models. Where all tags are true each formula means what it says, so a proof with tags is one.
-With ``order="int"`` the tag of an order picks out the integers that it consists of, so that short
-orders are covered too.
+and a variable is instantiated with every term whose tag is known to hold. The tags of parameters
+are facts, and a function application tags its arguments and its value. So E-matching goes from
+terms to the instances that mention them, which is complete for stratified sorts and needs no
+model-based instantiation. If all tags are true, each formula has its usual meaning, so a proof with
+tags is sound. With ``order="int"`` the tag of an order selects the integers that it consists of, so
+that finite orders are covered too.
 """
 
 from __future__ import annotations
@@ -74,23 +72,22 @@ __all__ = ["Shape", "Signature", "Style", "Unlowerable", "plain"]
 
 
 class Unlowerable(Exception):
-    """A sort or expression that has no first-order form here; caught where its place is known."""
+    """A sort or expression has no first-order encoding. It is caught where its span is known."""
 
 
 @dataclass(frozen=True, slots=True)
 class Style:
-    """How the same condition is put to a solver. None of it changes what is asked.
+    """Options for encoding a proof obligation. None of them makes a false obligation provable.
 
-    ``order`` is axioms or int; ``tags`` whether quantifiers are relativised. ``integers`` says by
-    which integers a quantifier over them is instantiated: those at which the same sequence is
-    looked at (``looked up``, see :mod:`.triggers`), or any (``places``); all that are mentioned
-    (``all``); or those that the solver picks by rules of its own (``untagged``). ``named`` gives
-    names to what is said of quorums (:mod:`.definitions`). ``closed`` is what is closed
-    (:mod:`.opaque`): nothing, ``all`` that can be, or what is said of ``quorums``. ``laws`` is
-    whether anything is said of quorums: that they meet, and what the protocol assumes. A step that
-    needs none of it is proved much sooner without, because each two quorums that the solver hears
-    of would give it a node to think about. ``sealed`` takes records that nobody looks into for
-    elements (:mod:`...passes.seal`).
+    ``order`` is axioms or int. ``tags`` says whether quantifiers are relativised. ``integers``
+    selects the terms that instantiate an integer quantifier: indices at which the same sequence is
+    read (``looked up``, see :mod:`.triggers`), indices of any sequence (``places``), all integer
+    terms (``all``), or those that the solver's own heuristics pick (``untagged``). ``named`` names
+    formulas about quorums (:mod:`.definitions`). ``closed`` selects the subformulas to abstract
+    (:mod:`.opaque`): none, ``all``, or those about ``quorums``. ``laws`` includes quorum
+    intersection and the protocol's assumptions. A step that does not need them is proved much
+    faster without, because every pair of quorum terms gives the solver another node. ``sealed``
+    abstracts records whose fields are never read to elements (:mod:`...passes.abstract_records`).
     """
 
     order: str = "axioms"
@@ -103,16 +100,16 @@ class Style:
 
     @property
     def by_place(self) -> bool:
-        """Whether only places in sequences count as integers to instantiate by."""
+        """Whether only sequence indices instantiate integer quantifiers."""
         return self.integers in ("looked up", "places")
 
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """One way in which a value consists of terms: which optionals are there, which record it is.
+    """One way to flatten a value to terms: which optionals are present, and which record it is.
 
-    ``build`` makes the value from the terms; ``match`` says when a value is of this shape, and
-    gives its terms (None: never).
+    ``build`` makes the value from the terms. ``match`` returns the condition under which a value
+    has this shape and its terms, or None if it never has.
     """
 
     suffix: str
@@ -123,10 +120,10 @@ class Shape:
 
 @dataclass
 class Signature:
-    """The symbols of one specification in one style; functions are declared when first used.
+    """The symbols of one specification under one set of options, declared on first use.
 
-    ``unsaid`` are those whose laws the style leaves out, ``subsets`` the sorts of quorums,
-    ``constants`` those that :meth:`constant` has made, in order.
+    ``unsaid`` are the functions whose laws the options omit, ``subsets`` the quorum sorts, and
+    ``constants`` those that :meth:`fresh_constant` has made, in order.
     """
 
     style: Style
@@ -145,7 +142,7 @@ class Signature:
 
     # ------------------------------------------------------------------------------- sorts
     def sort(self, sort: Sort) -> str:
-        """The first-order sort of values that are single terms."""
+        """Return the first-order sort of values that are single terms."""
         match sort:
             case BoolSort():
                 return t.BOOL
@@ -162,30 +159,30 @@ class Signature:
             case SubsetSort():
                 return _marked(sort)
             case _:
-                raise Unlowerable(f"a value of sort {sort} in the place of a single term")
+                raise Unlowerable(f"a value of sort {sort} where a single term is needed")
 
     def fresh(self, name: str, sort: str) -> Term:
-        """A variable that is used nowhere else."""
+        """Return a fresh variable."""
         return t.variable(f"{name}?{next(self._counter)}", sort)
 
     def constant(self, name: str, sort: str) -> Term:
-        """A constant that is used nowhere else; it stands for something unknown."""
+        """Return a fresh uninterpreted constant."""
         self.constants.append(Function(self.numbered(name), (), sort))
         return t.app(self.constants[-1])
 
     def numbered(self, name: str) -> str:
-        """A name that is used nowhere else."""
+        """Return a fresh name."""
         return f"{name}!{next(self._counter)}"
 
     # --------------------------------------------------------------------------- functions
     def function(
         self, name: str, domain: Sequence[Sort], range_: Sort, *, total: bool = True
     ) -> Function:
-        """A function by name, declared with the axioms about its tags when first used."""
+        """Return the function with this name, declaring it and its tag axioms on first use."""
         names, own = tuple(map(self.sort, domain)), self.sort(range_)
         found = self._functions.get(name)
         while found is not None and (found.domain, found.range) != (names, own):
-            name += "/more"  # as the lengths of a sequence and of the sequences in it
+            name += "/more"  # such as the lengths of nested sequences
             found = self._functions.get(name)
         if found is None:
             found = self._functions[name] = Function(name, names, own)
@@ -200,9 +197,11 @@ class Signature:
         *,
         relation: bool,
     ) -> None:
-        """A function has the tags of its arguments and value; a true relation those of arguments.
+        """Add the axiom that a function tags its arguments and value, and a true relation its
+        arguments.
 
-        Not every integer belongs to an order among the integers: there, arguments have to.
+        Not every integer belongs to an order that is embedded in the integers, so for such an
+        argument the tag is a premise.
         """
         if not self.style.tags:
             return
@@ -231,7 +230,7 @@ class Signature:
         return isinstance(s, ElementSort) and s.ordered and self.style.order == "int"
 
     def tags(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
-        """The facts that these terms are tagged."""
+        """Return the facts that these terms are tagged."""
         made = []
         for x, s in tagged:
             if isinstance(s, BoolSort | EnumSort) or not self.style.tags:
@@ -243,7 +242,7 @@ class Signature:
 
     # --------------------------------------------------------------------------- quantifiers
     def all_of(self, sort: Sort, name: str = "x") -> list[Family]:
-        """All values of a sort that has finitely many in every instance."""
+        """Return all values of a sort that is finite in every instance, as families."""
         match sort:
             case BoolSort():
                 return [Family((), t.TRUE, t.TRUE), Family((), t.TRUE, t.FALSE)]
@@ -262,11 +261,11 @@ class Signature:
                 raise Unlowerable(f"all values of {sort}")
 
     def member(self, sort: EnumSort, index: int) -> Term:
-        """A member of an enumeration."""
+        """Return the term for a member of an enumeration."""
         return t.member(f"{_marked(sort)}.{sort.members[index]}", self.sort(sort))
 
     def family(self, name: str, sort: Sort, guard: Callable[[Term], Term]) -> Family:
-        """The values of a scalar sort for which a condition holds."""
+        """Return the family of the values of a scalar sort that satisfy ``guard``."""
         x = self.fresh(name, self.sort(sort))
         tags = self.tags([(x, sort)])
         patterns: tuple[Pattern, ...] = (tuple(tags),) if tags else ()
@@ -274,14 +273,14 @@ class Signature:
 
     # -------------------------------------------------------------------------------- orders
     def at_most(self, sort: Sort, left: Term, right: Term) -> Term:
-        """``left <= right`` in a total order or the integers."""
+        """Encode ``left <= right`` in a total order or the integers."""
         if sort == INT or self.style.order == "int":
             return t.compare("<=", left, right)
         assert isinstance(sort, ElementSort)
         return t.TRUE if left is right else t.app(self._order(sort), (left, right))
 
     def less(self, sort: Sort, left: Term, right: Term) -> Term:
-        """``left < right``."""
+        """Encode ``left < right``."""
         if sort == INT or self.style.order == "int":
             return t.compare("<", left, right)
         return t.negate(self.at_most(sort, right, left))
@@ -319,7 +318,7 @@ class Signature:
         return le
 
     def first(self, sort: ElementSort) -> Term:
-        """The least element of a total order."""
+        """Return the least element of a total order."""
         f = Function(f"{_marked(sort)}.first", (), self.sort(sort))
         made = t.app(f)
         if f not in self.axioms:
@@ -331,7 +330,7 @@ class Signature:
 
     # ------------------------------------------------------------------------------- quorums
     def is_member(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
-        """Whether a node is in a quorum. That quorums meet comes from their type."""
+        """Encode that a node is in a quorum. The quorum's sort supplies the intersection axiom."""
         name = f"{_marked(sort)}.member"
         self.subsets.add(self.sort(sort))
         f = Function(name, (self.sort(sort.of), self.sort(sort)), t.BOOL)
@@ -356,7 +355,8 @@ class Signature:
 
     # ------------------------------------------------------------------------------- shapes
     def shapes(self, sort: Sort) -> tuple[Shape, ...]:
-        """The ways in which a value of this sort consists of terms. **Errors** Unlowerable."""
+        """Return the ways to flatten a value of this sort to terms. **Errors**
+        UnsupportedEncoding."""
         found = self._shapes.get(sort)
         if found is None:
             found = self._shapes[sort] = tuple(self._shapes_of(sort))
@@ -398,7 +398,8 @@ class Signature:
 
     # ---------------------------------------------------------------------------- base values
     def base(self, name: str, sort: Sort, keys: tuple[tuple[Term, Sort], ...] = ()) -> Value:
-        """An unknown value: that of a field or constant, at the keys of the maps it lies in."""
+        """Return the uninterpreted value of a field or constant, under the keys of enclosing
+        maps."""
         domain = [s for _, s in keys]
         args = tuple(x for x, _ in keys)
         match sort:
@@ -450,7 +451,7 @@ class Signature:
         return Union(tuple(cases))
 
     def key_terms(self, key: Value, sort: Sort) -> tuple[tuple[Term, Sort], ...]:
-        """The terms of which a key consists."""
+        """Flatten a map key to its terms."""
         if isinstance(key, Tup):
             assert isinstance(sort, TupleSort)
             pairs = zip(key.parts, sort.items, strict=True)
@@ -458,7 +459,7 @@ class Signature:
         return ((scalar(key), sort),)
 
     def _looks_up(self, f: Function) -> None:
-        """A function that looks at a place of a sequence says so of the sequence and the place."""
+        """Add the axiom that reading a sequence marks that sequence and index as looked up."""
         if f in self.lookups:
             return
         inside = [
@@ -472,7 +473,7 @@ class Signature:
             self.axioms.setdefault(f, []).append(law)
 
     def _natural(self, size: Function) -> None:
-        """A length is not negative."""
+        """Add the axiom that a length is not negative."""
         variables = tuple(t.variable(f"x{i}", s) for i, s in enumerate(size.domain))
         applied = t.app(size, variables)
         fact = t.compare("<=", t.number(0), applied)
@@ -483,7 +484,7 @@ class Signature:
             facts.append(fact)
 
     def _base_set(self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]) -> Root:
-        """A set as relations; keys come first."""
+        """Encode a set as relations, whose first arguments are the keys of enclosing maps."""
         records = element.records if isinstance(element, UnionSort) else (element,)
         named = isinstance(element, UnionSort)
         roots = []
@@ -537,7 +538,7 @@ class Signature:
     def _set_of_objects(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
     ) -> Root:
-        """Elements that are no tuples of terms: each is an object of a sort of its own."""
+        """Encode a set whose elements cannot be flattened: each is an object of a new sort."""
         own = ElementSort(f"{name}/object")
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
         there = self.function(name, [*domain, own], BOOL, total=False)
@@ -550,12 +551,12 @@ class Signature:
         return of_families(objects).root
 
     def _object(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
-        """What an object consists of, as functions of it."""
+        """Return the contents of an object, as functions of it."""
         return self.base(f"{name}/of", element, ((x, own),))
 
     # ----------------------------------------------------------------------------- a problem
     def relevant(self, formulas: Iterable[Term]) -> list[Term]:
-        """The axioms about the functions that formulas mention, and about those of these axioms."""
+        """Return the axioms about the functions that the formulas mention, transitively."""
         seen: set[Function] = set()
         made: dict[Term, None] = {}
         work = list(formulas)
@@ -571,7 +572,7 @@ class Signature:
         return list(made)
 
     def declared(self, formulas: Iterable[Term], renamed: Callable[[str], str]) -> list[str]:
-        """Declarations for everything that formulas mention, as lines of SMT-LIB."""
+        """Return the SMT-LIB declarations of all symbols that the formulas mention."""
         functions: set[Function] = set()
         sorts: dict[str, None] = {}
         for f in formulas:
@@ -583,10 +584,10 @@ class Signature:
         return declarations(sorted(sorts), self.enums, sorted(used, key=lambda g: g.name))
 
     def text(self, formulas: Sequence[tuple[str, Term]]) -> str:
-        """A problem as SMT-LIB, each formula with its name.
+        """Format a query as SMT-LIB, each formula with its name.
 
-        What is numbered is numbered anew, as it comes, and variables in each formula: the text, and
-        so a solver's work, depends on the question alone, and not on what was asked before.
+        Fresh names are renumbered in order of occurrence, and variables in each formula. The text,
+        and so the solver's work, then depends only on this query and not on earlier ones.
         """
         lines: list[str] = []
         numbers: dict[str, int] = {}
@@ -598,20 +599,20 @@ class Signature:
 
 # -------------------------------------------------------------------------------------- names
 def _marked(sort: Sort) -> str:
-    """A sort by name; one of the specification's own with its mark."""
+    """Return the name of a sort, with a prefix if the specification defines it."""
     if isinstance(sort, EnumSort | ElementSort | SubsetSort):
         return f"%{sort.name}"
     return str(sort)
 
 
 def plain(name: str) -> str:
-    """A name without marks, for those who read it."""
+    """Remove the prefixes from a name, for display."""
     return name.replace("%", "").replace("$", "").removesuffix("/whole")
 
 
 # ------------------------------------------------------------------------------------- shapes
 def _named(name: str, suffix: str) -> str:
-    """Which optional it is that is there or not."""
+    """Insert the name of an optional field into the suffix that marks it present or absent."""
     return suffix[:1] + name + suffix[1:] if suffix[:1] in ("+", "-") else suffix
 
 

@@ -1,4 +1,4 @@
-"""Formulas as text in SMT-LIB 2.6, the form in which every solver is asked."""
+"""Print formulas in SMT-LIB 2.6, the input format of every solver."""
 
 from __future__ import annotations
 
@@ -13,21 +13,20 @@ __all__ = ["assertion", "declarations", "renumbered", "sorts_in", "symbol", "wri
 
 SIMPLE = re.compile(r"[A-Za-z~!@$%^&*_+=<>.?/-][A-Za-z0-9~!@$%^&*_+=<>.?/-]*\Z")
 NUMBERED = re.compile(r"(?<![^\s()|])([^\s()|]*)([!?])(\d+)\b")
-"""A name that is one of many: a variable with ``?`` before its number, anything else with ``!``. No
-name of a specification has one of these in it."""
+"""Matches a fresh name: a variable has ``?`` before its number, any other symbol ``!``. No name in
+a specification contains either."""
 KEPT = 1 << 11
-"""So many formulas are remembered as text: lemmas and axioms stand in many questions."""
+"""The number of formulas whose text is cached: lemmas and axioms occur in many queries."""
 
 
 def symbol(name: str) -> str:
-    """A name as SMT-LIB takes it, in bars where it has to be. Bars change nothing: ``|log|`` is
-    ``log``. That no name is a word of SMT-LIB or a solver is seen to where names are made, in
-    :mod:`.signature`."""
+    """Quote a name with bars if SMT-LIB needs it. Bars do not change a symbol (``|log|`` is
+    ``log``), so :mod:`.signature` makes sure that no name is reserved by SMT-LIB or a solver."""
     return name if SIMPLE.match(name) else f"|{name}|"
 
 
 def written(t: Term, names: Mapping[Term, str] | None = None) -> str:
-    """A term; those in ``names`` by their name."""
+    """Format a term, printing the subterms in ``names`` by their name."""
     memo: dict[Term, str] = {}
 
     def go(t: Term) -> str:
@@ -66,7 +65,7 @@ def written(t: Term, names: Mapping[Term, str] | None = None) -> str:
 
 @lru_cache(KEPT)
 def assertion(t: Term) -> str:
-    """A formula, with its large parts that occur often, and mention no bound variable, by name."""
+    """Format a formula, binding its large, repeated, closed subterms with ``let``."""
     counts: Counter[Term] = Counter()
     for x in subterms(t):
         counts.update(x.args)
@@ -97,8 +96,8 @@ def _depth(t: Term) -> int:
 
 
 def renumbered(text: str, numbers: dict[str, int]) -> str:
-    """A text with numbers of its own in names, as they are known or, if new, in their order. Those
-    of variables begin anew.
+    """Renumber the fresh names in a text by ``numbers``, which is extended in order of occurrence.
+    Variables are numbered from 0 in each text.
 
     >>> renumbered("(f!7 x?9 g!3 x?4 x?9)", {"g!3": 0})
     '(f!1 x?0 g!0 x?1 x?0)'
@@ -109,7 +108,7 @@ def renumbered(text: str, numbers: dict[str, int]) -> str:
 
 @lru_cache(KEPT)
 def _form(text: str) -> tuple[str, tuple[str, ...]]:
-    """The text with a gap for the number of each name that is no variable, and these names."""
+    """Return the text with a placeholder for the number of each fresh symbol, and those symbols."""
     names: dict[str, int] = {}
     variables: dict[str, int] = {}
 
@@ -130,7 +129,7 @@ def sorts_in(t: Term) -> frozenset[str]:
 def declarations(
     sorts: Iterable[str], enums: Mapping[str, tuple[str, ...]], functions: Iterable[Function]
 ) -> list[str]:
-    """Sorts, enumerations and functions, each before it is used."""
+    """Format the declarations of sorts, enumerations and functions, each before its use."""
     lines = []
     for sort in sorts:
         if sort in (BOOL, INT):

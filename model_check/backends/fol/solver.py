@@ -1,7 +1,7 @@
-"""Solvers for first-order questions: Z3, and cvc5 as a second opinion where it is installed.
+"""Run first-order queries on Z3, and on cvc5 as a second opinion if it is installed.
 
-Both are given the same text. A limit bounds their work in a measure of their own, which does not
-depend on the machine, so that an answer is the same everywhere.
+Both get the same SMT-LIB text. Their work is bounded by a deterministic resource limit and not by
+time, so an answer is the same on every machine.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ Problem = Sequence[tuple[str, Term]]
 
 
 class Answer(Enum):
-    """UNSATISFIABLE proves a condition. SATISFIABLE refutes it; UNKNOWN comes with a reason."""
+    """UNSATISFIABLE proves an obligation, SATISFIABLE refutes it, and UNKNOWN has a reason."""
 
     UNSATISFIABLE = "unsat"
     SATISFIABLE = "sat"
@@ -35,7 +35,8 @@ class Answer(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """``used`` are the lemmas that the refutation needed; ``work`` is in the solver's measure."""
+    """A solver's result. ``used`` are the lemmas in the unsat core; ``work`` is in resource
+    units."""
 
     answer: Answer
     reason: str = ""
@@ -47,14 +48,14 @@ class Reply:
 def ask_z3(
     signature: Signature, problem: Problem, *, resources: int, seed: int = 0, models: bool = False
 ) -> Reply:
-    """Ask Z3. Without ``models`` it instantiates by patterns only, and refutes or gives up."""
+    """Run a query on Z3. Without ``models`` it uses only E-matching, and never answers sat."""
     text = signature.text(problem)
     key = hashlib.sha256(text.encode()).digest(), seed, models
     most, reply = _answered.get(key, (0, None))
     if reply is not None and (resources == most or _is_settled(reply, most, resources)):
         return reply
     reply = _by_z3(text, problem, resources, seed, models)
-    if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # and not interrupted
+    if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # not interrupted
         if len(_answered) >= MOST_ANSWERS:
             _answered.clear()
         _answered[key] = resources, reply
@@ -68,11 +69,13 @@ MOST_ANSWERS = 10_000
 NO_INSTANCE = "no contradiction found, and no further instance to try: a lemma may be missing"
 
 _answered: dict[tuple[bytes, int, bool], tuple[int, Reply]] = {}
-"""The last answer to each text, with its limit. Many ways to put a condition give the same text."""
+"""The last answer to each query text, with its limit. Different options often give the same
+text."""
 
 
 def _is_settled(reply: Reply, most: int, resources: int) -> bool:
-    """Whether another limit changes nothing: the solver ended below both, or has met a higher."""
+    """Return whether a cached reply is valid for another limit: the solver finished below both
+    limits, or gave up at a higher one."""
     if reply.work < most:
         return reply.work < resources
     return reply.answer is Answer.UNKNOWN and 0 < resources < most
@@ -80,9 +83,12 @@ def _is_settled(reply: Reply, most: int, resources: int) -> bool:
 
 @cache
 def keep_freed_memory() -> None:
-    """Each question has a context of its own, so that its work depends on no other. That takes some
-    16 MB, which glibc gives back and fetches again, page by page, unless it has once seen a larger
-    block freed (mallopt(3), M_MMAP_THRESHOLD)."""
+    """Stop glibc from returning freed memory to the system after every query.
+
+    Each query has its own Z3 context, so that its work does not depend on others. A context takes
+    about 16 MB, which glibc unmaps and faults in again unless it has once seen a larger block freed
+    (mallopt(3), M_MMAP_THRESHOLD).
+    """
     bytes(30 << 20)
 
 
@@ -112,7 +118,7 @@ def _by_z3(text: str, problem: Problem, resources: int, seed: int, models: bool)
 
 
 def _plainly(reason: str) -> str:
-    """What Z3 gives as its reason, in words."""
+    """Translate Z3's reason for "unknown" into words for the user."""
     if "quantifiers" in reason:
         return NO_INSTANCE
     if "canceled" in reason or "resource" in reason:
@@ -126,13 +132,13 @@ def _statistic(solver: Any, name: str) -> int:
 
 
 def z3_version() -> str:
-    """The version of Z3 in use."""
+    """Return the version of Z3 in use."""
     return str(z3.get_version_string())
 
 
 # ---------------------------------------------------------------------------------------- cvc5
 def cvc5_version() -> str | None:
-    """The version of cvc5, or None if it is not installed."""
+    """Return the version of cvc5, or None if it is not installed."""
     try:
         return str(importlib.import_module("cvc5").__version__)
     except ImportError:
@@ -147,7 +153,7 @@ def ask_cvc5(
     seed: int = 0,
     options: Sequence[tuple[str, str]] = (),
 ) -> Reply:
-    """Ask cvc5, if it is installed."""
+    """Run a query on cvc5, which must be installed."""
     cvc5 = importlib.import_module("cvc5")
     solver = cvc5.Solver(cvc5.TermManager())
     solver.setOption("rlimit-per", str(resources))

@@ -7,12 +7,13 @@
         | not F | F and ... | F or ... | F => F | ite(F, F, F)
         | forall x ... . F | exists x ... . F             each with patterns
 
-A formula is a term of sort ``Bool``. Terms are interned: equal terms are one object, so they are
+A formula is a term of sort ``Bool``. Terms are hash-consed: equal terms are one object, so they are
 compared and hashed by identity. The constructors below keep formulas small: constants are folded,
-``x = x`` is true, and a quantified variable that has to be equal to some term is replaced by it.
+``x = x`` is true, and a quantified variable that must equal some term is replaced by it (the
+one-point rule).
 
-*Patterns* say when a solver should instantiate a quantifier: as soon as it knows of terms that
-match them. They have no meaning beyond that.
+*Patterns* are E-matching triggers: the solver instantiates a quantifier for the ground terms that
+match them. They do not affect the meaning.
 """
 
 from __future__ import annotations
@@ -44,9 +45,9 @@ class Function(Struct, frozen=True, cache_hash=True):
     range: str
 
 
-@dataclass(slots=True, eq=False)  # never changed; a frozen one takes four times as long to make
+@dataclass(slots=True, eq=False)  # immutable, but frozen=True is four times slower
 class Term:
-    """A node; made by the functions of this module only. ``free`` are its unbound variables."""
+    """A hash-consed term, built only by this module. ``free`` are its free variables."""
 
     op: str
     args: tuple[Term, ...]
@@ -60,7 +61,7 @@ class Term:
 
 
 Pattern = tuple[Term, ...]
-"""Terms that must all be known, and together mention every variable of the quantifier."""
+"""A multi-pattern: terms that must all match, and that together mention every bound variable."""
 
 _known: dict[tuple[object, ...], Term] = {}
 
@@ -96,7 +97,7 @@ FALSE = _make("false", (), BOOL)
 
 
 def variable(name: str, sort: str) -> Term:
-    """A variable, to be bound by a quantifier."""
+    """Build a variable, to be bound by a quantifier."""
     return _make("var", (), sort, name=name)
 
 
@@ -104,18 +105,18 @@ _numbers = itertools.count()
 
 
 def fresh(name: str, sort: str) -> Term:
-    """A variable that is used nowhere else. The leading 0 keeps it apart from those that a
-    signature numbers, or its quantifier would capture one of them."""
+    """Build a fresh variable. The leading 0 distinguishes it from those that a signature numbers,
+    which its quantifier would otherwise capture."""
     return variable(f"{name}?0{next(_numbers)}", sort)
 
 
 def number(value: int) -> Term:
-    """An integer."""
+    """Build an integer literal."""
     return _make("number", (), INT, value=value)
 
 
 def app(function: Function, args: Sequence[Term] = ()) -> Term:
-    """A function applied, or a constant."""
+    """Build a function application, or a constant."""
     assert tuple([a.sort for a in args]) == function.domain, (function, [str(a) for a in args])
     return _make("app", tuple(args), function.range, name=function.name, function=function)
 
@@ -130,12 +131,12 @@ def negate(f: Term) -> Term:
 
 
 def both(formulas: Iterable[Term]) -> Term:
-    """The conjunction."""
+    """Build a conjunction."""
     return _joined("and", formulas, TRUE, FALSE)
 
 
 def either(formulas: Iterable[Term]) -> Term:
-    """The disjunction."""
+    """Build a disjunction."""
     return _joined("or", formulas, FALSE, TRUE)
 
 
@@ -168,7 +169,7 @@ def implies(left: Term, right: Term) -> Term:
 
 
 def ite(test: Term, then: Term, orelse: Term) -> Term:
-    """``then`` if ``test``, else ``orelse``; both of one sort."""
+    """Build ``then`` if ``test``, else ``orelse``; both have the same sort."""
     if test is TRUE or then is orelse:
         return then
     if test is FALSE:
@@ -198,18 +199,18 @@ def equal(left: Term, right: Term) -> Term:
 
 
 def _is_value(t: Term) -> bool:
-    """Whether a term is one of several that are different by being different terms."""
+    """Return whether a term is a literal, so that different terms have different values."""
     return t.op in ("number", "member")
 
 
 def member(name: str, sort: str) -> Term:
-    """A member of an enumeration."""
+    """Build a member of an enumeration."""
     return _make("member", (), sort, name=name)
 
 
 # ----------------------------------------------------------------------------------- integers
 def compare(op: str, left: Term, right: Term) -> Term:
-    """``<=`` or ``<`` on integers."""
+    """Build ``<=`` or ``<`` on integers."""
     if left.op == "number" and right.op == "number":
         holds = left.value <= right.value if op == "<=" else left.value < right.value
         return TRUE if holds else FALSE
@@ -219,7 +220,7 @@ def compare(op: str, left: Term, right: Term) -> Term:
 
 
 def add(left: Term, right: Term, sign: int = 1) -> Term:
-    """``left + sign * right``."""
+    """Build ``left + sign * right``."""
     if right.op == "number":
         if right.value == 0:
             return left
@@ -244,14 +245,14 @@ def times(left: Term, right: Term) -> Term:
 
 
 def quotient(left: Term, right: Term) -> Term:
-    """Rounded down; ``right`` is a number above 0."""
+    """Build a floor division by a positive literal."""
     if left.op == "number":
         return number(left.value // right.value)
     return _make("div", (left, right), INT)
 
 
 def remainder(left: Term, right: Term) -> Term:
-    """What :func:`quotient` leaves."""
+    """Build the remainder of :func:`quotient`."""
     if left.op == "number":
         return number(left.value % right.value)
     return _make("mod", (left, right), INT)
@@ -261,14 +262,14 @@ def remainder(left: Term, right: Term) -> Term:
 def forall(
     binders: Sequence[Term], guard: Term, body: Term, patterns: Sequence[Pattern] = ()
 ) -> Term:
-    """``body`` for all values of the variables for which ``guard`` holds."""
+    """Build ``forall binders. guard => body``."""
     return negate(_quantified(binders, guard, negate(body), patterns, universal=True))
 
 
 def exists(
     binders: Sequence[Term], guard: Term, body: Term, patterns: Sequence[Pattern] = ()
 ) -> Term:
-    """``body`` for some values of the variables for which ``guard`` holds."""
+    """Build ``exists binders. guard and body``."""
     return _quantified(binders, guard, body, patterns, universal=False)
 
 
@@ -280,7 +281,7 @@ def _quantified(
     *,
     universal: bool,
 ) -> Term:
-    """Some values satisfy guard and body; written as a negated ``forall`` if ``universal``."""
+    """Build ``exists binders. guard and body``, as a negated ``forall`` if ``universal``."""
     left = list(binders)
     patterns = list(patterns)
     found = True
@@ -312,7 +313,7 @@ def _quantified(
 
 
 def parts(f: Term) -> tuple[Term, ...]:
-    """The formulas of which this is the conjunction, negations of disjunctions included."""
+    """Split a formula into conjuncts, also through negated disjunctions and implications."""
     if f.op == "and":
         return f.args
     if f.op == "not":
@@ -325,7 +326,7 @@ def parts(f: Term) -> tuple[Term, ...]:
 
 
 def _solution(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
-    """A variable with the term that it must be equal to."""
+    """Return a variable and the term that this conjunct equates it with, or None."""
     if part in binders:
         return part, TRUE
     if part.op == "not" and part.args[0] in binders:
@@ -340,8 +341,8 @@ def _solution(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
 
 
 def _fits(pattern: Pattern, binders: Sequence[Term]) -> bool:
-    """Whether a solver can go by a pattern: it mentions all variables, and no term in it is decided
-    by cases, as one may be once a variable is replaced by what it has to be equal to."""
+    """Return whether a pattern is a valid trigger: it mentions all variables and has no connective,
+    comparison or ``ite``, which the one-point rule may have substituted into it."""
     mentioned = frozenset[Term]().union(*(p.free for p in pattern))
     return mentioned.issuperset(binders) and not any(
         x.op in _CASES for p in pattern for x in subterms(p)
@@ -353,7 +354,7 @@ _CASES = {"ite", "not", "and", "or", "implies", "=", "<=", "<", "forall", "exist
 
 # -------------------------------------------------------------------------------- substitution
 def substitute(t: Term, values: Mapping[Term, Term]) -> Term:
-    """The term with variables replaced. Bound variables have names of their own everywhere."""
+    """Substitute terms for variables. Bound variables have unique names, so none is captured."""
     memo: dict[Term, Term] = {}
 
     def go(t: Term) -> Term:
@@ -371,8 +372,8 @@ def substitute(t: Term, values: Mapping[Term, Term]) -> Term:
 
 @cache
 def renamed(t: Term) -> Term:
-    """The term without patterns, its bound variables named by how deep they are bound: terms that
-    differ in these alone become one."""
+    """Drop the patterns and name bound variables by their binding depth (de Bruijn levels), so that
+    alpha-equivalent terms become identical."""
     memo: dict[tuple[Term, int, frozenset[tuple[Term, Term]]], Term] = {}
 
     def go(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
@@ -396,7 +397,7 @@ def renamed(t: Term) -> Term:
 
 
 def rebuild(t: Term, go: Callable[[Term], Term]) -> Term:
-    """The same node over other parts."""
+    """Rebuild a term with ``go`` applied to each child."""
     args = tuple(map(go, t.args))
     match t.op:
         case "not":
@@ -430,7 +431,7 @@ def rebuild(t: Term, go: Callable[[Term], Term]) -> Term:
 
 
 def subterms(t: Term) -> Iterator[Term]:
-    """Every different subterm once, patterns included."""
+    """Yield every distinct subterm once, including those of patterns."""
     seen: set[Term] = set()
     work = [t]
     while work:
@@ -445,5 +446,5 @@ def subterms(t: Term) -> Iterator[Term]:
 
 @cache
 def functions_in(t: Term) -> tuple[Function, ...]:
-    """The functions that a term mentions, each once, in an order that the term alone decides."""
+    """Return the functions that a term mentions, each once, in a deterministic order."""
     return tuple(dict.fromkeys(x.function for x in subterms(t) if x.function is not None))

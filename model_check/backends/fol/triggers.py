@@ -1,11 +1,11 @@
-"""What a hypothesis about sequences is instantiated by: the places that are looked at already.
+"""Choose E-matching triggers for hypotheses about sequences: the indices already looked up.
 
-A conjunct such as *up to an entry of term t, a log is that of the leader of t* speaks of a log and
-two of its places. Instantiated by all logs and places that occur anywhere, each instance mentions
-the logs of further terms, and so on. In the style with ``integers="looked up"`` a variable for a
-place is instantiated by those places only at which the formula's own sequence is looked at, in the
-goal or by an instance before: quantifiers that follow each other are drawn together, and their
-pattern is ``log(s, i)``, ``log(s, j)``.
+A conjunct such as *up to an entry of term t, a log is that of the leader of t* mentions a log and
+two of its indices. If it is instantiated with all logs and indices that occur anywhere, each
+instance mentions the logs of further terms, and so on. With ``integers="looked up"``, an index
+variable is instantiated only with indices at which the formula's own sequence is read, in the goal
+or in an earlier instance: consecutive quantifiers are merged, and their pattern is ``log(s, i)``,
+``log(s, j)``.
 """
 
 from __future__ import annotations
@@ -16,13 +16,13 @@ from . import terms as t
 from .terms import INT, Function, Pattern, Term
 
 Lookups = Mapping[Function, Function]
-"""The functions that look at a place of a sequence, each with the predicate that says so."""
+"""Maps each function that reads a sequence at an index to the predicate that marks the lookup."""
 
 __all__ = ["Lookups", "is_tag", "looked_up", "looking", "prenex", "with_pattern"]
 
 
 def looked_up(f: Term, lookups: Lookups) -> Term:
-    """A hypothesis, instantiated by what is looked up."""
+    """Give a hypothesis triggers on its sequence lookups."""
     return t.both(_one(part, lookups) for part in t.parts(f))
 
 
@@ -38,8 +38,7 @@ def _quantified(f: Term) -> bool:
 
 
 def looking(goal: Term, lookups: Lookups) -> Term:
-    """A claim that is to be refuted, with what it looks at said to be looked at, whichever part of
-    it is false."""
+    """Mark the sequence lookups of a goal as looked up, whichever part of it is false."""
     made = []
     for part in t.parts(goal):
         binders, guards, body = prenex(part, _quantified)
@@ -60,8 +59,8 @@ def with_pattern(
     lookups: Lookups,
     chosen: Pattern = (),
 ) -> Term | None:
-    """The formula with ``chosen`` as a part of its pattern, look-ups for places that it does not
-    mention, and tags for other variables; None if that does not give a pattern."""
+    """Build a universal formula whose pattern is ``chosen``, plus lookups for the indices that it
+    does not mention and tags for other variables. Return None if that gives no valid pattern."""
     premise = t.both(guards)
     whole = t.both((premise, t.negate(body)))
     patterns = [list(chosen)]
@@ -85,17 +84,17 @@ def with_pattern(
 
 
 MOST = 4
-"""So many alternative patterns are given to one formula."""
+"""The maximum number of alternative patterns for one formula."""
 
 
 def _looks(f: Term, x: Term, binders: set[Term], lookups: Lookups) -> list[Term]:
-    """The ways in which a formula looks at place ``x``: one for each sequence."""
+    """Return the lookups of a formula at the index ``x``, one for each sequence."""
     found: dict[Term, None] = {}
     for y in t.subterms(f):
         if y.function is None or y.function not in lookups or y.args[-1] is not x:
             continue
         plain = all(z.op in ("app", "var", "member") for z in t.subterms(y))
-        if plain and y.free <= binders:  # arithmetic or a case distinction is no pattern
+        if plain and y.free <= binders:  # a pattern cannot contain arithmetic or `ite`
             found[t.app(lookups[y.function], y.args)] = None
     order = sorted(found, key=lambda y: (_depth(y), y.name))
     return [y for y in order if _depth(y) == _depth(order[0])]
@@ -106,8 +105,8 @@ def _depth(f: Term) -> int:
 
 
 def prenex(f: Term, wanted: Callable[[Term], bool]) -> tuple[list[Term], list[Term], Term]:
-    """The quantifiers and premises that a formula begins with, as far as what is below is
-    ``wanted``; and what is below."""
+    """Strip the leading universal quantifiers and premises of a formula while the rest is
+    ``wanted``. Return the variables, the premises and the rest."""
     binders: list[Term] = []
     guards: list[Term] = []
     while wanted(f):
@@ -129,5 +128,5 @@ def prenex(f: Term, wanted: Callable[[Term], bool]) -> tuple[list[Term], list[Te
 
 
 def is_tag(f: Term) -> bool:
-    """Whether a formula is true of everything, and there for patterns."""
+    """Return whether a formula is a tag: true of everything, and used only in patterns."""
     return f.op == "app" and f.name.startswith("tag.")

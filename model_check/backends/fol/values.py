@@ -1,4 +1,4 @@
-"""Values of the IR as first-order terms: records as their fields, sets as what is in them.
+"""Symbolic values: the representation of each IR sort by first-order terms.
 
 =====================  ============================================================================
 bool, int, element     a term
@@ -10,8 +10,9 @@ set                    whether a value is in it, and its elements as *families*
 map                    its value at any key
 =====================  ============================================================================
 
-A family stands for any number of values: some variables, a condition on them, and a value that
-mentions them. The elements of ``{m.vote for m in sent.of(Promise)}`` are one family.
+A *family* is a set comprehension ``{value | binders, guard}``: some variables, a condition on them,
+and a value that mentions them. The elements of ``{m.vote for m in sent.of(Promise)}`` are one
+family.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Option:
-    """``value`` is None where there never is one."""
+    """A symbolic optional value. ``value`` is None if it is never present."""
 
     some: Term
     value: Value | None
@@ -71,7 +72,8 @@ class MapValue:
 
 @dataclass(frozen=True, slots=True)
 class Family:
-    """``patterns`` are used where they cover the variables; otherwise the solver's own rule is."""
+    """The values ``{value | binders, guard}``. ``patterns`` are used if they cover the variables;
+    otherwise the solver infers its own."""
 
     binders: tuple[Term, ...]
     guard: Term
@@ -81,8 +83,8 @@ class Family:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Root:
-    """A set as such: membership, and the families of its elements with variables of their own.
-    ``classes`` are the same for each class of records, where they are kept apart."""
+    """The base of a symbolic set: its membership test, and its families with fresh variables.
+    ``classes`` has the same for each record class, if they are stored separately."""
 
     contains: Callable[[Value], Term]
     families: Callable[[], Iterable[Family]]
@@ -91,7 +93,7 @@ class Root:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class SetValue:
-    """A set with single elements added, each under a condition."""
+    """A symbolic set: a base set plus single elements, each added under a condition."""
 
     root: Root
     added: tuple[tuple[Term, Value], ...] = ()
@@ -103,25 +105,25 @@ NOTHING = Root(lambda _: t.FALSE, lambda: ())
 
 
 def scalar(v: Value) -> Term:
-    """A value that is one term."""
+    """Return a value that must be a single term."""
     if not isinstance(v, Term):
-        raise InternalError(f"{type(v).__name__} where a term is wanted")
+        raise InternalError(f"{type(v).__name__} where a term is expected")
     return v
 
 
 def fields_of(v: Value) -> tuple[tuple[Term, Rec], ...]:
-    """A record or union as cases."""
+    """Return a record or union value as (condition, record) cases."""
     match v:
         case Rec():
             return ((t.TRUE, v),)
         case Union():
             return v.cases
         case _:
-            raise InternalError(f"{type(v).__name__} where a record is wanted")
+            raise InternalError(f"{type(v).__name__} where a record is expected")
 
 
 def one_of(cases: Sequence[tuple[Term, Rec]]) -> Value:
-    """The record that is meant where the condition with it holds."""
+    """Build a record or union value from (condition, record) cases."""
     merged: dict[RecordSort, tuple[Term, Rec]] = {}
     for when, rec in cases:
         if when is t.FALSE:
@@ -141,7 +143,7 @@ def one_of(cases: Sequence[tuple[Term, Rec]]) -> Value:
 
 # -------------------------------------------------------------------------------------- choice
 def choice(test: Term, a: Value, b: Value) -> Value:
-    """``a`` if ``test``, else ``b``."""
+    """Build the symbolic value ``a`` if ``test``, else ``b``."""
     if test is t.TRUE or a is b:
         return a
     if test is t.FALSE:
@@ -194,14 +196,14 @@ def _set_choice(test: Term, a: SetValue, b: SetValue) -> SetValue:
 
 # --------------------------------------------------------------------------------- sets
 def contains(s: SetValue, v: Value) -> Term:
-    """Whether a value is in the set."""
+    """Build the formula that a value is in the set."""
     added = (t.both((when, same(v, x))) for when, x in s.added)
     return t.either((s.root.contains(v), *added))
 
 
 def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
-    """The elements of a set; every call makes variables of its own. Those of another class than
-    the one ``wanted`` may be left out."""
+    """Yield the families of a set's elements, with fresh variables on each call. Those of other
+    classes than ``wanted`` may be omitted."""
     root = s.root
     if wanted is not None and root.classes is not None:
         root = root.classes.get(wanted, root)
@@ -212,7 +214,7 @@ def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
 
 # ------------------------------------------------------------------------------------- equality
 def same(a: Value, b: Value) -> Term:
-    """Whether two values are equal."""
+    """Build the formula that two values are equal."""
     match a, b:
         case Term(), Term():
             return t.equal(a, b)
@@ -248,14 +250,14 @@ def same(a: Value, b: Value) -> Term:
 
 
 def within(a: SetValue, b: SetValue) -> Term:
-    """Whether all elements of one set are in another."""
+    """Build the formula that ``a`` is a subset of ``b``."""
     return t.both(
         t.forall(f.binders, f.guard, contains(b, f.value), f.patterns) for f in families(a)
     )
 
 
 def joined(outer: Family, inner: Family) -> Family:
-    """Two families as one, the second inside the first; the value is that of the second."""
+    """Nest the family ``inner`` in ``outer``. The result has the value of ``inner``."""
     patterns: tuple[t.Pattern, ...] = ()
     if not outer.binders or not inner.binders:
         patterns = (*outer.patterns, *inner.patterns)
@@ -274,7 +276,7 @@ def followed(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
 
 
 def of_families(found: Callable[[], Iterable[Family]]) -> SetValue:
-    """The set of the values that some families stand for."""
+    """Build the set of the values of some families."""
 
     def contained(v: Value) -> Term:
         return t.either(t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found())
@@ -303,7 +305,7 @@ def filtered(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
 
 
 def of_class(found: Iterable[Family], records: tuple[RecordSort, ...]) -> Iterator[Family]:
-    """Those elements that are records of these classes."""
+    """Restrict families to the records of these classes."""
     for f in found:
         if isinstance(f.value, Rec) and f.value.sort in records:
             yield f

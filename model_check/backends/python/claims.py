@@ -1,8 +1,8 @@
-"""Conditions as statements: guards of actions, and what a property returns.
+"""Emit conditions as statements: the guards of actions, and the results of properties.
 
-A quantifier is an expression, ``all(...)`` or ``any(...)``. Where a property is nothing but
-quantifiers within each other, loops that return at the first element that decides take a third less
-time, and most of what is asked of a state is such a property.
+A quantifier is normally an expression, ``all(...)`` or ``any(...)``. For a property that consists
+of nested quantifiers, loops with an early return take a third less time, and most properties have
+that form.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ FALSE = Fail(("return False",), leaves=True)
 
 
 def guard(e: n.Expr, f: Function, fail: Fail) -> None:
-    """Code behind which ``e`` holds; where it does not, ``fail`` is done."""
+    """Emit code that continues if ``e`` holds, and otherwise executes ``fail``."""
     match e:
         case n.Literal(value=True):
             pass
@@ -49,7 +49,7 @@ def guard(e: n.Expr, f: Function, fail: Fail) -> None:
 
 
 def result(e: n.Expr, f: Function) -> None:
-    """``return e``."""
+    """Emit ``return e``."""
     while isinstance(e, n.Bind):
         f.write(f"{f.bound(e.name)} = {python(e.value, f)}")
         e = e.body
@@ -61,7 +61,7 @@ def result(e: n.Expr, f: Function) -> None:
 
 
 def _loops(e: n.Expr) -> bool:
-    """Whether a condition is decided by a quantifier over something."""
+    """Return whether a condition contains a quantifier that can be emitted as a loop."""
     match e:
         case n.Fold(op=n.Op.ALL):
             return not is_emptiness(e)
@@ -80,7 +80,7 @@ def _loops(e: n.Expr) -> bool:
 
 
 def _guard_each(parts: list[n.Expr], f: Function, fail: Fail) -> None:
-    """All of the parts, in order; those without loops in one test."""
+    """Emit a conjunction in order, combining adjacent parts without loops into one test."""
     simple: list[str] = []
     for p in [*parts, None]:
         if p is not None and not _loops(p):
@@ -94,7 +94,7 @@ def _guard_each(parts: list[n.Expr], f: Function, fail: Fail) -> None:
 
 
 def _guard_some(parts: list[n.Expr], f: Function, fail: Fail) -> None:
-    """At least one of the parts: the last one is a guard if no part before it holds."""
+    """Emit a disjunction: the last part is a guard if no earlier part holds."""
     *first, last = parts
     if not first:
         guard(last, f, fail)
@@ -130,7 +130,7 @@ def _guard_all(e: n.Fold, f: Function, fail: Fail) -> None:
 
 
 def _guard_any(e: n.Fold, f: Function, fail: Fail) -> None:
-    """A loop that is left at the first element found; ``else`` is for when none was."""
+    """Emit a loop that breaks at the first witness; its ``else`` handles the failure."""
     depth = f.depth
     with f.scope():
         _open(e, f)
@@ -142,7 +142,7 @@ def _guard_any(e: n.Fold, f: Function, fail: Fail) -> None:
 
 
 def _open(e: n.Fold, f: Function) -> None:
-    """The heads of the loops over the elements of a quantifier."""
+    """Emit the loop headers for the generators of a quantifier."""
     for g in conditions_outwards(e.generators):
         domain = domain_of(g.domain, f)
         f.write(f"for {domain.target(f.bound(g.name))} in {domain.text}:")

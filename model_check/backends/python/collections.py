@@ -1,4 +1,4 @@
-"""Sets, bags, sequences and what is said of all their elements, as Python."""
+"""Emit Python expressions for sets, bags, sequences and comprehensions."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ from .text import joined, row
 __all__ = ["conditions_outwards", "conjuncts", "domain_of", "is_emptiness", "universe", "updated"]
 
 LITERAL_UP_TO = 64
-"""Domains of so many elements are written out: iterating over a literal is quicker than a range."""
+"""Domains up to this size are emitted as literals, which iterate faster than a range."""
 
 
-# --------------------------------------------------------------------------- what is inside
+# ---------------------------------------------------------------------- membership and size
 @python.register
 def _(e: n.In, f: Function) -> str:
     c, x = e.collection, python(e.of, f)
@@ -92,7 +92,7 @@ def _(e: n.With | n.Without, f: Function) -> str:
 
 
 def updated(e: n.With | n.Without, text: str, x: str, f: Function) -> str:
-    """One set or bag with or without ``x``."""
+    """Emit one set or bag with ``x`` added or removed."""
     if isinstance(e.sort, BagSort):
         operation = "bag_add" if isinstance(e, n.With) else "bag_remove"
     else:
@@ -141,7 +141,7 @@ def _(e: n.Slice, f: Function) -> str:
 
 
 def _natural(e: n.Expr, f: Function) -> str:
-    """An index or bound, which Python must not count from the end."""
+    """Emit an index or slice bound, with a check that it is not negative."""
     text = python(e, f)
     if text.isdigit():
         return text
@@ -159,7 +159,7 @@ def _(e: n.Range, f: Function) -> str:
 
 # ----------------------------------------------------------------------------------- domains
 def universe(sort: Sort, f: Function) -> str:
-    """All values of a finite sort, in order."""
+    """Emit all values of a finite sort, in order."""
     values = f.codec.values(sort)
     if len(values) <= LITERAL_UP_TO:
         return repr(values)
@@ -169,7 +169,8 @@ def universe(sort: Sort, f: Function) -> str:
 
 
 def domain_of(e: n.Expr, f: Function) -> Domain:
-    """What a loop over a finite domain iterates over; each element of a set or bag once."""
+    """Emit the iterable for a loop over a finite domain; each element of a set or bag comes
+    once."""
     split = f.split(e)
     bag = isinstance(e.sort, BagSort)
     if split is not None:
@@ -194,7 +195,7 @@ def domain_of(e: n.Expr, f: Function) -> Domain:
 
 
 def _of_class(e: n.Of, f: Function) -> Domain:
-    """The elements of one record class."""
+    """Emit the iterable of the elements of one record class."""
     bag = isinstance(e.collection.sort, BagSort)
     split = f.split(e.collection)
     if split is not None:
@@ -248,14 +249,14 @@ def _(e: n.MapOf, f: Function) -> str:
 
 
 def is_emptiness(e: n.Fold) -> bool:
-    """Whether a quantifier only asks if there is anything: ``any(True for _ in votes)``."""
+    """Return whether a quantifier only tests for emptiness: ``any(True for _ in votes)``."""
     (g, *rest) = e.generators
     value = e.op is n.Op.ANY
     return not rest and g.where is None and isinstance(e.body, n.Literal) and e.body.value is value
 
 
 def comprehension(e: n.Fold, f: Function) -> str:
-    """``body for x in domain if where ...``."""
+    """Emit ``body for x in domain if where ...``."""
     with f.scope():
         loops = []
         for g in conditions_outwards(e.generators):
@@ -279,10 +280,10 @@ def _conjunction(parts: list[n.Expr]) -> n.Expr | None:
 
 
 def conditions_outwards(generators: Sequence[n.Generator]) -> list[n.Generator]:
-    """Conditions asked in the outermost loop in which they can be.
+    """Hoist each filter to the outermost generator in which it can be evaluated.
 
-    Only what comes first in a condition moves, and only out of a loop over a whole sort: that has
-    an element, so the condition would have been asked.
+    Only leading conjuncts move, and only out of a loop over a whole sort. A sort is not empty, so
+    the conjunct would have been evaluated anyway.
     """
     made = list(generators)
     for i in range(len(made) - 1, 0, -1):

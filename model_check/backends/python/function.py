@@ -1,5 +1,5 @@
-"""What is known while a generated function is written: its lines, its names, and which Python name
-holds each local and cell at this point."""
+"""The state of emitting one Python function: its lines, its names, and the variable that currently
+holds each local and cell."""
 
 from __future__ import annotations
 
@@ -27,11 +27,12 @@ __all__ = [
 
 @dataclass(frozen=True)
 class Slot:
-    """The Python name that holds a local or cell now.
+    """The Python variable that currently holds a local or cell.
 
-    ``level`` counts the loops over parameters that were open when it was made: at the same level it
-    may be given another value, deeper the next choice still needs this one. NEVER is for what may
-    not be overwritten at all, UNSET for a cell that ``init`` has given no value yet.
+    ``level`` is the number of parameter loops that were open when it was created. At the same level
+    it may be overwritten; at a deeper level the next iteration still needs it. NEVER marks a
+    variable that may not be overwritten at all, and UNSET a cell that ``init`` has not assigned
+    yet.
     """
 
     name: str
@@ -44,7 +45,7 @@ UNSET = -2
 
 @dataclass(frozen=True)
 class Fail:
-    """What to do when a guard does not hold; ``leaves`` if that works from inside any loop."""
+    """The code to run when a guard fails; ``leaves`` says that it works from inside any loop."""
 
     lines: tuple[str, ...]
     leaves: bool = False
@@ -56,7 +57,7 @@ RETURN = Fail(("return",), leaves=True)
 
 @dataclass(frozen=True)
 class Domain:
-    """Something to iterate over; ``pairs`` if its elements come with a number of copies."""
+    """The source of an iterable; ``pairs`` says that its elements come with a number of copies."""
 
     text: str
     pairs: bool = False
@@ -67,7 +68,8 @@ class Domain:
 
 @dataclass(frozen=True)
 class Split:
-    """The cells of a field, by record class. Asking for the name of one counts as reading it."""
+    """The cells of a field that is split by record class. Asking for a name marks the cell as
+    read."""
 
     cells: tuple[Cell, ...]
     named: Callable[[Cell], str]
@@ -77,25 +79,25 @@ class Split:
         return [c.record for c in self.cells]
 
     def names(self, records: Iterable[RecordSort] | None = None) -> list[str]:
-        """The names of the cells of these classes, or of all."""
+        """Return the names of the cells of these classes, or of all."""
         wanted = None if records is None else set(records)
         return [self.named(c) for c in self.cells if wanted is None or c.record in wanted]
 
 
 @singledispatch
 def python(e: n.Expr, f: Function) -> str:
-    """The Python expression that has the value of ``e`` where ``f`` is written now."""
-    raise Unsupported(f"{e.span}: the interpreter has no Python for {type(e).__name__}")
+    """Emit the Python expression for ``e`` at the current point of the function ``f``."""
+    raise Unsupported(f"{e.span}: the interpreter does not support {type(e).__name__}")
 
 
 @dataclass
 class Function:
-    """One function in the making."""
+    """Builds the source of one generated function."""
 
     module: Tables
-    blank: bool = False  # init: no cell has a value yet
+    blank: bool = False  # in init: no cell has a value yet
     counting: bool = False
-    unguarded: bool = False  # also run on values that the guards around an expression exclude
+    unguarded: bool = False  # may run on values that the enclosing guards exclude
     lines: list[str] = field(default_factory=list)
     depth: int = 1
     level: int = 0
@@ -129,7 +131,7 @@ class Function:
         self.depth -= 1
 
     def unless(self, text: str, fail: Fail) -> None:
-        """``if not text:`` and what is then done."""
+        """Emit ``if not text:`` followed by ``fail``."""
         self.write(f"if (not {text}):")
         self.do(fail)
 
@@ -139,7 +141,7 @@ class Function:
                 self.write(line)
 
     def comment(self, s: n.Stmt) -> None:
-        """The line of the specification that a statement came from, said once."""
+        """Emit a statement's line of the specification as a comment, once."""
         if s.span == self.commented and s.span.line:
             return
         self.commented = s.span
@@ -155,26 +157,27 @@ class Function:
 
     # ------------------------------------------------------------------------------ names
     def new(self, wanted: str) -> str:
-        """A Python name that the function does not use yet."""
+        """Return a Python name that the function does not use yet."""
         made = unused(identifier(wanted), self.names)
         self.names.add(made)
         return made
 
     def bound(self, name: str) -> str:
-        """The Python name of a local that keeps its value: a parameter, or what a loop binds."""
+        """Allocate the Python name of an immutable local: a parameter or a loop variable."""
         made = self.new(name)
         self.locals[name] = Slot(made, NEVER)
         return made
 
     @contextlib.contextmanager
     def scope(self) -> Iterator[None]:
-        """What is bound inside is forgotten afterwards, and its Python names are free again."""
+        """Open a scope: its bindings are dropped at the end, and their Python names are freed."""
         names, known = set(self.names), dict(self.locals)
         yield
         self.names, self.locals = names, known
 
     def once(self, text: str, use: Callable[[str], str]) -> str:
-        """An expression that mentions the value of ``text`` more than once."""
+        """Emit an expression that uses the value of ``text`` several times but evaluates it
+        once."""
         if is_atom(text):
             return use(text)
         with self.scope():
@@ -182,7 +185,7 @@ class Function:
             return f"(lambda {name}: {use(name)})({text})"
 
     def named(self, text: str, wanted: str) -> str:
-        """A name or number with the value of ``text``, for the statements that follow."""
+        """Assign ``text`` to a temporary, unless it is a name or number, and return that."""
         if is_atom(text):
             return text
         name = self.new(wanted)
@@ -191,7 +194,7 @@ class Function:
 
     # ------------------------------------------------------------------------------- cells
     def cell(self, cell: Cell) -> str:
-        """The name that holds a cell now."""
+        """Return the variable that currently holds a cell, and mark the cell as read."""
         self.read.add(cell.number)
         return self.now[cell.number].name
 
@@ -203,17 +206,17 @@ class Function:
         return f"({', '.join(self.now[c.number].name for c in self.module.cells.all)},)"
 
     def tag(self, cell: Cell) -> int:
-        """What stands first in each record of a cell that has one class of them."""
+        """Return the record tag of a cell that holds one record class."""
         assert cell.record is not None
         return self.codec.tags[cell.record]
 
     def part(self, text: str, cell: Cell, bag: bool) -> str:
-        """The elements of one record class."""
+        """Emit the elements of a collection that belong to a cell's record class."""
         tag = self.tag(cell)
         return f"frozenset([x for x in {text} if x{'[0]' * bag}[0] == {tag}])"
 
     def split(self, e: n.Expr) -> Split | None:
-        """A Set or Bag field that has one cell for each class, else None."""
+        """Return the cells of a Set or Bag field that is split by class, and otherwise None."""
         if not isinstance(e, n.Field | n.After) or not self.module.cells.split(e.name):
             return None
         named = self.cell if isinstance(e, n.Field) else self.cell_after
@@ -221,8 +224,8 @@ class Function:
 
     # --------------------------------------------------------------------------- versions
     def write_to(self, slots: dict[int, Slot] | dict[str, Slot], key: int | str) -> str:
-        """The name to which a new value of a local or cell is written."""
-        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # keys of one kind each
+        """Return the variable to which a new value of a local or cell is assigned."""
+        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # each table has one key type
         slot = table.get(key)
         if slot is not None and slot.level == self.level:
             return slot.name
@@ -236,8 +239,8 @@ class Function:
         return name
 
     def keep_versions(self, body: Iterable[n.Stmt]) -> None:
-        """Before a branch or loop: names of our own for what is assigned inside, so that both
-        sides, and every round, write to the same."""
+        """Before a branch or loop, copy what it assigns into writable variables, so that both
+        branches and every iteration assign the same ones."""
         body = tuple(body)
         numbers: dict[int, None] = {}
         for s in walk.statements_in(body):
@@ -250,7 +253,7 @@ class Function:
                 self._keep(self.locals, s.name)
 
     def _keep(self, slots: dict[int, Slot] | dict[str, Slot], key: int | str) -> None:
-        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # keys of one kind each
+        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # each table has one key type
         old = table.get(key)
         new = self.write_to(slots, key)
         if old is not None and old.level != UNSET and old.name != new:
@@ -259,7 +262,7 @@ class Function:
             self.write(f"{new} = {old.name}")
 
     def touched(self, s: n.Assign) -> list[int]:
-        """The cells to which an assignment can give a new value."""
+        """Return the cells that an assignment can change."""
         cells = self.module.cells.of_field[s.field]
         value = s.value
         if len(cells) == 1 or not isinstance(value, n.With | n.Without):

@@ -1,4 +1,4 @@
-"""The generated module: its constant tables, and one function for each part of a specification."""
+"""Emit the generated module: constant tables, and a function for each part of a specification."""
 
 from __future__ import annotations
 
@@ -20,12 +20,11 @@ __all__ = ["Emitted", "Routine", "emit"]
 
 @dataclass
 class Emitted:
-    """The generated module, and what each part of the specification became in it.
+    """The generated module, and the function for each part of the specification.
 
-    ``shown`` gives the text without what Python does not need.
-
-    ``guards`` lists the Require and Choose statements that ``counters`` count, action by action.
-    ``looping`` are the helpers that go through a collection.
+    ``shown`` returns the source tidied for display. ``guards`` lists, for each action, the Require
+    and Choose statements that ``counters`` count. ``looping`` are the helpers that iterate over a
+    collection.
     """
 
     text: str
@@ -51,11 +50,11 @@ def emit(
     *,
     counting: bool = False,
 ) -> Emitted:
-    """The Python source of a specification in one universe.
+    """Generate the Python source of a specification in one universe.
 
-    **In** ``spec`` after :func:`~..passes.inline_effects.inline_effects`; ``premises`` gives the
-    premise of each invariant that has one, ``abstract`` the cells of what each refinement refers
-    to. Only with ``counting`` are there counters.
+    **In** ``spec`` after :func:`~..passes.inline_effects.inline_effects`. ``premises`` gives the
+    premise of each invariant that has one, and ``abstract`` the state layout of each refinement's
+    abstract protocol. Guard counters are emitted only with ``counting``.
     """
     module = Module(spec, codec, cells)
     initial = module.initial()
@@ -86,12 +85,12 @@ def _loops(f: n.Function) -> bool:
 
 
 class Module(Tables):
-    """The functions of one specification."""
+    """Emits the functions of one specification."""
 
     unguarded = False  # whether helpers also run on values that guards exclude
 
     def helper(self, name: str) -> Routine:
-        """The function made of a helper, written when it is first called."""
+        """Return the generated function of a helper, emitting it on first use."""
         if name not in self.helpers:
             function = self.spec.function(name)
             made = Function(self, unguarded=self.unguarded)
@@ -117,7 +116,7 @@ class Module(Tables):
         return self.finish(made, self.name(f"{name}_premise"), [])
 
     def finish(self, made: Function, name: str, parameters: Sequence[str]) -> Routine:
-        """Give a function its head, once its body has shown which cells it reads."""
+        """Emit a function's signature, now that its body has determined which cells it reads."""
         before = [c for c in self.cells.all if c.number in made.read]
         after = [c for c in self.cells.all if c.number in made.read_after]
         arguments = [*parameters, *(made.before[c.number].name for c in before)]
@@ -151,7 +150,7 @@ class Module(Tables):
 
         steps(a, made, reached)
         self.blocks.append([f"def {name}(state, out):", *made.lines])
-        # `read` also has the cells of a field that are only handed on, so the text is asked.
+        # `read` also has cells that are only passed on unchanged, so search the source instead.
         apart = ("#", "out.append((")
         _, *lines = (x for x in made.lines if not x.lstrip().startswith(apart))
         text = " ".join(lines)
@@ -159,7 +158,7 @@ class Module(Tables):
         return Routine(name, tuple(sorted(written | read)))
 
     def counter(self, a: n.Action) -> Routine:
-        """The action once more, counting how often each guard is asked and holds."""
+        """Emit a copy of an action that counts how often each guard is evaluated and holds."""
         name = self.name(f"count_{a.name}")
         made = Function(self, counting=True)
         made.write(f"({', '.join(made.before[c.number].name for c in self.cells.all)},) = state")
@@ -176,7 +175,7 @@ class Module(Tables):
         return Routine("successors")
 
     def image(self, r: n.Refinement, abstract: Cells) -> Routine:
-        """The cells of the abstract state that a refinement maps a state to."""
+        """Emit the refinement mapping from a state to the cells of the abstract state."""
         made = Function(self)
         made.comment_declaration(r)
         for let in r.bindings:

@@ -1,4 +1,4 @@
-"""Single expressions that read no state, as Python functions of their variables."""
+"""Compile single expressions that read no state to Python functions of their variables."""
 
 from __future__ import annotations
 
@@ -28,7 +28,8 @@ class Stateless:
         self._globals = {name: getattr(prelude, name) for name in prelude.__all__}
 
     def function(self, e: n.Expr, variables: Sequence[str]) -> Callable[..., Value]:
-        """It raises LookupError, ValueError or ZeroDivisionError where there is no value."""
+        """Compile an expression. Where it is undefined, the function raises LookupError, ValueError
+        or ZeroDivisionError."""
         made = Function(self._module, unguarded=True)
         tables, helpers = len(self._module.tables), len(self._module.helpers)
         text = f"lambda {', '.join(map(made.bound, variables))}: {python(e, made)}"
@@ -39,14 +40,15 @@ class Stateless:
         if new := list(self._module.tables.items())[tables:]:
             for name, value in new:
                 self._globals[name] = eval(_compiled(value), self._globals)
-            return self.function(e, variables)  # now no variable takes the name of a table
+            # Again, so that no variable has the name of a new table.
+            return self.function(e, variables)
         function: Callable[..., Value] = eval(_compiled(text), self._globals)
         return function
 
 
 @lru_cache(4096)
 def _compiled(text: str, mode: str = "eval") -> CodeType:
-    """The text is generated, of nothing but the specification."""
+    """Compile source that was generated from the specification alone."""
     with warnings.catch_warnings(action="ignore", category=SyntaxWarning):
         code: CodeType = compile(text, "<expression>", mode)
     return code

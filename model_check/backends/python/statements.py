@@ -1,4 +1,4 @@
-"""Statements as Python: loops over parameters, guards, and new versions of what is assigned."""
+"""Emit statements: loops over parameters, guards, and assignments to new variable versions."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ __all__ = ["statement", "steps"]
 
 
 def steps(a: n.Action, f: Function, reached: Callable[[], None]) -> None:
-    """The body of an action; ``reached`` writes what is done for each choice that it allows."""
+    """Emit the body of an action. ``reached`` emits the code for each enabled choice."""
     f.unbound = {p.name: p for p in a.parameters if not p.drawn}
     depth = f.depth
     for s in a.body if f.counting else _single_guards(a.body):
@@ -44,7 +44,7 @@ def steps(a: n.Action, f: Function, reached: Callable[[], None]) -> None:
 
 
 def _single_guards(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
-    """A guard that is a conjunction as several, each asked when its parameters are known."""
+    """Split conjunctive guards, so that each conjunct is tested once its parameters are bound."""
     for s in body:
         if isinstance(s, n.Require) and isinstance(s.condition, n.And):
             yield from (n.Require(p, span=s.span) for p in conjuncts(s.condition))
@@ -53,7 +53,7 @@ def _single_guards(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
 
 
 def _open_loops(mentioned: Iterable[str], f: Function) -> None:
-    """Loops over the parameters in ``mentioned`` that are not bound yet."""
+    """Emit loops over the parameters in ``mentioned`` that are not bound yet."""
     wanted = set(mentioned)
     for name in [x for x in f.unbound if x in wanted]:
         p = f.unbound.pop(name)
@@ -72,7 +72,7 @@ def _open_loop(target: str, domain: str, f: Function) -> None:
 
 
 def statement(s: n.Stmt, f: Function) -> None:
-    """The lines of one statement, below the text that it came from."""
+    """Emit one statement, after a comment with its source line."""
     f.comment(s)
     match s:
         case n.Require():
@@ -97,7 +97,7 @@ def statement(s: n.Stmt, f: Function) -> None:
             assert s.value is not None
             result(s.value, f)
         case n.Perform():
-            raise InternalError(f"{s.span}: `{show_stmt(s)}` was not expanded")
+            raise InternalError(f"{s.span}: `{show_stmt(s)}` was not inlined")
         case _:
             assert_never(s)
 
@@ -107,7 +107,8 @@ def _branch(s: n.Branch, f: Function) -> None:
     f.write(f"if {python(s.test, f)}:")
     _block(s.then, f)
     rest = s.orelse
-    while len(rest) == 1 and isinstance(rest[0], n.Branch):  # Python indents 100 times at most
+    # Python allows only 100 indentation levels.
+    while len(rest) == 1 and isinstance(rest[0], n.Branch):
         f.write(f"elif {python(rest[0].test, f)}:")
         _block(rest[0].then, f)
         rest = rest[0].orelse
@@ -137,7 +138,7 @@ def _choose(s: n.Choose, f: Function) -> None:
 
 
 def _chosen_from(s: n.Choose, f: Function) -> Domain:
-    """The elements that a drawn parameter takes, each once, in an order that every run has."""
+    """Emit the distinct values of a drawn parameter, in an order that is the same in every run."""
     assert isinstance(s.domain.sort, SetSort | BagSort | SeqSort | SubsetSort)
     wanted = records_of(s.sort)
     split = f.split(s.domain)
@@ -155,7 +156,7 @@ def _chosen_from(s: n.Choose, f: Function) -> Domain:
             test = f"{tag} == {tags[0]}" if len(tags) == 1 else f"{tag} in {tuple(tags)}"
             domain = replace(domain, text=f"[x for x in {domain.text} if {test}]")
     if _holds_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
-        if domain.text.isidentifier():  # a set, and not a list made of several
+        if domain.text.isidentifier():  # a set, not a list built from several
             ordered = f"{f.module.operation('order')}[{domain.text},]"
         else:
             ordered = f"order({domain.text})"
@@ -164,7 +165,7 @@ def _chosen_from(s: n.Choose, f: Function) -> Domain:
 
 
 def _holds_none(sort: Sort) -> bool:
-    """Whether None can stand inside a value of this sort."""
+    """Return whether a value of this sort can contain None."""
     match sort:
         case OptionSort():
             return True
@@ -216,7 +217,7 @@ def _assign(s: n.Assign, f: Function) -> None:
 
 
 def _parts(e: n.Expr, field_name: str, f: Function) -> list[str]:
-    """A set or bag of records, one text for each cell of the field it is assigned to."""
+    """Emit a set or bag of records as one expression for each cell of the assigned field."""
     cells = f.module.cells.of_field[field_name]
     bag = isinstance(e.sort, BagSort)
     split = f.split(e)
@@ -246,7 +247,7 @@ def _parts(e: n.Expr, field_name: str, f: Function) -> list[str]:
 
 
 def _combined(e: n.UnionOf | n.Minus, field_name: str, f: Function) -> list[str]:
-    """A union or difference, cell by cell; cells that the right side cannot have stay."""
+    """Emit a union or difference cell by cell, skipping cells that the right side cannot affect."""
     left = _parts(e.left, field_name, f)
     assert isinstance(e.right.sort, SetSort)
     cells = f.module.cells.of_field[field_name]

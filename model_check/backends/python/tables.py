@@ -38,7 +38,7 @@ OPERATIONS = {
     "order": "ordering",
     "put": "putting",
 }
-"""Operations of the prelude, and the names of the tables of what they gave before."""
+"""The operations of the prelude, and the names of their memo tables."""
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,7 @@ class Routine:
 
 
 class Tables(ABC):
-    """The text of the module so far, and its names."""
+    """The source of the generated module so far, with its names and constant tables."""
 
     def __init__(self, spec: n.Spec, codec: Codec, cells: Cells) -> None:
         self.spec = spec
@@ -69,7 +69,8 @@ class Tables(ABC):
         self._table_names: dict[object, str] = {}
 
     def text(self, *, tidied: bool = False) -> str:
-        """The module; ``tidied``, as it is shown to people, which takes longer than to run it."""
+        """Return the module's source; ``tidied`` for display, which takes longer than running
+        it."""
         blocks = self.blocks
         if tidied:
             blocks = [[first, *map(tidy, rest)] for first, *rest in blocks]
@@ -83,25 +84,25 @@ class Tables(ABC):
         return "\n".join("\n".join(block) + "\n\n" for block in [head, *blocks])
 
     def name(self, wanted: str) -> str:
-        """A name of the module that is used for nothing else."""
+        """Allocate a fresh module-level name."""
         made = unused(identifier(wanted), self.names | self.in_text)
         self.names.add(made)
         return made
 
     def table(self, key: object, wanted: str, value: str) -> str:
-        """The name of a constant of the module; made when first asked for."""
+        """Return the name of a module-level constant, defining it on first use."""
         if key not in self._table_names:
             self._table_names[key] = name = self.name(wanted)
             self.tables[name] = value
         return self._table_names[key]
 
     def operation(self, name: str) -> str:
-        """The table of what an operation on cells gives."""
+        """Return the name of the memo table for an operation on cells."""
         self.table("same", "SAME", "{}")
         return self.table(("operation", name), OPERATIONS[name], f"Remembered({name}, SAME)")
 
     def members(self, sort: SubsetSort) -> str:
-        """The table of the members of each subset."""
+        """Return the name of the table of each subset's members."""
         return self.table(("members", sort), sort.name.upper(), repr(self.codec.members(sort)))
 
     def member_sets(self, sort: SubsetSort) -> str:
@@ -115,11 +116,11 @@ class Tables(ABC):
 
     @abstractmethod
     def helper(self, name: str) -> Routine:
-        """The function made of a helper, written when it is first called."""
+        """Return the generated function of a helper, emitting it on first use."""
 
 
 def names_in(spec: n.Spec) -> set[str]:
-    """Every name that a local can have, so that no function or table gets it."""
+    """Return every name that a local can have, so that no function or table gets it."""
     bodies = [
         *(a.body for a in (spec.init, *spec.actions)),
         *(f.body for f in spec.functions),

@@ -1,4 +1,4 @@
-"""Python text: names that are free, and lines without what Python does not need."""
+"""Helpers for Python source text: fresh identifiers, and tidying lines for display."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ __all__ = ["identifier", "is_atom", "joined", "negated", "row", "tidy", "unused"
 
 
 def identifier(text: str) -> str:
-    """The text as a Python name: ``chosen'`` is read after a step, ``Base.m`` is overridden."""
+    """Convert an IR name, such as ``chosen'`` or ``Base.m``, to a Python identifier."""
     return re.sub(r"\W", "_", text.replace("'", "_after").replace("\u2032", "_after"))
 
 
 def unused(name: str, used: set[str]) -> str:
-    """The name, with a number where it is taken."""
+    """Return the name, with a number appended if it is taken."""
     made, count = name, 1
     while made in used:
         count += 1
@@ -26,7 +26,7 @@ def unused(name: str, used: set[str]) -> str:
 
 
 def is_atom(text: str) -> bool:
-    """Whether a text is a name or number, which can be mentioned twice."""
+    """Return whether a text is a name or number, which can be repeated at no cost."""
     return text.isidentifier() or text.isdigit()
 
 
@@ -35,19 +35,20 @@ def negated(text: str) -> str:
 
 
 def joined(word: str, texts: Sequence[str]) -> str:
-    """``p and q and ...``, or with ``or``."""
+    """Join operands with ``and`` or ``or``."""
     if not texts:
         return repr(word == "and")
     return texts[0] if len(texts) == 1 else f"({f' {word} '.join(f'({t})' for t in texts)})"
 
 
 def row(texts: Sequence[str]) -> str:
-    """A tuple."""
+    """Format a tuple."""
     return f"({''.join(f'{t}, ' for t in texts)})"
 
 
 class _Negations(ast.NodeTransformer):
-    """``not x in y`` becomes ``x not in y``. The order of sets is partial: ``<=`` stays."""
+    """Rewrites ``not x in y`` to ``x not in y``. Sets are only partially ordered, so ``<=``
+    stays."""
 
     opposite: ClassVar[dict[type[ast.cmpop], type[ast.cmpop]]] = {
         ast.Eq: ast.NotEq,
@@ -73,10 +74,10 @@ class _Negations(ast.NodeTransformer):
 
 @functools.lru_cache(maxsize=4096)
 def tidy(line: str) -> str:
-    """The line with no more parentheses and negations than Python needs.
+    """Remove redundant parentheses and negations from a line.
 
-    Remembered, because the same loops and tests are written for many actions and properties, and
-    taking a line apart costs more than all else that is done for it.
+    The result is cached, because the same loops and tests are emitted for many actions and
+    properties, and parsing a line costs more than generating it.
     """
     text = line.lstrip()
     indent = line[: len(line) - len(text)]

@@ -1,4 +1,4 @@
-"""Expressions of single values as Python: names, numbers, conditions, records, options, maps."""
+"""Emit Python expressions for names, numbers, conditions, records, options and maps."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def _(e: n.Implies, f: Function) -> str:
 def _(e: n.If, f: Function) -> str:
     rest: n.Expr = e
     text = ""
-    while isinstance(rest, n.If):  # Python reads 200 brackets within each other at most
+    while isinstance(rest, n.If):  # Python allows only 200 nested brackets
         text += f"{python(rest.then, f)} if {python(rest.test, f)} else "
         rest = rest.orelse
     return f"({text}{python(rest, f)})"
@@ -100,7 +100,7 @@ def _(e: n.Eq, f: Function) -> str:
 
 
 def opposite(e: n.Expr) -> n.Expr:
-    """``not e``, with a quantifier turned into the other one."""
+    """Negate ``e``, replacing a quantifier by its dual."""
     match e:
         case n.Not():
             return e.of
@@ -178,7 +178,7 @@ def _(e: n.Attr, f: Function) -> str:
 @python.register
 def _(e: n.IsRecord, f: Function) -> str:
     tag, of = f.codec.tags[e.record], python(e.of, f)
-    if isinstance(e.of, n.Unwrap):  # None is no record: Python's isinstance says so too
+    if isinstance(e.of, n.Unwrap):  # None is not a record, as for Python's isinstance
         return f.once(of, lambda x: f"({x} is not None and {x}[0] == {tag})")
     if isinstance(e.of.sort, RecordSort):
         return repr(e.of.sort == e.record)
@@ -230,7 +230,7 @@ def _(e: n.Fill, f: Function) -> str:
 
 
 def place_of(key: n.Expr, sort: object, f: Function) -> str:
-    """The place of an entry in the tuple that a map is."""
+    """Emit the index of an entry in the tuple that represents a map."""
     assert isinstance(sort, MapSort)
     if not isinstance(sort.key, TupleSort):
         return python(key, f)

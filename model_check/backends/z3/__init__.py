@@ -1,1 +1,1 @@
-"""A finite instance as formulas: guarded values, a circuit, and clauses for Z3."""
+"""Encode a finite instance for a SAT solver: guarded values, a Boolean circuit, and clauses."""

@@ -1,4 +1,4 @@
-"""Whether a guarded value goes beyond the bounds of the model: then a step to it is a mistake."""
+"""Encode that a guarded value exceeds the model's bounds, which makes a step to it an error."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ __all__ = ["beyond"]
 
 
 def beyond(circuit: Circuit, bounds: Bounds, sort: Sort, x: Guarded) -> Literal:
-    """That a sequence is too long, or an int too small or too large, anywhere in the value."""
+    """Return the literal that some sequence in the value is too long, or some int out of range."""
     return circuit.any(_beyond(bounds, sort, x))
 
 
 def _beyond(bounds: Bounds, sort: Sort, x: Guarded) -> Iterator[Literal]:
-    """One of these is true."""
+    """Yield literals whose disjunction says that the value is out of bounds."""
     within = bounds.test(sort)
     if within is None:
         return

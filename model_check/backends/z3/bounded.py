@@ -1,8 +1,7 @@
-"""Bounded checking: all behaviours of up to k steps at once, as one question to Z3 for each k.
+"""Bounded model checking: one SAT query for each k covers all behaviours of up to k steps.
 
-Answers the same question as breadth-first search to that depth, without enumerating states; a
-counterexample is decoded, and replayed by the engine that runs the specification, before it is
-believed.
+It answers the same question as a breadth-first search to that depth, without enumerating states. A
+counterexample is decoded and replayed in the interpreter before it is reported.
 """
 
 from __future__ import annotations
@@ -33,11 +32,11 @@ __all__ = ["BoundedResult", "bounded"]
 
 @dataclass(slots=True)
 class BoundedResult:
-    """What is known after ``steps`` steps.
+    """The result of bounded model checking up to ``steps`` steps.
 
-    ``finding`` is a violation, the shortest there is; ``unknown`` the reason why the solver gave
-    up at the next depth. ``gates`` is the size of the circuit. ``unrolling`` is that circuit, and
-    ``refuted`` has for each depth the violations that the solver has shown to be impossible there.
+    ``finding`` is a shortest violation; ``unknown`` the reason why the solver gave up at the next
+    depth. ``gates`` is the size of the circuit. ``unrolling`` is that circuit, and ``refuted`` has
+    for each depth the violations that the solver has shown to be impossible there.
     """
 
     steps: int = -1
@@ -64,14 +63,14 @@ def bounded(
     after: Path | None = None,
     report: Callable[[BoundedResult], None] | None = None,
 ) -> BoundedResult:
-    """Check invariants and step invariants of every behaviour of at most ``depth`` steps, or of
-    what follows ``after`` a path, in so many.
+    """Check invariants and step invariants on all behaviours of at most ``depth`` steps, from the
+    initial states or from the end of the path ``after``.
 
     After ``seconds``, the check stops, but never before the initial states are checked. ``spare``
     returns the number of bytes that are left.
 
-    **Errors** Unsupported when the specification cannot be made a formula; SpecError when a
-    behaviour within the bound makes a mistake at run time; MemoryError when no bytes are left;
+    **Errors** Unsupported if the specification cannot be encoded; SpecError if a behaviour within
+    the bound has a run-time error; MemoryError if no bytes are left;
     TimeoutError when time runs out within a depth (``report`` has had the completed ones).
     """
     start_s = time.monotonic()
@@ -98,7 +97,7 @@ def bounded(
             if p.kind is n.PropertyKind.STEP_INVARIANT and not step:
                 continue
             bad.append((p, unrolling.broken(p)))
-        unrolling.constraints()  # for their mistakes
+        unrolling.constraints()  # to collect their errors
         too_far = [
             beyond(solver.circuit, bounds, f.sort, unrolling.state[f.name]) for f in plain.declared
         ]
@@ -131,9 +130,9 @@ def bounded(
 def _finding(
     claims: list[n.Property], false: list[n.Property], paths: Iterable[Path], system: Interpreter
 ) -> Finding:
-    """What is wrong at the end of one of the paths.
+    """Replay the paths, and return the violation at the end of one of them.
 
-    **Errors** MistakeFound when it is a mistake; InternalError when nothing is wrong there.
+    **Errors** MistakeFound for a run-time error; InternalError if nothing is wrong there.
     """
     met = False
     for path in paths:
@@ -144,33 +143,33 @@ def _finding(
             for p in false:
                 if p in broken:
                     return Finding(Kind[p.kind.name], p.name, path)
-            system.successors(path.last)  # a guard there makes the mistake, of a step not taken
+            system.successors(path.last)  # the error may be in a guard of a step not taken
         except SpecError as error:
             raise MistakeFound(error, path) from error
     if not met:
         raise InternalError("engines disagree: a behaviour of the formula cannot be replayed")
-    what = f"breaks {false[0].name}" if false else "finds a mistake"
+    what = f"breaks {false[0].name}" if false else "finds an error"
     raise InternalError(f"engines disagree: the formula {what}, and running it does not")
 
 
 def _broken(p: n.Property, path: Path, system: Interpreter) -> bool:
-    """Whether a claim is false of the last state, or of the last step."""
+    """Return whether a property is false in the last state, or on the last step."""
     if p.kind is n.PropertyKind.INVARIANT:
         return bool(system.broken_invariants(path.last, (p.name,)))
-    if not path.steps:  # the first step is one that makes a mistake, and is not taken
+    if not path.steps:  # the first step raises an error, and is not taken
         return False
     *_, before, after = path.states()
     return bool(system.broken_step_invariants(before, after, (p.name,)))
 
 
 def _paths(system: Interpreter, taken: list[Selected], after: Path | None) -> Iterator[Path]:
-    """The same behaviour, taken step by step in the system that runs the specification: from each
-    initial state from which it can be, or from the end of a path.
+    """Replay the solver's behaviour in the interpreter: from each initial state that allows it, or
+    from the end of a path.
 
-    **Errors** MistakeFound when a step makes a mistake.
+    **Errors** MistakeFound if a step raises a run-time error.
     """
     if after is None:
-        taken = taken[1:]  # the first is that of the initial state
+        taken = taken[1:]  # the first choice is the initial state
         try:
             starts = [Path(state) for state in system.initial()]
         except SpecError as error:

@@ -1,4 +1,4 @@
-"""Boolean circuits: conjunctions and negations, shared, and their clauses.
+"""Boolean circuits as structurally hashed and-inverter graphs, with their Tseitin encoding.
 
 A *literal* is an int. ``FALSE`` is 0, ``TRUE`` is 1; every gate or input has an even literal, and
 the next odd number is its negation.
@@ -20,7 +20,7 @@ GATES_A_LOOK = 4096
 
 
 class Circuit:
-    """Gates that are made once, however often they are asked for.
+    """An and-inverter graph in which equal gates are shared.
 
     >>> c = Circuit()
     >>> x, y = c.input(), c.input()
@@ -31,7 +31,7 @@ class Circuit:
     """
 
     def __init__(self, spare: Callable[[], int] | None = None) -> None:
-        """``spare`` tells how many bytes the circuit and its solver may still take."""
+        """``spare`` returns how many more bytes the circuit and its solver may use."""
         self._spare = spare
         self.deadline_s: float | None = None
         """The value of ``time.monotonic()`` after which building and solving must stop."""
@@ -42,7 +42,7 @@ class Circuit:
         return len(self._gates)
 
     def input(self) -> Literal:
-        """A fresh variable."""
+        """Return a fresh input variable."""
         self._gates.append(None)
         return 2 * (len(self._gates) - 1)
 
@@ -51,7 +51,7 @@ class Circuit:
         return a ^ 1
 
     def all(self, parts: Iterable[Literal]) -> Literal:
-        """The conjunction; TRUE of nothing."""
+        """Return the conjunction of the literals; TRUE if there are none."""
         chosen = set(parts)
         if FALSE in chosen:
             return FALSE
@@ -66,7 +66,7 @@ class Circuit:
         return self.gate(tuple(sorted(chosen)))
 
     def gate(self, parts: tuple[Literal, ...]) -> Literal:
-        """The conjunction of several literals, in ascending order, that cannot be simplified."""
+        """Return the gate for a conjunction of sorted literals that cannot be simplified."""
         found = self._shared.get(parts)
         if found is None:
             found = self._shared[parts] = 2 * len(self._gates)
@@ -76,7 +76,7 @@ class Circuit:
         return found
 
     def parts(self, literal: Literal) -> tuple[Literal, ...] | None:
-        """The literals that a gate conjoins, all smaller than its own; None for an input."""
+        """Return the literals that a gate conjoins, all smaller than its own; None for an input."""
         return self._gates[literal >> 1]
 
     def check_deadline(self) -> None:
@@ -96,7 +96,7 @@ class Circuit:
         return left
 
     def any(self, parts: Iterable[Literal]) -> Literal:
-        """The disjunction; FALSE of nothing."""
+        """Return the disjunction of the literals; FALSE if there are none."""
         if type(parts) is list and len(parts) == 1:
             only: Literal = parts[0]
             return only
@@ -113,7 +113,7 @@ class Circuit:
         return self.both(a ^ 1, b ^ 1) ^ 1
 
     def choose(self, test: Literal, then: Literal, orelse: Literal) -> Literal:
-        """``then`` if ``test``, else ``orelse``."""
+        """Return ``then`` if ``test``, else ``orelse``."""
         if then == orelse:
             return then
         return self.either(self.both(test, then), self.both(test ^ 1, orelse))
@@ -124,9 +124,9 @@ class Circuit:
     def clauses(
         self, mentioned: Iterable[Literal], told: set[int]
     ) -> Iterator[tuple[Literal, ...]]:
-        """What the gates below some literals mean, each clause a disjunction of literals.
+        """Yield the Tseitin clauses of the gates below some literals.
 
-        ``told`` holds the numbers of those that are left out, and takes in the others.
+        ``told`` holds the numbers of the gates already encoded, and is extended with the new ones.
         """
         work = [x >> 1 for x in mentioned]
         found = []
@@ -148,9 +148,10 @@ class Circuit:
 
 
 def at_most_one(circuit: Circuit, literals: Sequence[Literal]) -> list[list[Literal]]:
-    """Clauses by which no two of the literals are true.
+    """Return clauses that allow at most one of the literals to be true.
 
-    A ladder: ``some`` says that one of those so far is true, and forbids the next.
+    This is the ladder encoding: ``some`` says that an earlier literal is true, and forbids the
+    next.
     """
     clauses: list[list[Literal]] = []
     some = FALSE

@@ -1,7 +1,7 @@
-"""Actions over guarded values: every step of every state at once, one for each choice.
+"""Symbolic execution of actions over guarded values, once for each choice of parameters.
 
-A statement is done under the condition that it is reached; after a branch, what either way gives is
-chosen by the test.
+Each statement is executed under its path condition, and the results of a branch are merged by its
+test.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ __all__ = ["Evaluator", "Outcome", "State"]
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What one choice of parameters leads to: when it is enabled, and the state after it."""
+    """The result of one choice of parameters: when it is enabled, and the state after it."""
 
     arguments: tuple[Value, ...]
     enabled: Literal
@@ -43,18 +43,19 @@ class Evaluator(Expressions):
     """Evaluates the actions of one specification (after ``inline``), and its expressions."""
 
     def initial(self) -> list[Outcome]:
-        """Every way to start."""
+        """Return the outcomes of ``init``."""
         blank = {f.name: self._blank(f.sort) for f in self.spec.fields}
         return list(self.outcomes(self.spec.init, blank))
 
     def mistaken(self) -> Literal:
-        """That something evaluated since the last call makes a mistake at run time."""
+        """Return the literal that something evaluated since the last call raises a run-time
+        error."""
         made = self.circuit.any(self.mistakes)
         self.mistakes.clear()
         return made
 
     def one_of(self, options: Sequence[tuple[Literal, Outcome]], before: State | None) -> State:
-        """The state after the outcome whose literal is true; that ``before``, if none is."""
+        """Return the state after the outcome whose literal is true, or ``before`` if none is."""
         after = {}
         for f in self.spec.fields:
             values = [(taken, outcome.state[f.name]) for taken, outcome in options]
@@ -65,7 +66,7 @@ class Evaluator(Expressions):
         return after
 
     def _blank(self, sort: Sort) -> Guarded:
-        """A place for a value that ``init`` will give."""
+        """Return a placeholder for a value that ``init`` will assign."""
         match sort:
             case MapSort():
                 return tuple(self._blank(sort.value) for _ in self.codec.values(sort.key))
@@ -77,8 +78,8 @@ class Evaluator(Expressions):
     def outcomes(
         self, action: n.Action, state: State, alike: Alike = NOT_ALIKE
     ) -> Iterator[Outcome]:
-        """The action with every choice of its parameters that may be enabled; of those that are
-        ``alike``, one."""
+        """Yield the outcome for each choice of parameters that may be enabled; only one for each
+        orbit under ``alike``."""
         natural = [p for p in action.parameters if not p.drawn]
         order = [p.name for p in action.parameters]
 
@@ -107,7 +108,8 @@ class Evaluator(Expressions):
         enabled: Literal,
         alike: Alike,
     ) -> Iterator[tuple[Literal, State, dict[str, Value]]]:
-        """Run the statements of an action; one result for each drawing of the drawn parameters."""
+        """Execute the statements of an action, with one result for each value of drawn
+        parameters."""
         names = dict(names)
         for i in range(start, len(body)):
             s = body[i]
@@ -134,7 +136,7 @@ class Evaluator(Expressions):
         yield enabled, state, {}
 
     def _fits(self, value: Value, sort: Sort) -> bool:
-        """Whether a drawn record is of the parameter's classes."""
+        """Return whether a drawn record is of one of the parameter's classes."""
         records = records_of(sort)
         return not records or self.codec.records[value[0]] in records
 
@@ -178,7 +180,7 @@ class Evaluator(Expressions):
         state: State,
         enabled: Literal,
     ) -> tuple[Literal, dict[str, Guarded], State]:
-        """Run a body if a condition holds."""
+        """Execute a body only where a condition holds."""
         no = self.circuit.no
         under = self.circuit.both(enabled, there)
         e, after_names, after = self._block(body, inner, state, under)
@@ -224,8 +226,8 @@ class Evaluator(Expressions):
         }
 
     def _merge_name(self, test: Literal, yes: Guarded, no: Guarded) -> Guarded:
-        """A local after a branch. Its sort shows in its form: an int is a literal, a dict whose
-        values are ints a set or cases, which are merged alike."""
+        """Merge a local after a branch. Its representation determines how: an int is a literal, and
+        a dict of ints is a set or cases, which are merged in the same way."""
         if yes is no or yes == no:
             return yes
         if isinstance(yes, int):

@@ -1,9 +1,8 @@
-"""The IR evaluated over guarded values: one pass stands for every state at once.
+"""Evaluate IR expressions over guarded values, so that one pass covers every state.
 
-Like the interpreter, it evaluates from left to right and looks no further than Python would: a part
-that is not reached under the present conditions has no effect, and cannot be mistaken. What can go
-wrong at run time (an index outside a sequence, None used as a value) is collected as the literal
-``mistake``.
+Like the interpreter, it evaluates from left to right and short-circuits as Python does: a part that
+is not reached under the path condition has no effect and raises no error. The conditions of
+run-time errors (an index out of range, None used as a value) are collected in ``mistakes``.
 """
 
 from __future__ import annotations
@@ -46,14 +45,14 @@ OPERATORS: dict[type[n.Expr], Callable[[Value, Value], Value]] = {
 }  # fmt: skip
 
 SIMPLE = {n.Literal, n.First, n.Field, n.After}
-"""What is found faster than it is remembered."""
+"""The nodes that are faster to evaluate than to memoise."""
 
 
 @dataclass
 class Expressions:
     """Evaluates expressions of one specification (after ``inline``).
 
-    ``path`` is the condition under which the present expression is reached.
+    ``path`` is the condition under which the current expression is reached.
     """
 
     spec: n.Spec
@@ -62,8 +61,8 @@ class Expressions:
     path: Literal = TRUE
     mistakes: list[Literal] = field(default_factory=list)
     stops_early: bool = False
-    """Whether ``all`` and ``any`` over a sort stop at the element that decides, as a run does. A
-    proof counts the mistakes of all elements: it speaks of every order of them."""
+    """Whether ``all`` and ``any`` over a sort stop at the deciding element, as an execution does. A
+    proof counts the errors of all elements, because it covers every order of them."""
 
     def __post_init__(self) -> None:
         self.values = Values(self.circuit)
@@ -77,7 +76,7 @@ class Expressions:
     def truth(
         self, e: n.Expr, state: State, after: State | None = None, where: Literal = TRUE
     ) -> Literal:
-        """A property in a state, or of a step. Its mistakes count ``where`` it is asked."""
+        """Encode a property of a state or of a step. Its errors count only under ``where``."""
         self.path = where
         self._after = after
         made: Literal = self.expr(e, {}, state)
@@ -86,13 +85,13 @@ class Expressions:
     _after: State | None = None
 
     def wrong(self, literal: Literal) -> None:
-        """Something that must not happen where the present path leads."""
+        """Record a run-time error that occurs if ``literal`` and the path condition hold."""
         bad = self.circuit.both(self.path, literal)
         if bad != FALSE:
             self.mistakes.append(bad)
 
     def under(self, condition: Literal, run: Callable[[], Guarded], default: Guarded) -> Guarded:
-        """Evaluate only where a condition holds."""
+        """Evaluate with ``condition`` added to the path condition."""
         before = self.path
         self.path = self.circuit.both(before, condition)
         made = default if self.path == FALSE else run()
@@ -103,8 +102,8 @@ class Expressions:
         return self.values.cases(e.sort, self.expr(e, names, state))
 
     def expr(self, e: n.Expr, names: Names, state: State) -> Guarded:
-        """The guarded value of an expression. What has been computed before, from the very same
-        parts, is not computed again; the mistakes it makes count wherever it is reached."""
+        """Return the guarded value of an expression, memoised by its form and its inputs. Its
+        errors are recorded under each path condition by which it is reached."""
         if type(e) is n.Var:
             return names[e.name]
         if type(e) in SIMPLE:
@@ -274,20 +273,19 @@ class Expressions:
                 tag = self.codec.tags[e.record]
                 return {x: c for x, c in self.elements(e.collection, names, state) if x[0] == tag}
             case n.Call():
-                raise InternalError("helpers are expanded before a formula is made")
+                raise InternalError("helpers must be inlined before encoding")
             case _:
                 assert_never(e)
 
     def _as_sort(self, e: n.Expr, sort: Sort, names: Names, state: State) -> Guarded:
-        """A value in the form of ``sort``, of which its own sort may be a subsort."""
+        """Evaluate ``e`` in the representation of ``sort``, a supersort of its own."""
         made = self.expr(e, names, state)
         if e.sort == sort or type(e.sort) is type(sort):
             return made
         return self.values.of_cases(sort, self.values.cases(e.sort, made))
 
     def _attr(self, e: n.Attr, names: Names, state: State) -> Guarded:
-        """A field of a record. Records of classes without it cannot come here, whatever guarded
-        values say: a test was made before."""
+        """Encode a record's field. An earlier test has excluded the classes that lack it."""
         places = self._places[e.name]
         found = self.cases(e.of, names, state)
         known = {v: c for v, c in found.items() if v[0] in places}
@@ -339,8 +337,8 @@ class Expressions:
     def _measured(
         self, left: n.Expr, right: n.Expr, names: Names, state: State
     ) -> tuple[Cases, Cases]:
-        """Both sides of a comparison of ints. A set or bag is counted no further than the other
-        side goes: each number above stands for all."""
+        """Evaluate both sides of a comparison of ints. The size of a set or bag saturates just
+        above the largest value of the other side."""
         if _counted(left) and not _counted(right):
             y = self.cases(right, names, state)
             return self._size(left, names, state, most=max(y, default=0) + 1), y
@@ -382,7 +380,7 @@ class Expressions:
                 return self.values.test(x, held, lambda v, s: v in s)
 
     def _changed(self, e: n.With | n.Without, names: Names, state: State) -> Guarded:
-        """A set with or without an element, a bag with a copy more or less."""
+        """Encode adding an element to, or removing it from, a set or bag."""
         circuit = self.circuit
         held = dict(self.expr(e.collection, names, state))
         x = self.cases(e.element, names, state)
@@ -417,7 +415,7 @@ class Expressions:
         )
 
     def _size(self, e: n.Size, names: Names, state: State, *, most: int | None = None) -> Cases:
-        """The number of elements; ``most`` stands for each that is greater."""
+        """Encode the number of elements, saturating at ``most``."""
         held = self.expr(e.of, names, state)
 
         def plus(v: int, w: int) -> int:
@@ -469,8 +467,8 @@ class Expressions:
     def elements(
         self, domain: n.Expr, names: Names, state: State
     ) -> Iterator[tuple[Value, Literal]]:
-        """The elements a domain may have, each with the condition under which it has it. The
-        elements of a sequence come place by place."""
+        """Yield the possible elements of a domain, each with the condition that it is present. The
+        elements of a sequence come index by index."""
         held = self.expr(domain, names, state)
         match domain.sort:
             case SetSort():
@@ -487,8 +485,8 @@ class Expressions:
     def bindings(
         self, generators: tuple[n.Generator, ...], names: Names, state: State
     ) -> Iterator[tuple[Names, Literal]]:
-        """Every binding of the generators, with the condition under which it counts; while it is
-        looked at, that condition is part of the path."""
+        """Yield every binding of the generators with its condition, which is part of the path
+        condition while the caller processes that binding."""
         if not generators:
             yield names, TRUE
             return
@@ -542,7 +540,7 @@ class Expressions:
                 assert_never(e.op)
 
     def _yielded(self, e: n.Fold, names: Names, state: State) -> Cases:
-        """The set of the values that the body takes."""
+        """Return the set of the values that the body takes."""
         return self.values.gathered(
             (v, self.circuit.both(c, d))
             for bound, c in self.bindings(e.generators, names, state)
@@ -550,7 +548,7 @@ class Expressions:
         )
 
     def _decided(self, e: n.Fold, names: Names, state: State) -> Literal:
-        """That some element makes ``any`` true, or ``all`` false."""
+        """Return the literal that some element makes ``any`` true, or ``all`` false."""
         circuit = self.circuit
         in_order = all(
             isinstance(g.domain.sort, SeqSort) or (self.stops_early and isinstance(g.domain, n.All))
@@ -559,7 +557,8 @@ class Expressions:
         found: list[Literal] = []
 
         def while_open(first: int) -> int:
-            """Let the mistakes from this one on count only where nothing has decided before."""
+            """Guard the errors from index ``first`` on: no earlier element has decided the
+            result."""
             if in_order and len(self.mistakes) > first:
                 open_ = circuit.no(circuit.any(found))
                 self.mistakes[first:] = [circuit.both(open_, m) for m in self.mistakes[first:]]
@@ -576,7 +575,7 @@ class Expressions:
         return circuit.any(found)
 
     def _extremum(self, e: n.Fold, names: Names, state: State) -> Guarded:
-        """The least or greatest value, or the default of nothing."""
+        """Encode the minimum or maximum, or the default for an empty domain."""
         circuit = self.circuit
         present = self._yielded(e, names, state)
         made: Cases = {}
@@ -592,5 +591,5 @@ class Expressions:
 
 
 def _counted(e: n.Expr) -> TypeGuard[n.Size]:
-    """Whether an int is the number of elements of something that has a literal for each."""
+    """Return whether ``e`` is the size of a set or bag."""
     return isinstance(e, n.Size) and isinstance(e.of.sort, SetSort | BagSort)

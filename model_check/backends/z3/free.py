@@ -1,8 +1,8 @@
-"""Free states: every state that the types of a finite instance allow, as one guarded state.
+"""Free states: one guarded state that stands for every well-typed state of a finite instance.
 
-Each value is one literal for each value that its sort has, of which exactly one is true; a set is a
-literal for each possible element, all of them open. Sequences are as long as the model's
-``lengths`` at most, ints lie within ``integers``, and a bag holds two copies of an element at most.
+A value is one-hot encoded, with one literal for each value of its sort; a set has an unconstrained
+literal for each possible element. Sequences are at most as long as the model's ``lengths``, ints
+lie within ``integers``, and a bag holds at most two copies of an element.
 """
 
 from __future__ import annotations
@@ -42,17 +42,16 @@ from .values import Cases, Guarded
 __all__ = ["COPIES", "FreeStates", "Typable", "read_value"]
 
 COPIES = 2
-"""So many copies of an element a bag of a free state holds at most."""
+"""The maximum number of copies of an element in a bag of a free state."""
 
 MOST = 200_000
-"""No sort with more values than this is laid out."""
+"""The maximum number of values of a sort that can be encoded."""
 
 
 class Typable:
-    """The values that a sort has in one instance, within its limits.
+    """Enumerates the values of each sort in one instance, within the model's limits.
 
-    **Errors** Unsupported when a limit is needed that the model does not give, or when there are
-    too many values.
+    **Errors** Unsupported if the model lacks a limit that is needed, or there are too many values.
     """
 
     def __init__(self, codec: Codec, model: Model) -> None:
@@ -60,17 +59,17 @@ class Typable:
         self._model = model
         self._known: dict[Sort, tuple[Value, ...]] = {}
         self.own_limits: set[str] = set()
-        """The limits that were needed and are not the model's: a run may go beyond them."""
+        """The limits that had to be assumed because the model has none; a run may exceed them."""
 
     def values(self, sort: Sort) -> tuple[Value, ...]:
-        """All values of a sort, in order: None and shorter sequences first."""
+        """Return all values of a sort, in order: None and shorter sequences first."""
         found = self._known.get(sort)
         if found is None:
             size = self.size(sort)
             if size > MOST:
                 raise Unsupported(
-                    f"free states need {size:,} values of the sort {sort}; "
-                    f"an instance with at most {MOST:,} can be laid out: give smaller sizes"
+                    f"free states need {size:,} values of the sort {sort}; at most {MOST:,} can be "
+                    "encoded: give smaller sizes"
                 )
             found = self._known[sort] = tuple(self._values(sort))
         return found
@@ -114,7 +113,7 @@ class Typable:
                 assert_never(sort)
 
     def size(self, sort: Sort) -> int:
-        """How many values a sort has."""
+        """Return the number of values of a sort."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
                 return self._codec.size(sort)
@@ -141,13 +140,14 @@ class Typable:
                 assert_never(sort)
 
     def length(self) -> int:
-        """The longest sequence."""
+        """Return the maximum length of a sequence."""
         if self._model.lengths is None:
             raise self._missing("lengths=2", "a sequence")
         return self._model.lengths
 
     def integers(self) -> tuple[int, int]:
-        """The least and the greatest int; indices of sequences, if only their length is given."""
+        """Return the least and the greatest int. If only ``lengths`` is given, use the index
+        range."""
         if self._model.integers is not None:
             return self._model.integers
         if self._model.lengths is None:
@@ -157,15 +157,15 @@ class Typable:
 
     def _missing(self, argument: str, what: str) -> Unsupported:
         return Unsupported(
-            f"a state of {self._codec.spec.name} holds {what}, and the model "
-            f"`{self._model.name}` does not bound it: free states need, say, Model({argument})"
+            f"a state of {self._codec.spec.name} holds {what}, and the model `{self._model.name}` "
+            f"does not bound it: free states need a bound such as Model({argument})"
         )
 
 
 @dataclass
 class FreeStates:
-    """Makes free states of one specification. ``clauses`` say which assignments are states, and
-    have to be told to the solver."""
+    """Creates free states of one specification. ``clauses`` restrict the assignments to valid
+    states, and must be added to the solver."""
 
     spec: n.Spec
     codec: Codec
@@ -174,11 +174,11 @@ class FreeStates:
     clauses: list[list[Literal]] = field(default_factory=list)
 
     def state(self) -> State:
-        """A new state of which nothing is known but its type."""
+        """Return a new state that is constrained only by its type."""
         return {f.name: self._free(f.sort) for f in self.spec.fields}
 
     def count(self) -> int:
-        """How many states there are. (Bags: by number of copies.)"""
+        """Return the number of well-typed states."""
         return prod(self.typable.size(f.sort) for f in self.spec.fields)
 
     def _free(self, sort: Sort) -> Guarded:
@@ -209,12 +209,12 @@ class FreeStates:
 
     # -------------------------------------------------------------------------- reading back
     def read(self, state: State, true: Callable[[Literal], bool]) -> StateValue:
-        """The state that an assignment of literals means, as the interpreter has it."""
+        """Decode a state from an assignment of the literals, as the interpreter's values."""
         return tuple(read_value(f.sort, state[f.name], true) for f in self.spec.fields)
 
 
 def read_value(sort: Sort, x: Guarded, true: Callable[[Literal], bool]) -> Value:
-    """The value that a guarded value has under an assignment of the literals."""
+    """Return the value that a guarded value has under an assignment of the literals."""
 
     def holds(literal: Literal) -> bool:
         return literal == TRUE or (literal != FALSE and true(literal))
@@ -237,4 +237,4 @@ def _case(cases: Cases, holds: Callable[[Literal], bool]) -> Value:
     for v, c in cases.items():
         if holds(c):
             return v
-    raise InternalError("an assignment gives a place of the free state no value")
+    raise InternalError("an assignment gives no value to a part of the free state")

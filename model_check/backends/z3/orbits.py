@@ -1,8 +1,8 @@
-"""Choices that look alike: of each orbit of parameters, one is enough.
+"""Symmetry breaking for parameters: one choice from each orbit is enough.
 
 In a free state nothing distinguishes the elements of a sort. If some choice of parameters leads
-from a state with the invariant to one without, then so does each choice that a permutation of the
-elements makes of it, from the permuted state. It is enough to ask about the first of them.
+from a state that satisfies the invariant to one that does not, then so does every permuted choice,
+from the permuted state. So only the first choice of each orbit needs a query.
 """
 
 from __future__ import annotations
@@ -22,13 +22,13 @@ __all__ = ["NOT_ALIKE", "Alike", "alike"]
 
 @dataclass(frozen=True)
 class Alike:
-    """The permutations, the identity left out, under which what has been chosen stays the same."""
+    """The permutations, without the identity, that fix the parameters chosen so far."""
 
     group: tuple[Permutation, ...]
     symmetry: Symmetry | None
 
     def first(self, sort: Sort, values: Iterable[Value]) -> Iterator[tuple[Value, Alike]]:
-        """The first of each orbit of values, with the permutations that leave it where it is.
+        """Yield the first value of each orbit, with its stabiliser.
 
         The values must be closed under the group.
         """
@@ -52,15 +52,15 @@ class Alike:
 
 
 NOT_ALIKE = Alike((), None)
-"""Every choice is one of its own."""
+"""The trivial group: every choice is its own orbit."""
 
 MOST = 1_000
-"""Larger groups are cut down to the permutations of sorts with up to four elements."""
+"""Larger groups are reduced to the permutations of sorts with up to four elements."""
 
 
 def alike(spec: n.Spec, codec: Codec) -> Alike:
-    """The symmetry of an instance: permutations of sorts without an order that carry its quorum
-    systems to themselves and leave its constants as they are."""
+    """Return the symmetry of an instance: the permutations of unordered sorts that preserve its
+    quorum systems and its constants."""
     free = [s for s in spec.sorts if isinstance(s, ElementSort) and not s.ordered]
     if math.prod(math.factorial(codec.size(s)) for s in free) > MOST:
         free = [s for s in free if codec.size(s) <= 4]

@@ -1,4 +1,4 @@
-"""What the values of expressions depend on: free variables and fields."""
+"""Compute the inputs of expressions, their free variables and fields, as keys for memoisation."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ __all__ = ["Reader", "Reads"]
 
 @dataclass(frozen=True, slots=True)
 class Reads:
-    """What the value of an expression depends on. ``of`` keeps it alive, since others know it by
-    its identity. Expressions that differ only in the names of variables have the same ``form``:
-    so have the copies of a helper that was inlined in many places."""
+    """The inputs of an expression. ``of`` keeps the expression alive, because it is looked up by
+    identity. Expressions that differ only in variable names, such as the inlined copies of a
+    helper, have the same ``form``."""
 
     of: n.Expr
     form: int
@@ -25,14 +25,14 @@ class Reads:
 
 
 class Reader(dict[int, Reads]):
-    """What each expression reads, by its identity."""
+    """A cache of the inputs of each expression, by its identity."""
 
     def __init__(self) -> None:
         super().__init__()
         self._forms: dict[object, int] = {}
 
     def of(self, e: n.Expr) -> Reads:
-        """Of an expression; all inside it are noted on the way."""
+        """Return the inputs of an expression, caching those of its subexpressions too."""
         found = self.get(id(e))
         if found is not None:
             return found
@@ -65,7 +65,7 @@ def _bound(e: n.Expr) -> Sequence[str]:
 
 
 def _own(e: n.Expr) -> list[object]:
-    """All that a node says but its parts, the names of variables, and its place in the text."""
+    """Return a node's own attributes, without its children, variable names and span."""
     match e:
         case n.Var() | n.Bind():
             return [type(e), e.sort]

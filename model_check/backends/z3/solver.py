@@ -1,7 +1,7 @@
-"""The little that is used of a solver: clauses in, an assignment or a core out. Typed, with limits.
+"""A small typed interface to SAT solvers: add clauses, and get a model or an unsat core.
 
-Z3 is always there. CaDiCaL (the extra ``sat``) answers the same questions some times faster, and
-cannot be told to give up.
+Z3 is always installed. CaDiCaL (the extra ``sat``) answers the same queries several times faster,
+but takes no resource limit.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ CONFLICTS_A_LOOK = 100_000
 
 
 class Answer(Enum):
-    """What a solver says. UNKNOWN is an answer, with a reason, not an error."""
+    """A solver's answer. UNKNOWN is an answer with a reason, not an error."""
 
     SATISFIABLE = "sat"
     UNSATISFIABLE = "unsat"
@@ -37,7 +37,7 @@ class Answer(Enum):
 
 
 class Name(Enum):
-    """The solvers that can be asked for."""
+    """The solvers that can be selected."""
 
     Z3 = "z3"
     CADICAL = "cadical"
@@ -59,7 +59,8 @@ class Solver(ABC):
         return len(self.circuit)
 
     def require(self, clauses: Iterable[Sequence[Literal]]) -> None:
-        """Add clauses over literals of the circuit, and what the gates they mention mean."""
+        """Add clauses over literals of the circuit, with the definitions of the gates they
+        mention."""
         given = list(clauses)
         self._tell((x for clause in given for x in clause), given)
 
@@ -72,18 +73,18 @@ class Solver(ABC):
             self._add(some)
 
     def ask(self, *assumptions: Literal) -> Answer:
-        """Whether all that was required can hold together with the assumptions."""
+        """Check whether the clauses are satisfiable under the assumptions."""
         self._tell(assumptions)
         return self._check(assumptions)
 
     @abstractmethod
     def true(self, literal: Literal) -> bool:
-        """The value of a literal in the last assignment found, if it was mentioned before; one
+        """Return the value of a literal in the last model. It must have been mentioned before; one
         that nothing depends on may have any value."""
 
     @abstractmethod
     def core(self) -> frozenset[Literal]:
-        """Assumptions of the last call that cannot hold together; not always the fewest."""
+        """Return an unsat core of the last call's assumptions, which need not be minimal."""
 
     @abstractmethod
     def _add(self, clauses: Sequence[Sequence[Literal]]) -> None: ...
@@ -93,21 +94,21 @@ class Solver(ABC):
 
 
 def solver_of(circuit: Circuit, name: Name = Name.Z3, resources: int | None = None) -> Solver:
-    """A solver by name. **Errors** UsageError when it is not installed, or has no such limit."""
+    """Create a solver by name. **Errors** UsageError if it is not installed or takes no limit."""
     match name:
         case Name.Z3:
             return Z3(circuit, resources)
         case Name.CADICAL:
             if find_spec("pysat") is None:
-                raise UsageError("CaDiCaL is not installed; `pip install 'ballotproof[sat]'` does")
+                raise UsageError("CaDiCaL is not installed; run `pip install 'ballotproof[sat]'`")
             if resources is not None:
-                raise UsageError("only Z3 can be given a limit of work; leave out one of the two")
+                raise UsageError("only Z3 supports a resource limit; remove the limit or use Z3")
             return Cadical(circuit)
 
 
 class Z3(Solver):
-    """``resources`` is Z3's own measure of work for one call (deterministic, unlike time); None for
-    no limit."""
+    """Z3 as a SAT solver. ``resources`` limits one call in Z3's deterministic resource units; None
+    means no limit."""
 
     def __init__(self, circuit: Circuit, resources: int | None = None, seed: int = 0) -> None:
         super().__init__(circuit)
@@ -117,7 +118,7 @@ class Z3(Solver):
             self._solver.set("rlimit", resources)
         self._assumed: Sequence[Literal] = ()
         self._symbols: dict[Literal, Any] = {}
-        self._numbers: list[str] = []  # each literal as DIMACS has it
+        self._numbers: list[str] = []  # each literal in DIMACS form
 
     def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
         numbers = self._numbers
@@ -134,7 +135,7 @@ class Z3(Solver):
         if self.circuit.deadline_s is not None:
             left_ms = math.ceil(1000 * (self.circuit.deadline_s - time.monotonic()))
             self._solver.set("timeout", max(1, min(left_ms + 1, 1 << 31)))
-        # `check` of the wrapper casts each assumption, which takes longer than most questions.
+        # The wrapper's `check` casts each assumption, which takes longer than most queries.
         given = (z3.Ast * len(assumptions))(*[self._symbol(x).ast for x in assumptions])
         context, solver = self._solver.ctx.ref(), self._solver.solver
         try:
@@ -163,7 +164,7 @@ class Z3(Solver):
         return frozenset(a for a in self._assumed if self._symbol(a).get_id() in found)
 
     def _symbol(self, literal: Literal) -> Any:
-        """The literal as Z3 knows it, made once."""
+        """Return the Z3 expression of a literal, cached."""
         made = self._symbols.get(literal)
         if made is None:
             variable = _variable(literal)
@@ -172,13 +173,13 @@ class Z3(Solver):
 
 
 class Cadical(Solver):
-    """CaDiCaL 1.9.5, as the package python-sat brings it."""
+    """CaDiCaL 1.9.5, from the package python-sat."""
 
     def __init__(self, circuit: Circuit) -> None:
         super().__init__(circuit)
         solvers: Any = import_module("pysat.solvers")  # an extra, which may be missing
         self._solver: Any = solvers.Solver(name="cadical195")
-        weakref.finalize(self, self._solver.delete)  # its own __del__ fails while Python ends
+        weakref.finalize(self, self._solver.delete)  # its own __del__ fails at interpreter exit
         self._model: list[int] = []
 
     def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
@@ -190,7 +191,7 @@ class Cadical(Solver):
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
         unlimited = self.circuit.room() is None and self.circuit.deadline_s is None
         found = self._solver.solve(given) if unlimited else None
-        while found is None:  # it has no limit of its own, and keeps what it has learnt
+        while found is None:  # run in slices, to check the limits; learnt clauses are kept
             self.circuit.room()
             self._solver.conf_budget(CONFLICTS_A_LOOK)
             found = self._solver.solve_limited(given)
@@ -208,14 +209,14 @@ class Cadical(Solver):
 
 
 def _variable(literal: Literal) -> Any:
-    """The constant that Z3 makes of a DIMACS variable: its name is a number, not a text."""
+    """Return the constant that Z3 creates for a DIMACS variable; its name is an integer symbol."""
     context = z3.main_ctx()
     name = z3.Z3_mk_int_symbol(context.ref(), literal // 2 + 1)
     return z3.BoolRef(z3.Z3_mk_const(context.ref(), name, z3.BoolSort().ast), context)
 
 
 def version(name: Name = Name.Z3) -> str:
-    """The version of a solver in use."""
+    """Return the version of a solver in use."""
     if name is Name.Z3:
         return str(z3.get_version_string())
     from importlib.metadata import version as installed  # noqa: PLC0415  # slow to load

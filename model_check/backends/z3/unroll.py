@@ -1,7 +1,7 @@
-"""A finite instance, unrolled: the states after 0, 1, 2, ... steps as guarded values.
+"""Unroll the transition relation: the states after 0, 1, 2, ... steps as guarded values.
 
-At each step at most one action is taken, with one choice of its parameters; a *selector* says
-which. If none is, nothing changes: what can be reached in fewer steps stays in sight.
+At each step at most one action is taken, with one choice of its parameters; a *selector* literal
+says which. If none is taken the state stutters, so shorter behaviours are included.
 """
 
 from __future__ import annotations
@@ -22,13 +22,12 @@ __all__ = ["Layer", "Selected", "Unrolling"]
 
 
 NO_CASES = (BoolSort, SetSort, BagSort, MapSort)
-"""Sorts whose guarded values are no list of cases."""
+"""The sorts whose guarded values are not one-hot cases."""
 
 
 @dataclass(frozen=True, slots=True)
 class Selected:
-    """One action with one choice of parameters, with the literals that say that it is taken, and
-    that it is enabled."""
+    """An action with one choice of parameters, and the literals that it is taken and is enabled."""
 
     action: str
     arguments: tuple[Value, ...]
@@ -38,7 +37,7 @@ class Selected:
 
 @dataclass(frozen=True, slots=True)
 class Layer:
-    """A step: what may be taken, the state after it, and whether it makes a mistake."""
+    """One unrolled step: its choices, the state after it, and the literal of a run-time error."""
 
     choices: tuple[Selected, ...]
     state: State
@@ -46,8 +45,8 @@ class Layer:
 
 
 class Unrolling:
-    """The layers of one specification (after ``inline``), each built when it is asked for: from
-    the initial states, or from the state given as ``start``."""
+    """The unrolled steps of one specification (after ``inline``), built on demand, from the initial
+    states or from the state ``start``."""
 
     def __init__(
         self, spec: n.Spec, codec: Codec, solver: Solver, start: Sequence[Value] | None = None
@@ -65,7 +64,8 @@ class Unrolling:
         return self.layers[-1].state
 
     def _first(self) -> Layer:
-        """The initial states: one of them, always, unless what makes them makes a mistake first."""
+        """Build the initial layer. One initial state is selected, unless ``init`` raises an
+        error."""
         outcomes = self.evaluator.initial()
         named = [("init", o) for o in outcomes]
         layer = self._layer(named, None)
@@ -79,7 +79,7 @@ class Unrolling:
         return Layer((), state, FALSE)
 
     def step(self) -> Layer:
-        """One more step out of the last state, which must lie within the constraint."""
+        """Unroll one more step from the last state, which must satisfy the state constraints."""
         before = self.state
         self.solver.require([[x] for x in self.constraints()])
         for p in self.spec.of_kind(n.PropertyKind.CONSTRAINT):
@@ -92,13 +92,13 @@ class Unrolling:
         return layer
 
     def constraints(self) -> list[Literal]:
-        """For each constraint, that the last state lies within it."""
+        """Return, for each state constraint, the literal that the last state satisfies it."""
         found = self.spec.of_kind(n.PropertyKind.CONSTRAINT)
         return [self.evaluator.truth(p.value, self.state) for p in found]
 
     def _within(self, constraint: n.Expr, state: State) -> State:
-        """A state of which the constraint is known to be true, without the values of a field, or of
-        an entry of a map, that by themselves make it false."""
+        """Simplify a state that is known to satisfy a constraint: remove the values of a field or
+        map entry that alone would falsify it."""
         kept = dict(state)
         for name in sorted(fields_read(constraint)):
             sort, old = self._sorts[name], state[name]
@@ -121,8 +121,8 @@ class Unrolling:
         cases: Cases,
         alone: Sequence[tuple[Value, Guarded]],
     ) -> Cases:
-        """The cases that the constraint does not rule out, each tried as if it were the only one.
-        What evaluating it for that says of mistakes is none of the state."""
+        """Return the cases that the constraint does not rule out, trying each as the only one.
+        Errors from these trial evaluations are discarded."""
         if len(cases) < 2:
             return cases
         before = list(self.evaluator.mistakes)
@@ -145,15 +145,16 @@ class Unrolling:
         return Layer(choices, state, mistake)
 
     def taken(self) -> list[Selected]:
-        """What the last assignment found does: the initial choice, if there was one, then the steps
-        in order."""
+        """Return the choices of the solver's last model: the initial one, if any, then the
+        steps."""
         made = []
         for layer in self.layers:
             made += [c for c in layer.choices if self.solver.true(c.selector)]
         return made
 
     def broken(self, p: n.Property) -> Literal:
-        """That an invariant is false in the last state, or a step invariant of the last step."""
+        """Return the literal that an invariant fails in the last state, or a step invariant on the
+        last step."""
         before = self.layers[-2].state if len(self.layers) > 1 else self.state
         if p.kind is n.PropertyKind.STEP_INVARIANT:
             moved = self.circuit.any(c.selector for c in self.layers[-1].choices)

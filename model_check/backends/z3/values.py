@@ -1,8 +1,8 @@
-"""Guarded values: what a value is in each case, and when that case holds.
+"""Guarded values: symbolic values given as concrete values with the conditions for each.
 
-A bool is a literal. A set is a literal for each possible element, a bag a guarded count for each, a
-map a guarded value for each key. Everything else is a literal for each possible value, of which
-exactly one is true. Values are those of the interpreter (:mod:`..codec`).
+A bool is a literal. A set is a literal for each possible element, a bag a guarded count for each,
+and a map a guarded value for each key. Everything else is one-hot: a literal for each possible
+value, of which exactly one is true. Concrete values are those of the interpreter (:mod:`..codec`).
 """
 
 from __future__ import annotations
@@ -22,7 +22,8 @@ Cases = dict[Value, Literal]
 Guarded = Any
 """By sort: Literal, Cases, dict[Value, Literal] (set), dict[Value, Cases] (bag), tuple (map).
 
-What cannot be has no case at all: an empty dict, or an empty tuple for a map."""
+An impossible value has no cases: an empty dict, or an empty tuple for a map.
+"""
 
 NOT_BY_CASES = {BoolSort, SetSort, BagSort, MapSort}
 
@@ -35,8 +36,8 @@ class Values:
         self._single: dict[Value, Cases] = {}
 
     def constant(self, sort: Sort, value: Value) -> Guarded:
-        """A value that is the same in every case. Simple ones are made once, so that they are
-        known by their identity."""
+        """Return a constant guarded value. Simple ones are interned, so that identity compares
+        them."""
         match sort:
             case BoolSort():
                 return TRUE if value else FALSE
@@ -53,13 +54,13 @@ class Values:
                 return found
 
     def shared(self, x: Cases) -> Cases:
-        """A value of one case; if that always holds, the object that :meth:`constant` gives."""
+        """Intern a value with one case, if that case always holds, as :meth:`constant` does."""
         ((value, when),) = x.items()
         plain = when == TRUE and type(value) is not bool  # True is the same key as 1
         return self._single.setdefault(value, x) if plain else x
 
     def cases(self, sort: Sort, x: Guarded) -> Cases:
-        """A guarded value of any sort as one literal for each value that is possible."""
+        """Expand a guarded value of any sort to one literal for each possible value."""
         if type(sort) not in NOT_BY_CASES:
             found: Cases = x
             return found
@@ -90,7 +91,7 @@ class Values:
                 return made
 
     def of_cases(self, sort: Sort, cases: Cases) -> Guarded:
-        """The inverse of :meth:`cases`."""
+        """Convert cases to the representation of a sort; the inverse of :meth:`to_cases`."""
         match sort:
             case BoolSort():
                 return cases.get(True, FALSE)
@@ -102,8 +103,8 @@ class Values:
                 return cases
 
     def mux(self, options: Iterable[tuple[Literal, Guarded]], sort: Sort) -> Guarded:
-        """The value of the one option whose condition is true; conditions exclude each other and
-        cover every case that matters."""
+        """Return the value of the option whose condition is true. The conditions are mutually
+        exclusive, and cover every case that matters."""
         chosen = [(c, x) for c, x in options if c != FALSE]
         if len(chosen) == 1:
             return chosen[0][1]
@@ -127,7 +128,7 @@ class Values:
                 return self._join(chosen)
 
     def gathered(self, ways: Iterable[tuple[Value, Literal]]) -> Cases:
-        """Each value once, with the condition that one of its ways is taken."""
+        """Merge equal values, each with the disjunction of its conditions."""
         parts: dict[Value, list[Literal]] = {}
         for v, c in ways:
             parts.setdefault(v, []).append(c)
@@ -150,8 +151,7 @@ class Values:
         return self.mux([(test, then), (self.circuit.no(test), orelse)], sort)
 
     def updated(self, options: list[tuple[Literal, Guarded]], old: Guarded, sort: Sort) -> Guarded:
-        """The value after the step: that of the option selected, of those that change it, else the
-        old one."""
+        """Return the value after a step: that of the selected option, or else the old one."""
         changed = [(s, x) for s, x in options if x is not old and x != old]
         if not changed:
             return old
@@ -202,7 +202,7 @@ class Values:
                     yield v, w, lit
 
     def test(self, x: Cases, y: Cases, holds: Callable[[Value, Value], bool]) -> Literal:
-        """Whether a relation holds between two guarded values."""
+        """Return the literal that a relation holds between two guarded values."""
         both = self.circuit.both
         pairs = [both(c, d) for v, c in x.items() for w, d in y.items() if holds(v, w)]
         return self.circuit.any(pairs)
@@ -240,7 +240,7 @@ def _put(cases: Cases, value: Value, literal: Literal) -> None:
 def _by_element(
     options: list[tuple[Literal, Guarded]], old: Guarded, absent: Guarded
 ) -> dict[Value, list[tuple[Literal, Guarded]]]:
-    """The elements whose guarded membership some option changes, with what it makes of each."""
+    """Return the elements whose membership some option changes, with the new value under each."""
     made: dict[Value, list[tuple[Literal, Guarded]]] = {}
     for s, x in options:
         for e, c in x.items():

@@ -1,4 +1,4 @@
-"""What the language has, by kind: each function here reads one construct, see :mod:`..reading`."""
+"""The translation of each Python construct. :mod:`..dispatch` selects the function for a node."""
 
 from . import assignments, branches, builtins, calls, displays, effects, names, operators, patterns
 

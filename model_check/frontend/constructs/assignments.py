@@ -1,4 +1,4 @@
-"""Assignments: to locals, to fields, and to entries of maps."""
+"""Translate assignments to locals, fields and map entries."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def assign(m: Method, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
         value = ast.unparse(node.value)
         each = " and ".join(f"`{ast.unparse(target)} = {value}`" for target in node.targets)
         error = m.fail(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
-        raise error.advised(f"write {each}, each on a line of its own")
+        raise error.advised(f"write {each}, on separate lines")
     return _give(m, node.targets[0], node.value, scope, node)
 
 
@@ -42,13 +42,13 @@ def annotated(m: Method, node: ast.AnnAssign, scope: Scope) -> list[n.Stmt]:
         raise m.fail(Diagnostic.ASSIGN_TARGET, node.target)
     name = node.target.id
     local_for(m, name, m.evaluate(node.annotation), scope, node.target)
-    scope.maybe.add(name)  # its type is known, and no value
+    scope.maybe.add(name)  # it has a type but no value yet
     return []
 
 
 @statement(ast.AugAssign)
 def augmented(m: Method, node: ast.AugAssign, scope: Scope) -> list[n.Stmt]:
-    """``x += 1`` means ``x = x + 1``."""
+    """Translate ``x += 1`` as ``x = x + 1``."""
     sign = SIGNS[type(node.op)]
     if not isinstance(
         node.op, ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod | ast.BitOr | ast.BitAnd
@@ -111,7 +111,7 @@ def _give(
 
 
 def _record_changed(m: Method, target: ast.Attribute, sort: ir.Sort, value: ast.expr) -> SpecError:
-    """BP206, with the record to assign instead."""
+    """Build error BP206, suggesting the new record to assign instead."""
     error = m.fail(Diagnostic.ASSIGN_TO_ATTRIBUTE, target)
     records = ir.records_of(some(sort))
     if len(records) != 1 or records[0].field(target.attr) is None:
@@ -121,7 +121,7 @@ def _record_changed(m: Method, target: ast.Attribute, sort: ir.Sort, value: ast.
         ast.unparse(value) if f == target.attr else f"{old}.{f}" for f, _ in records[0].fields
     )
     place = old if old.startswith(f"{m.self_name}.") else f"{m.self_name}.f[k]"
-    return error.advised(f"make a new one: `{place} = {records[0].name}({', '.join(fields)})`")
+    return error.advised(f"assign a new record: `{place} = {records[0].name}({', '.join(fields)})`")
 
 
 # ------------------------------------------------------------------------------------ fields
@@ -136,7 +136,7 @@ def _check_writable(m: Method, name: str, node: ast.AST) -> None:
 
 
 def _whole(m: Method, name: str, value: ast.expr, scope: Scope) -> n.Expr:
-    """The new value of a whole field."""
+    """Translate the value that is assigned to a whole field."""
     sort = m.declared.fields[name]
     if name in m.declared.network_of:
         match value:
@@ -154,7 +154,7 @@ def _whole(m: Method, name: str, value: ast.expr, scope: Scope) -> n.Expr:
 
 
 def _note_kind(m: Method, name: str, value: ast.expr, scope: Scope, at: Span) -> None:
-    """Record a frozenset given to a Set field, or the reverse. The next state has the declared
+    """Record a frozenset assigned to a Set field, or the reverse. The next state has the declared
     kind again, so it is an error only if the same step reads the field."""
     sort = m.declared.fields[name]
     if isinstance(sort, ir.SetSort) and name not in m.declared.network_of:
@@ -172,7 +172,7 @@ def _makes_set(m: Method, value: ast.expr, scope: Scope) -> bool:
 
 
 def _not_alias(m: Method, value: ast.expr, scope: Scope, name: str) -> None:
-    """A field that changes in place has one name only, as long as anything changes it."""
+    """Refuse a second name for a mutable field in a method that may change the state."""
     if m.is_changing(value, scope) and isinstance(value, ast.Attribute):
         field = f"self.{value.attr}"
         copies = {
@@ -186,7 +186,7 @@ def _not_alias(m: Method, value: ast.expr, scope: Scope, name: str) -> None:
 
 
 def _learn(path: str, value: n.Expr, declared: ir.Sort, scope: Scope) -> None:
-    """A name or field declared as an option or union is known to be what it was just given."""
+    """Narrow an optional or union name or field to the sort of the value just assigned to it."""
     sort = _given(value)
     if sort is None or not isinstance(declared, ir.OptionSort | ir.UnionSort):
         return
@@ -195,7 +195,7 @@ def _learn(path: str, value: n.Expr, declared: ir.Sort, scope: Scope) -> None:
 
 
 def _given(value: n.Expr) -> ir.Sort | None:
-    """The sort of a value before it was taken for one of a wider sort."""
+    """Return the sort that a value had before it was widened."""
     match value:
         case n.Some(of=of):
             return _given(of)
@@ -222,7 +222,7 @@ def _let(
         expect = declared
     if m.pure is None and m.result is None:
         _not_alias(m, value, scope, name)
-    told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is no pair
+    told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is a sequence
     e = operand(m, value, scope, expect if told else None)
     if not m.is_changing(value, scope):
         m.value(e, value)
@@ -243,8 +243,8 @@ def _let(
 
 
 def _note_identity(m: Method, target: ast.Name, var: n.Var, e: n.Expr, *, first: bool) -> None:
-    """Record what the sort of a local does not say: that it is a field which changes in place, or
-    that only its truth is known."""
+    """Record what a local's sort does not show: that it aliases a mutable field, or that only its
+    truth value is known."""
     if first and m.changing(e) is not None:
         m.aliases[var.name] = m.field_name(e) or ""
     if m.changing(var) != m.changing(e):
@@ -259,7 +259,7 @@ def _note_identity(m: Method, target: ast.Name, var: n.Var, e: n.Expr, *, first:
 
 
 def local_for(m: Method, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) -> n.Var:
-    """The IR variable for a Python local that is given a value here. It keeps its sort."""
+    """Return the IR variable for a Python local that is assigned here. Its sort cannot change."""
     old = scope.locals.get(name)
     if old is not None and not old.variable:
         raise m.retyped(node, name, "a parameter or a loop variable", "a local")
@@ -275,7 +275,7 @@ def local_for(m: Method, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) 
 
 
 def _take_apart(m: Method, target: ast.Tuple, value: ast.expr, scope: Scope) -> list[n.Stmt]:
-    """``a, b = pair``."""
+    """Translate tuple unpacking, ``a, b = pair``."""
     names = [x for x in target.elts if isinstance(x, ast.Name)]
     e = expr(m, value, scope)
     if not isinstance(e.sort, ir.TupleSort) or len(e.sort.items) != len(names):
@@ -291,7 +291,7 @@ def _take_apart(m: Method, target: ast.Tuple, value: ast.expr, scope: Scope) -> 
 
 
 def _example(sort: ir.Sort) -> str:
-    """An annotation that would say of what type an empty collection, or None, is."""
+    """Suggest an annotation that gives a type to an empty collection or to None."""
     match sort:
         case ir.OptionSort(of=of):
             return f"{_example(of)} | None"

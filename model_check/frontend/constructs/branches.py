@@ -1,4 +1,4 @@
-"""Statements with branches: if, for, return, and what the names mean after them."""
+"""Translate control flow (``if``, ``for``, ``return``) and merge the scopes of branches."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def if_(m: Method, node: ast.If, scope: Scope) -> list[n.Stmt]:
     for truth, body in ((True, node.body), (False, node.orelse)):
         facts = facts_of(m, node.test, scope, truth)
         if facts is None:
-            blocks.append(())  # never taken, and mypy does not look at it either
+            blocks.append(())  # unreachable; mypy skips it too
             continue
         inner = scope.with_narrowed(facts)
         blocks.append(block(m, body, inner))
@@ -55,7 +55,7 @@ def if_(m: Method, node: ast.If, scope: Scope) -> list[n.Stmt]:
     merge(m, scope, branches, node)
     gives = scope.locals.keys() - scope.maybe != sure
     if len(branches) == 1 and (gives or always_returns(branches[0][0])):
-        name = scope.names.fresh("test")  # it may make a mistake, and can say one thing only
+        name = scope.names.fresh("test")  # its result is known, but it may still raise an error
         return [n.Let(name, test, span=m.span(node.test)), *branches[0][0]]
     then, orelse = blocks
     return [n.Branch(test, then, orelse, span=m.span(node.test))]
@@ -64,7 +64,7 @@ def if_(m: Method, node: ast.If, scope: Scope) -> list[n.Stmt]:
 def merge(
     m: Method, scope: Scope, branches: list[tuple[tuple[n.Stmt, ...], Scope]], node: ast.AST
 ) -> None:
-    """What the names mean after a statement with branches."""
+    """Merge the scopes at the ends of a statement's branches into ``scope``."""
     open_ = [s for body, s in branches if not always_returns(body)]
     scope.dead = not open_
     names = {name for s in open_ for name in s.locals}
@@ -131,10 +131,10 @@ def for_(m: Method, node: ast.For, scope: Scope) -> list[n.Stmt]:
 def _rounds(
     m: Method, node: ast.For, element: ir.Sort, changed: set[str], scope: Scope
 ) -> tuple[str, tuple[n.Stmt, ...], Scope]:
-    """The body of a loop, with the name of its variable and the scope at its end.
+    """Translate a loop body. Return the loop variable's name, the body and its final scope.
 
-    What tests before the loop have shown of a name or field that the body ``changed`` is known
-    at the start of each round if it is known at the end of each; else it is forgotten.
+    A name or field that the body has ``changed`` keeps its narrowed sort from before the loop only
+    if it has that sort again at the end of the body.
     """
 
     def read(known: bool) -> tuple[str, tuple[n.Stmt, ...], Scope]:
@@ -163,18 +163,19 @@ def _assigned(body: list[ast.stmt]) -> set[str]:
 
 
 def _captured(nodes: Iterable[ast.AST]) -> set[str]:
-    """The names that patterns bind."""
+    """Return the names that patterns bind."""
     return {x.name for s in nodes for x in ast.walk(s) if isinstance(x, ast.MatchAs) and x.name}
 
 
 def _captured_under_guard(body: list[ast.stmt]) -> set[str]:
-    """Python binds these even if the guard then fails, which the IR does not."""
+    """Return the names that guarded cases capture. Python binds them even if the guard then fails;
+    the IR does not."""
     cases = (x for s in body for x in ast.walk(s) if isinstance(x, ast.match_case))
     return _captured(case.pattern for case in cases if case.guard is not None)
 
 
 def _fields_changed(m: Method, body: list[ast.stmt], scope: Scope) -> set[str]:
-    """The paths of the fields that a block may give another value."""
+    """Return the paths of the fields that a block may assign."""
     found: set[str] = set()
     for node in (x for s in body for x in ast.walk(s)):
         match node:
@@ -190,7 +191,7 @@ def _fields_changed(m: Method, body: list[ast.stmt], scope: Scope) -> set[str]:
 
 
 def _else_of(m: Method, node: ast.For) -> ast.AST:
-    """The word `else` of a loop, for which there is no syntax node."""
+    """Return a node that locates the ``else`` keyword of a loop, which ``ast`` does not record."""
     for line in range(node.orelse[0].lineno, node.body[-1].lineno, -1):
         text = linecache.getline(m.file, line)
         if text.strip().startswith("else"):
@@ -215,7 +216,7 @@ def return_(m: Method, node: ast.Return, scope: Scope) -> list[n.Stmt]:
 
 
 def _returned(m: Method, node: ast.expr, sort: ir.Sort, scope: Scope) -> n.Expr:
-    """What a method returns. Of a property only the truth counts, so ``xs and ok`` will do."""
+    """Translate a returned value. For a bool only the truth counts, so ``xs and ok`` is allowed."""
     if sort == ir.BOOL:
         parts = [made := operand(m, node, scope, sort)]
     elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:

@@ -1,4 +1,4 @@
-"""Functions of Python that the language has."""
+"""Translate calls of the Python built-in functions that the language supports."""
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ def is_instance(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None)
     if record in ir.records_of(inner.sort):
         test = n.IsRecord(inner, record, span=span)
     elif record in ir.records_of(widened(inner).sort):
-        test = n.Literal(False, ir.BOOL, span=span)  # ruled out before
+        test = n.Literal(False, ir.BOOL, span=span)  # excluded by an earlier test
     else:
         raise m.fail(Diagnostic.MATCH_SUBJECT, node, type=inner.sort, cls=record.name)
     if inner is e:
@@ -125,7 +125,7 @@ def frozenset_(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) 
 
 
 def as_set(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    """What ``frozenset(node)`` holds."""
+    """Translate an iterable to the set of its elements, as ``frozenset(node)`` does."""
     if isinstance(node, ast.GeneratorExp):
         inner = expect.of if isinstance(expect, ir.SetSort) else None
         return fold(m, n.Op.SET, node, scope, node, inner)
@@ -139,7 +139,7 @@ def as_set(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None) -> n
 
 @builtin("tuple")
 def sequence(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    """``tuple(... for x in ...)``, of what has an order."""
+    """Translate ``tuple(... for x in ...)``, which needs ordered domains."""
     (argument,) = m.arguments(node, 1, "tuple")
     if isinstance(argument, ast.GeneratorExp):
         made = fold(m, n.Op.SEQ, argument, scope, node)

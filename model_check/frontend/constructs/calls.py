@@ -1,4 +1,5 @@
-"""Calls: methods of the protocol, records, operations of collections, and whole fields."""
+"""Translate calls of protocol methods, record constructors, collection methods, and the
+constructors of whole fields."""
 
 from __future__ import annotations
 
@@ -50,7 +51,7 @@ def call(m: Method, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.E
 
 
 def _named(m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    """A call of what a name outside the method refers to."""
+    """Translate a call of a global name."""
     value = m.glob(name)
     if (known := builtin_name(value)) is not None:
         return BUILTINS[known](m, node, scope, expect)
@@ -62,7 +63,7 @@ def _named(m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort |
     if value is require:
         raise m.fail(Diagnostic.NO_VALUE, node, name=name)
     if value is super:
-        problem = "by itself it is no value"
+        problem = "it is not a value by itself"
         raise m.fail(Diagnostic.SUPER_CALL, node, method=m.name, problem=problem)
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
         made = _whole_field(m, value.__name__, node, scope, expect)
@@ -91,7 +92,7 @@ def _record(m: Method, cls: type[Any], node: ast.Call, scope: Scope) -> n.Expr:
 
 
 def _positional(m: Method, cls: type[Any], node: ast.Call) -> list[tuple[str | None, ast.expr]]:
-    """The positional arguments of a record, each with its field. **Errors** BP318 for too many."""
+    """Pair each positional argument of a record with its field. **Errors** BP318 for too many."""
     names = [f.name for f in dataclasses.fields(cls) if not f.kw_only]
     if len(node.args) > len(names):
         fields = ", ".join(f.name for f in dataclasses.fields(cls)) or "no fields"
@@ -103,7 +104,7 @@ def _positional(m: Method, cls: type[Any], node: ast.Call) -> list[tuple[str | N
 
 # ----------------------------------------------------------------------------------- methods
 def is_super(m: Method, node: ast.expr, scope: Scope) -> bool:
-    """Whether an expression is ``super()``. **Errors** BP221 if it has arguments."""
+    """Return whether an expression is ``super()``. **Errors** BP221 if it has arguments."""
     match node:
         case ast.Call(func=func) if m.denotes(func, scope) is super:
             if (problem := _super_problem(node, scope)) is not None:
@@ -120,7 +121,8 @@ def _super_problem(node: ast.Call, scope: Scope) -> str | None:
 
 
 def _method(m: Method, func: ast.Attribute, node: ast.Call, scope: Scope) -> n.Expr:
-    """``self.helper(...)``, ``Term.first()``, ``module.Record(...)``, ``self.f.of(...)``."""
+    """Translate a call of an attribute: ``self.helper(...)``, ``Term.first()``,
+    ``module.Record(...)`` or ``self.f.of(...)``."""
     of, name = func.value, func.attr
     if is_super(m, of, scope):
         target = overridden(m, name, m.span(node))
@@ -151,7 +153,7 @@ def _method(m: Method, func: ast.Attribute, node: ast.Call, scope: Scope) -> n.E
 
 
 def _operation(m: Method, of: n.Expr, name: str, node: ast.Call, scope: Scope) -> n.Expr:
-    """What a collection is asked."""
+    """Translate a call of a read-only method of a collection."""
     match of.sort, name:
         case _ if ir.records_of(of.sort):
             raise m.no_operation(m.shown(of), name, node).advised(
@@ -176,7 +178,7 @@ def _operation(m: Method, of: n.Expr, name: str, node: ast.Call, scope: Scope) -
 
 
 def _of_class(m: Method, of: n.Expr, shown: str, node: ast.Call, scope: Scope) -> n.Expr:
-    """``collection.of(Class)``: the elements that are records of a class."""
+    """Translate ``collection.of(Class)``, the elements that are records of one class."""
     (argument,) = m.arguments(node, 1, "of")
     example = f"{ast.unparse(node.func)}(Promise)"
     record = m.record_of(argument, scope, name=".of()", example=example)
@@ -189,7 +191,7 @@ def _of_class(m: Method, of: n.Expr, shown: str, node: ast.Call, scope: Scope) -
 def _whole_field(
     m: Method, name: str, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    """``fill(...)``, ``Map({...})``, ``Set(...)``, ``Bag()``: the value of a whole field."""
+    """Translate the constructor of a whole field: ``fill``, ``Map``, ``Set`` or ``Bag``."""
     span = m.span(node)
     match name, node.args, expect:
         case _ if node.keywords:
@@ -213,13 +215,13 @@ def _whole_field(
 
 
 def _check_place(m: Method, name: str, node: ast.Call) -> None:
-    """**Errors** BP107 unless the call gives a whole field its value: a Set is no frozenset."""
+    """Raise BP107 unless the call is assigned to a whole field: a Set is not a frozenset."""
     if node not in m.whole_values:
         raise m.fail(Diagnostic.NESTED_STATE, node, type=name)
 
 
 def _check_keys(m: Method, keys: ast.expr, sort: ir.MapSort, scope: Scope) -> None:
-    """**Errors** if ``fill`` names other classes than the keys of the map are of."""
+    """Raise an error if the classes passed to ``fill`` are not the key sorts of the map."""
     found = []
     for part in keys.elts if isinstance(keys, ast.Tuple) else [keys]:
         m.known(part, scope)

@@ -1,7 +1,7 @@
-"""``the``, ``subsets``, ``sequences``, ``functions`` and ``replace``.
+"""Translate ``the``, ``subsets``, ``sequences``, ``functions`` and ``replace``.
 
-The IR has no nodes for them. Each of the first four becomes a helper with one loop, whose result is
-the same in whatever order the elements come.
+The IR has no nodes for them. Each of the first four becomes a generated helper with one loop, whose
+result does not depend on the iteration order.
 """
 
 from __future__ import annotations
@@ -42,7 +42,11 @@ def _looped(
     loop: tuple[n.Generator, n.Expr],
     result: n.Expr,
 ) -> n.Expr:
-    """A call of a new helper, whose local ``made`` is ``first``, and another value each round."""
+    """Generate a helper with one loop, and return a call of it.
+
+    The helper's accumulator, the IR local ``made``, starts as ``first``. ``loop`` gives the
+    generator and the accumulator's next value in each iteration.
+    """
     at, functions, (rounds, again) = m.span(node), m.declared.functions, loop
 
     def placed(e: n.Expr) -> n.Expr:
@@ -71,7 +75,7 @@ def the(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
     item = n.Tuple((x, n.Literal(True, ir.BOOL)), ir.TupleSort((of, ir.BOOL))) if boxed else x
     sort = ir.OptionSort(item.sort)
     nothing, others = n.Literal(None, sort), n.Sub(n.Size(values), n.Literal(1, ir.INT))
-    alone = n.Seq((n.Literal(True, ir.BOOL),), ir.SeqSort(ir.BOOL))  # any index but 0 is a mistake
+    alone = n.Seq((n.Literal(True, ir.BOOL),), ir.SeqSort(ir.BOOL))  # any index but 0 is an error
     found = n.Unwrap(
         n.If(n.At(alone, others, ir.BOOL), n.Var("made", sort), nothing, sort), item.sort
     )
@@ -116,7 +120,7 @@ def functions(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
 
 
 def replace(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
-    """``replace(record, field=value)`` of ``dataclasses``."""
+    """Translate ``dataclasses.replace(record, field=value)``."""
     old = present(expr(m, node.args[0], scope)) if len(node.args) == 1 else None
     if old is None or not isinstance(old.sort, ir.RecordSort):
         advice = "give it one record whose class is known, as in `replace(vote, ballot=b)`"
@@ -141,4 +145,4 @@ READERS: tuple[tuple[object, Callable[[Method, ast.Call, Scope], n.Expr]], ...] 
     (choices.functions, functions),
     (dataclasses.replace, replace),
 )
-"""Each function with what reads a call of it."""
+"""Each supported function, with the translator of its calls."""

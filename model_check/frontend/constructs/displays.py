@@ -1,4 +1,4 @@
-"""Collections written out or taken apart: tuples, sets, comprehensions, entries and slices."""
+"""Translate tuple and set literals, subscripts, slices and comprehensions."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .networks import deliverable, network_field
 __all__ = ["domain_of", "each", "fold", "generators", "key_of", "set_of", "some_element", "target"]
 
 
-# ------------------------------------------------------------------------------- written out
+# ---------------------------------------------------------------------------------- literals
 @expression(ast.Tuple)
 def tuple_(m: Method, node: ast.Tuple, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     span = m.span(node)
@@ -38,7 +38,7 @@ def tuple_(m: Method, node: ast.Tuple, scope: Scope, expect: ir.Sort | None) -> 
 
 
 def _starred(m: Method, node: ast.Tuple, scope: Scope, inner: ir.Sort | None) -> n.Expr:
-    """``(*log, entry)``."""
+    """Translate a tuple literal with starred items, such as ``(*log, entry)``."""
     made: n.Expr | None = None
     for x in node.elts:
         if isinstance(x, ast.Starred):
@@ -67,7 +67,7 @@ def set_display(m: Method, node: ast.Set, scope: Scope, expect: ir.Sort | None) 
 def set_of(
     m: Method, node: ast.AST, elts: list[ast.expr], scope: Scope, expect: ir.Sort | None = None
 ) -> n.SetOf:
-    """The set of some values, one at least."""
+    """Translate one or more expressions to the set of their values."""
     inner = expect.of if isinstance(expect, ir.SetSort) else None
     items = [stored(m, x, scope, inner) for x in elts]
     sort = items[0].sort
@@ -108,7 +108,7 @@ def subscript(m: Method, node: ast.Subscript, scope: Scope, expect: ir.Sort | No
 
 
 def key_of(m: Method, node: ast.expr, sort: ir.MapSort, scope: Scope) -> n.Expr:
-    """The key of a map lookup."""
+    """Translate the key of a map lookup."""
     key = expr(m, node, scope)
     made = coerced(key, sort.key)
     if made is None:
@@ -133,7 +133,7 @@ def _index(m: Method, e: n.Expr, node: ast.AST) -> n.Expr:
 
 # ----------------------------------------------------------------------------- comprehensions
 def domain_of(m: Method, node: ast.expr, scope: Scope) -> n.Expr:
-    """What a generator, a for loop or `in` runs over: always a collection."""
+    """Translate the iterable of a generator, a ``for`` loop or an ``in`` test to a collection."""
     span = m.span(node)
     match node:
         case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range(m, func, scope):
@@ -164,7 +164,7 @@ def _is_range(m: Method, func: ast.expr, scope: Scope) -> bool:
 
 
 def some_element(m: Method, collection: n.Expr, node: ast.AST) -> ir.Sort:
-    """The sort of the elements of a domain to run over, which is not written out as empty."""
+    """Return the element sort of a domain. **Errors** BP312 for an empty literal."""
     sort = element_of(collection)
     if is_open(sort):
         raise m.fail(Diagnostic.NOT_ITERABLE, node, type=collection.sort)
@@ -172,7 +172,7 @@ def some_element(m: Method, collection: n.Expr, node: ast.AST) -> ir.Sort:
 
 
 def each(op: n.Op, collection: n.Expr, sort: ir.Sort, scope: Scope, span: Span) -> n.Fold:
-    """A comprehension of just the elements of a collection."""
+    """Build the comprehension ``op(x for x in collection)``."""
     name, element = scope.names.fresh("x"), element_of(collection)
     generator = n.Generator(name, element, collection, None, span=span)
     return n.Fold(op, n.Var(name, element, span=span), (generator,), sort, span=span)
@@ -192,7 +192,7 @@ def fold(
     node: ast.AST,
     inner: ir.Sort | None = None,
 ) -> n.Fold:
-    """What ``op`` makes of a comprehension; ``inner`` is the sort wanted of each element."""
+    """Translate a comprehension that ``op`` reduces. ``inner`` is the expected element sort."""
     made, scope = generators(m, comprehension.generators, scope)
     span, body = m.span(node), comprehension.elt
     if op in (n.Op.ALL, n.Op.ANY):
@@ -217,13 +217,13 @@ def fold(
 def generators(
     m: Method, written: list[ast.comprehension], scope: Scope
 ) -> tuple[tuple[n.Generator, ...], Scope]:
-    """The generators of a comprehension, and the scope of its body."""
+    """Translate the generators of a comprehension, and return them with the scope of its body."""
     made = []
     for i, g in enumerate(written):
         if g.is_async:
             raise m.fail(Diagnostic.COMPREHENSION_TARGET, g.target)
         domain = domain_of(m, g.iter, scope)
-        if i == 0:  # from here on the names are those of the comprehension, bound or not yet
+        if i == 0:  # from here on the comprehension's variables shadow outer names, even if unbound
             scope = _unbound(scope, [x for h in written for x in _names_in(h.target)])
         element = some_element(m, domain, g.iter)
         name, scope = target(m, g.target, element, scope, Diagnostic.COMPREHENSION_TARGET)
@@ -239,7 +239,7 @@ def generators(
 
 
 def _unbound(outer: Scope, names: list[str]) -> Scope:
-    """The scope of a comprehension before its variables are bound. They hide globals already."""
+    """Return a comprehension's scope, in which its still unbound variables shadow globals."""
     scope = outer.fork()
     scope.comprehension = True
     for name in names:
@@ -251,7 +251,7 @@ def _unbound(outer: Scope, names: list[str]) -> Scope:
 def target(
     m: Method, node: ast.expr, sort: ir.Sort, scope: Scope, diagnostic: Diagnostic
 ) -> tuple[str, Scope]:
-    """Bind a loop variable, or the names of a tuple taken apart."""
+    """Bind a loop variable, or the names into which a tuple is unpacked."""
     if isinstance(node, ast.Name):
         name = scope.names.fresh(node.id)
         return name, scope.bind(node.id, n.Var(name, sort, span=m.span(node)))
@@ -268,5 +268,5 @@ def target(
 
 
 def _names_in(target: ast.expr) -> Iterator[str]:
-    """The names that a target binds."""
+    """Yield the names that a target binds."""
     return (x.id for x in ast.walk(target) if isinstance(x, ast.Name))

@@ -1,4 +1,4 @@
-"""Statements that are calls: guards, operations on fields, messages, and methods with effects."""
+"""Translate call statements: guards, field updates, messages, and helpers with side effects."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def _require(m: Method, call: ast.Call, scope: Scope) -> list[n.Stmt]:
 def _choose(
     m: Method, name: str, local: Local, domain: n.Expr, scope: Scope, node: ast.AST, span: Span
 ) -> n.Stmt:
-    """A drawn parameter takes each element of a domain."""
+    """Translate ``require(x in domain)`` to a nondeterministic choice of the parameter ``x``."""
     assert isinstance(local.expr, n.Var)
     element, sort = element_of(domain), local.expr.sort
     if scope.nested:
@@ -81,7 +81,7 @@ def _choose(
 
 
 def _operation(m: Method, of: ast.expr, name: str, call: ast.Call, scope: Scope) -> list[n.Stmt]:
-    """``self.f.add(x)`` and its like."""
+    """Translate an in-place update of a field, such as ``self.f.add(x)``."""
     if not (isinstance(of, ast.Attribute) and m.is_self(of.value, scope)):
         if isinstance(of, ast.Attribute | ast.Subscript) and not m.is_after(of.value, scope):
             m.known(of.value, scope)
@@ -116,7 +116,7 @@ def _operation(m: Method, of: ast.expr, name: str, call: ast.Call, scope: Scope)
 
 
 def _element(m: Method, node: ast.expr, sort: ir.Sort, shown: str, scope: Scope) -> n.Expr:
-    """What is put into a collection, or taken out."""
+    """Translate an element that is added to or removed from a collection."""
     e = stored(m, node, scope)
     made = coerced(e, sort)
     if made is None:

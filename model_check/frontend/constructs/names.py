@@ -1,4 +1,4 @@
-"""Names, attributes and values written out: numbers, members of enumerations, fields."""
+"""Translate names, attributes and literals: locals, numbers, enumeration members and fields."""
 
 from __future__ import annotations
 
@@ -82,14 +82,15 @@ def name(m: Method, node: ast.Name, scope: Scope, expect: ir.Sort | None) -> n.E
 
 
 def _is_literal(value: Any) -> bool:
-    """A subclass of int may have other operators, and a combination of flags is no member."""
+    """Return whether a Python value can be an IR literal. A subclass of int may override operators,
+    and a combination of flags is not a member, so neither can."""
     if isinstance(value, Enum):
         return any(value is member for member in type(value))
     return type(value) in (bool, int)
 
 
 def _kind_of(value: Any) -> str:
-    """What a Python object that is no value of the language is."""
+    """Describe, for a diagnostic, a Python object that is not a value of the language."""
     if inspect.ismodule(value):
         return "a module"
     if isinstance(value, type):
@@ -100,7 +101,7 @@ def _kind_of(value: Any) -> str:
 
 
 def literal(m: Method, value: bool | int | Enum, span: Span) -> n.Expr:
-    """A constant: written out, or of the module or the class."""
+    """Build the IR literal for a constant from the source, the module or the class."""
     if isinstance(value, Enum):
         sort = m.declared.annotations.enum(type(value))
         return n.Literal(sort.members.index(value.name), sort, span=span)
@@ -108,7 +109,7 @@ def literal(m: Method, value: bool | int | Enum, span: Span) -> n.Expr:
 
 
 def universe(m: Method, cls: type[Any], span: Span) -> n.Expr:
-    """All elements of a sort or enumeration."""
+    """Build the set of all elements of a sort or enumeration."""
     of = m.declared.annotations.universe(cls)
     return n.All(of, ir.SetSort(of), span=span)
 
@@ -131,13 +132,13 @@ def attribute(m: Method, node: ast.Attribute, scope: Scope, expect: ir.Sort | No
     if is_universe(m.class_of(node, scope)):
         raise m.fail(Diagnostic.SORT_AS_VALUE, node, name=ast.unparse(node))
     if cls is not None:
-        advice = "of a class, only the members of an enumeration and `first()` are values"
+        advice = "the only class attributes that are values are enumeration members and `first()`"
         raise m.outside(node, f"an attribute of the class {cls.__name__}", advice)
     return field_of(m, present(expr(m, node.value, scope)), node.attr, node)
 
 
 def field_of(m: Method, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
-    """One field of a record, or of a union all of whose records have it."""
+    """Build the access to a field of a record, or of a union whose records all have it."""
     records = ir.records_of(of.sort)
     having = [r.name for r in records if r.field(name) is not None]
     if not having:
@@ -157,7 +158,7 @@ def field_of(m: Method, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
 
 
 def _member(m: Method, node: ast.Attribute, scope: Scope) -> n.Expr:
-    """``self.x``: a field or a constant."""
+    """Translate ``self.x``, which is a field or a constant."""
     if node.attr in m.declared.network_of:
         raise m.fail(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:
@@ -175,7 +176,7 @@ def _member(m: Method, node: ast.Attribute, scope: Scope) -> n.Expr:
 
 
 def method_named(m: Method, name: str, node: ast.AST) -> Callable[..., Any]:
-    """The method that ``self.name(...)`` calls."""
+    """Return the method that ``self.name(...)`` calls."""
     cls = m.declared.protocol
     method = getattr_static(cls, name)
     if inspect.isfunction(method):

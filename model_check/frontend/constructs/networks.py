@@ -1,4 +1,4 @@
-"""Messages in flight: what sending and receiving mean under the network model of the instance."""
+"""Translate sending and receiving according to the network model of the instance."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ __all__ = ["deliverable", "empty", "network_field", "receivable", "send", "take"
 
 
 def network_field(m: Method, node: ast.expr, scope: Scope) -> tuple[str, bool] | None:
-    """The name of the Network field that ``self.x`` or ``after.x`` is, if it is one, and whether
-    it is read of the state after the step."""
+    """If ``node`` is ``self.x`` or ``after.x`` for a Network field, return the field's name and
+    whether it is read in the state after the step. Otherwise return None."""
     match node:
         case ast.Attribute(value=of, attr=name) if name in m.declared.network_of:
             after = m.is_after(of, scope)
@@ -29,7 +29,7 @@ def network_field(m: Method, node: ast.expr, scope: Scope) -> tuple[str, bool] |
 
 
 def deliverable(m: Method, network: str, node: ast.AST, *, after: bool = False) -> n.Expr:
-    """The messages that can be received now: all of a set or bag, the heads of the queues."""
+    """Build the collection of receivable messages: a whole set or bag, or the queue heads."""
     span = m.span(node)
     field = m.field(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
@@ -50,7 +50,7 @@ def deliverable(m: Method, network: str, node: ast.AST, *, after: bool = False) 
 def receivable(
     m: Method, network: str, message: n.Expr, node: ast.AST, span: Span, *, after: bool = False
 ) -> n.Expr:
-    """Whether a message can be received now: it is in flight, at the head of its queue if any."""
+    """Build the test that a message is in flight and, in a FIFO network, first in its queue."""
     field = m.field(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
         return n.In(message, field, span=span)
@@ -59,7 +59,7 @@ def receivable(
 
 
 def _queue(m: Method, field: n.Expr, message: n.Expr, node: ast.AST, span: Span) -> n.Get:
-    """The queue of a FIFO network in which a message stands."""
+    """Build the lookup of the FIFO queue that carries a message."""
     assert isinstance(field.sort, ir.MapSort)
     ends = tuple(field_of(m, message, end, node) for end in ("source", "dest"))
     pair = n.Tuple(ends, field.sort.key, span=m.span(node))
@@ -72,14 +72,14 @@ def _head(queue: n.Expr) -> n.Expr:
 
 
 def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) -> list[n.Stmt]:
-    """Put a message in flight."""
+    """Build the statements that send a message."""
     span = m.span(node)
     field = m.field(network, node)
     model = m.declared.model.network
     capacity = model.capacity if isinstance(model, BagNetwork | FifoNetwork) else None
     made: list[n.Stmt] = []
     value: n.Expr
-    # Python makes the message first: a mistake in it is one also where the network is full.
+    # Python evaluates the message first, so its errors occur even if the network is full.
     first = capacity is not None and may_fail(message)
     if first or (isinstance(field.sort, ir.MapSort) and not isinstance(message, n.Var)):
         name = scope.names.fresh("message")
@@ -99,7 +99,7 @@ def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) 
 
 
 def take(m: Method, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt]:
-    """Take a message, which can be received now, out of the network."""
+    """Build the statements that remove a receivable message from the network."""
     span = m.span(node)
     field = m.field(network, node)
     match m.declared.network_of[network]:
@@ -114,7 +114,7 @@ def take(m: Method, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt
 
 
 def empty(sort: ir.Sort, span: Span) -> n.Expr:
-    """A network in which nothing is in flight."""
+    """Build the value of a network with no messages in flight."""
     if isinstance(sort, ir.MapSort):
         assert isinstance(sort.value, ir.SeqSort)
         return n.Fill(n.Seq((), sort.value, span=span), sort, span=span)

@@ -1,7 +1,6 @@
-"""Operators: and, or, not, comparisons, arithmetic, and `x if test else y`.
+"""Translate boolean operators, comparisons, arithmetic and conditional expressions.
 
-An operator on two values is a row of :data:`ON_VALUES`: its sign in the syntax tree, the sort of
-both sides, and the node of the IR.
+:data:`ON_VALUES` maps a binary operator and the sort of its operands to the IR node.
 """
 
 from __future__ import annotations
@@ -67,7 +66,7 @@ def boolop(m: Method, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None) ->
         parts.append(truth_of(m, operands[-1], value))
         facts = facts_of(m, value, scope, conjunction)
         if facts is None:
-            break  # what comes after it is never evaluated, and mypy looks at it no more
+            break  # the remaining operands are never evaluated; mypy skips them too
         scope = scope.with_narrowed(facts)
     made = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
     *first, last = operands
@@ -97,7 +96,7 @@ def unary(m: Method, node: ast.UnaryOp, scope: Scope, expect: ir.Sort | None) ->
 
 @expression(ast.IfExp)
 def conditional(m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    """``then if test else orelse``, both brought to one sort."""
+    """Translate ``then if test else orelse``, converting both branches to one sort."""
     test = boolean(m, node.test, scope)
     parts = []
     for truth, value in ((True, node.body), (False, node.orelse)):
@@ -116,7 +115,8 @@ def conditional(m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
 
 
 def _sequence_of_both(*branches: n.Expr) -> ir.Sort | None:
-    """Displays of different lengths, such as ``()`` and ``(0, 1)``, are sequences."""
+    """Return the common sequence sort of tuples of different lengths, like ``()`` and
+    ``(0, 1)``."""
     sort: ir.Sort | None = ir.SeqSort(NEVER)
     for e in branches:
         for part in [ir.SeqSort(x.sort) for x in e.items] if isinstance(e, n.Tuple) else [e.sort]:
@@ -157,7 +157,7 @@ def _order(
     m: Method, op: ast.cmpop, left: tuple[ast.expr, n.Expr], right: tuple[ast.expr, n.Expr],
     node: ast.AST,
 ) -> n.Expr:  # fmt: skip
-    """``<`` and its like, of numbers, elements of a total order, and of sets."""
+    """Translate ``<``, ``<=``, ``>`` or ``>=`` on ints, elements of a total order, or sets."""
     (left_node, a), (right_node, b) = left, right
     if isinstance(a.sort, ir.SetSort) and isinstance(b.sort, ir.SetSort):
         a, b = m.fixed(a, left_node, SIGNS[type(op)]), m.fixed(b, right_node, SIGNS[type(op)])
@@ -190,7 +190,7 @@ def is_none(e: n.Expr) -> n.Expr:
         case n.If(test=n.IsNone() as test, then=n.Literal(value=None), orelse=n.Some(of=of)) if (
             widened(of) == present(test.of)
         ):
-            return test  # an option of which some classes are ruled out
+            return test  # an optional union that was narrowed
         case _:
             return n.IsNone(e, span=e.span)
 
@@ -200,7 +200,7 @@ def equal(m: Method, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
         if isinstance(x, n.Literal) and x.value is None:
             return is_none(y)
     sort = join(a.sort, b.sort)
-    for x, y in ((a, b), (b, a)):  # a tuple written out, beside a sequence
+    for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
             sort = x.sort if coerced(y, x.sort) is not None else None
     left = coerced(a, sort) if sort is not None else None
@@ -216,7 +216,7 @@ def _check_container(
     """Refuse the tests ``left in right`` for which Python raises a TypeError."""
     node, e = left
     if network_field(m, right, scope) is not None:
-        no_set(m, node, scope)  # a set has no hash
+        no_set(m, node, scope)  # a set is unhashable
     elif is_set(node, scope) and not isinstance(right, ast.Tuple):
         if isinstance(domain_of(m, right, scope).sort, ir.BagSort):
             no_set(m, node, scope)
@@ -227,7 +227,7 @@ def _check_container(
 
 
 def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.AST) -> n.Expr:
-    """``e in right``."""
+    """Translate ``e in right``."""
     span = m.span(node)
     network = network_field(m, right, scope)
     written = isinstance(right, ast.Tuple) and right.elts
@@ -243,7 +243,7 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
     taken = (None, e) if ir.records_of(e.sort) and ir.records_of(element) else taken_for(e, element)
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
-    if taken is None:  # no value is of both sorts
+    if taken is None:  # the sorts have no common value
         found = n.Fold(n.Op.ANY, equal(m, e, each, node), among, ir.BOOL, span=span)
         return after_evaluating(e, found)
     test, inside = taken
@@ -257,13 +257,14 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
         evaluated = n.Fold(
             n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
         )
-        return n.If(test, here, evaluated, ir.BOOL, span=span)  # a mistake in it is one anyway
+        # The collection's errors occur either way.
+        return n.If(test, here, evaluated, ir.BOOL, span=span)
     return n.And((test, here), span=span)
 
 
 # --------------------------------------------------------------------------------- arithmetic
 def _right_side(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sort | None) -> n.Expr:
-    """The right side in the sort of the left, as far as that leaves the result what it is."""
+    """Convert the right operand towards the sort of the left one, without changing the result."""
     sort = expect if element_of(a) == NEVER else a.sort
     if not isinstance(sort, ir.SeqSort | ir.SetSort):
         return b

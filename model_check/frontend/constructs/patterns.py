@@ -1,4 +1,4 @@
-"""Match statements: patterns as tests, and the parts of the subject that they name."""
+"""Translate ``match`` statements to tests and bindings of captured names."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ from .names import field_of
 from .operators import equal, is_none
 
 Alternative = ir.RecordSort | str | bool | None
-"""One of the finitely many forms of a value: a record class, a member of an enumeration, a bool,
+"""One of the finitely many cases of a value: a record class, an enumeration member, a bool or
 None."""
 
 Captured = list[tuple[ast.pattern, str, n.Expr]]
-"""What a pattern names, with the parts of the subject."""
+"""The names that a pattern captures, each with its part of the subject."""
 
 
 @statement(ast.Match)
 def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
-    """A chain of branches; the last needs no test if the cases before leave nothing else."""
+    """Translate ``match`` to a chain of branches. If it is exhaustive, the last needs no test."""
     made: list[n.Stmt] = []
     text = path_of(node.subject)
     subject = expr(m, node.subject, scope)
@@ -51,7 +51,7 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
         ruled_out = set(declared).difference(_records_in(left or declared))
         chosen = _possible(m, case.pattern, ruled_out)
         if chosen is None:
-            continue  # never chosen, and mypy does not look at it either
+            continue  # unreachable; mypy skips it too
         inner = rest.fork()
         captured: Captured = []
         tests = _pattern(m, chosen, subject, inner, text, captured)
@@ -99,7 +99,7 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
 
 
 def _check_subject(m: Method, node: ast.Match, subject: n.Expr, scope: Scope) -> None:
-    """A capture pattern gives the subject a second name, which matters if it changes in place."""
+    """Check for aliasing: a capture pattern gives a mutable subject a second name."""
     if any(_captures(case.pattern) for case in node.cases):
         m.value(subject, node.subject)
         if is_set(node.subject, scope):
@@ -107,7 +107,7 @@ def _check_subject(m: Method, node: ast.Match, subject: n.Expr, scope: Scope) ->
 
 
 def _possible(m: Method, pattern: ast.pattern, ruled_out: set[ir.RecordSort]) -> ast.pattern | None:
-    """The pattern without the classes that tests or cases before it have ruled out."""
+    """Remove from a pattern the classes that earlier tests or cases have ruled out."""
     match pattern:
         case ast.MatchClass():
             return None if _record(m, pattern) in ruled_out else pattern
@@ -124,7 +124,7 @@ def _possible(m: Method, pattern: ast.pattern, ruled_out: set[ir.RecordSort]) ->
 
 
 def _record(m: Method, pattern: ast.MatchClass) -> ir.RecordSort | None:
-    """The record class that a pattern names, if it does."""
+    """Return the record sort that a class pattern names, or None if it names no record."""
     cls = m.class_of(pattern.cls, Scope({}, Names()))
     if not is_record_class(cls):
         return None
@@ -132,7 +132,7 @@ def _record(m: Method, pattern: ast.MatchClass) -> ir.RecordSort | None:
 
 
 def _guard(m: Method, guard: ast.expr, scope: Scope, captured: Captured) -> n.Expr:
-    """The ``if`` of a case, in which captured names stand for the parts of the subject."""
+    """Translate the guard of a case, substituting parts of the subject for captured names."""
     inner = scope.fork()
     for _, name, e in captured:
         inner.rebind(name, Local(e))
@@ -140,7 +140,7 @@ def _guard(m: Method, guard: ast.expr, scope: Scope, captured: Captured) -> n.Ex
 
 
 def _covered(m: Method, pattern: ast.pattern, left: list[Alternative]) -> list[Alternative]:
-    """The alternatives that a pattern without a guard always matches."""
+    """Return the alternatives that a pattern without a guard always matches."""
     match pattern:
         case ast.MatchAs(pattern=None):
             return left
@@ -163,7 +163,7 @@ def _covered(m: Method, pattern: ast.pattern, left: list[Alternative]) -> list[A
 
 
 def _member(m: Method, value: ast.Attribute) -> list[Alternative]:
-    """The member of an enumeration that a value pattern is, if that is the same in every state."""
+    """Return the enumeration member of a value pattern, if it is the same in every state."""
     cls, scope = m.class_of(value.value, Scope({}, Names())), Scope({}, Names())
     if cls is not None and issubclass(cls, Enum):
         return [f"member {value.attr}"]
@@ -174,7 +174,7 @@ def _member(m: Method, value: ast.Attribute) -> list[Alternative]:
 
 
 def _always(m: Method, pattern: ast.pattern, sort: ir.Sort | None) -> bool:
-    """Whether a pattern without a guard matches every value of a sort."""
+    """Return whether a pattern without a guard matches every value of a sort."""
     match pattern:
         case ast.MatchAs(pattern=None):
             return True
@@ -186,7 +186,8 @@ def _always(m: Method, pattern: ast.pattern, sort: ir.Sort | None) -> bool:
 def _pattern(
     m: Method, pattern: ast.pattern, e: n.Expr, scope: Scope, text: str | None, captured: Captured
 ) -> list[n.Expr]:
-    """The tests that make a pattern match ``e``; the names that it binds go to ``captured``."""
+    """Return the tests under which a pattern matches ``e``, and add its captures to
+    ``captured``."""
     span = m.span(pattern)
     match pattern:
         case ast.MatchAs(pattern=None, name=None):
@@ -218,7 +219,7 @@ def _pattern(
 def _either(
     m: Method, patterns: list[ast.pattern], e: n.Expr, scope: Scope, text: str | None, span: Span
 ) -> list[n.Expr]:
-    """``case Prepare() | Accept():``."""
+    """Translate an or-pattern, such as ``case Prepare() | Accept():``."""
     parts: list[n.Expr] = []
     shown: list[ir.Sort] = []
     for p in patterns:
@@ -270,7 +271,7 @@ def _class_pattern(
 
 
 def _check_fields(m: Method, pattern: ast.MatchClass, record: ir.RecordSort) -> None:
-    """**Errors** BP318 unless each subpattern stands for another field of the record."""
+    """Raise BP318 unless the subpatterns match distinct fields of the record."""
     names = [f for f, _ in record.fields]
     named = {name for name, _ in _parts(m, pattern) if name in names}
     if len(named) < len(pattern.patterns) + len(pattern.kwd_attrs):
@@ -279,7 +280,7 @@ def _check_fields(m: Method, pattern: ast.MatchClass, record: ir.RecordSort) -> 
 
 
 def _alternatives(sort: ir.Sort) -> list[Alternative] | None:
-    """The forms of a value of this sort, or None if there is no end to them."""
+    """Enumerate the cases of a value of this sort, or return None if they are not enumerable."""
     match sort:
         case ir.OptionSort(of=of):
             inner = _alternatives(of)
@@ -301,7 +302,7 @@ def _records_in(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...
 
 
 def _parts(m: Method, pattern: ast.MatchClass) -> list[tuple[str, ast.pattern]]:
-    """The patterns for fields of a record, each with the name of its field."""
+    """Pair each subpattern of a class pattern with the name of its field."""
     positional = m.denotes(pattern.cls, Scope({}, Names())).__match_args__
     return [
         *zip(positional, pattern.patterns, strict=False),

@@ -1,4 +1,4 @@
-"""Random well-typed states. A proof by induction speaks of unreachable states too."""
+"""Random well-typed states. A proof by induction covers unreachable states too."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ MAX_LENGTH = 3
 
 
 class ArbitraryStates:
-    """Makes states of an instance. Integers lie around those that the specification mentions."""
+    """Generates states of an instance, with integers near those that the specification mentions."""
 
     def __init__(self, codec: Codec, chance: random.Random) -> None:
         self._codec, self._random = codec, chance
@@ -27,8 +27,8 @@ class ArbitraryStates:
         self._integers = [0, 0, 1, 1, 2, 3, *sorted(nearby)]
 
     def near(self, state: State, changes: int) -> State:
-        """The state with random changes to this many fields. FIFO queues stay as they are, because
-        their type does not say that each message is in the queue of its channel."""
+        """Randomly change ``changes`` fields of a state. FIFO queues are left alone, because their
+        type does not express that each message is in the queue of its channel."""
         fields, values = self._codec.spec.fields, list(state)
         free = [i for i, field in enumerate(fields) if field.network is not n.Network.FIFO]
         for i in self._random.sample(free, min(changes, len(free))):
@@ -36,7 +36,8 @@ class ArbitraryStates:
         return tuple(values)
 
     def _changed(self, sort: s.Sort, value: Value) -> Value:
-        """Half of the time most of a collection is kept, so that guards on it stay true."""
+        """Mutate a value. Half of the time most of a collection is kept, so guards on it stay
+        true."""
         chance = self._random
         if chance.random() < 0.5:
             if isinstance(sort, s.MapSort):

@@ -60,7 +60,7 @@ class Encoding:
 
     # ------------------------------------------------------------------------------ writing
     def load(self, state: State) -> None:
-        """Make the structure that of a state."""
+        """Load a state into the structure."""
         self.structure.clear()
         for objects in self._objects.values():
             del objects[1:]
@@ -70,7 +70,7 @@ class Encoding:
             self._write(self._lowering.before[field.name], self._sorts[field.name], value, {})
 
     def _instance(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
-        """What is the same in all states: orders, quorums, constants, and sealed records."""
+        """Yield the state-independent symbols: orders, quorums, constants and sealed records."""
         codec, signature, literal = self._codec, self._signature, self.literal
         for sort in self._elements:
             values = codec.values(sort)
@@ -84,7 +84,7 @@ class Encoding:
             elif sort.ordered:
                 yield signature.first(sort), sort, 0
                 for a, b in itertools.combinations_with_replacement(values, 2):
-                    # Through variables: of equal terms the constructor would fold it to true.
+                    # Use variables, because the constructor would fold equal terms to true.
                     variables = (t.variable(name, signature.sort(sort)) for name in "xy")
                     if (function := signature.at_most(sort, *variables).function) is not None:
                         terms = v.scalar(literal(sort, a)), v.scalar(literal(sort, b))
@@ -134,7 +134,7 @@ class Encoding:
                 cases = v.fields_of(symbolic)
                 when, record = next(c for c in cases if self._tags[c[1].sort.name] == value[0])
                 for atom in t.parts(when):
-                    if atom.op == "app":  # the negated ones are true, as nothing is written
+                    if atom.op == "app":  # the negated atoms are true by default
                         self._define(atom, True, given)
                 for part, (_, of), x in zip(
                     record.parts, record.sort.fields, value[1:], strict=True
@@ -142,7 +142,7 @@ class Encoding:
                     self._write(part, of, x, given)
 
     def _add(self, root: v.Root, sort: s.Sort, element: Value, given: Assignment) -> None:
-        """Put an element into a set: as a row of a relation, or as an object of its own sort."""
+        """Add an element to a set: as a row of a relation, or as an object of its own sort."""
         if isinstance(sort, s.UnionSort):
             sort = self._record(sort, element)
         root = (root.classes or {}).get(sort, root)
@@ -170,7 +170,7 @@ class Encoding:
 
     # ----------------------------------------------------------------------------- literals
     def literal(self, sort: s.Sort, value: Value) -> v.Value:
-        """A concrete value as a symbolic one."""
+        """Convert a concrete value to a symbolic one."""
         match sort:
             case s.BoolSort():
                 return t.TRUE if value else t.FALSE
@@ -204,7 +204,8 @@ class Encoding:
         return self._once(whole, key, lambda: at(self.literal(sort, key)))
 
     def _once(self, whole: object, key: Hashable, make: Callable[[], R]) -> R:
-        """A part of a symbolic value, which is costly to make. The entry keeps ``whole`` alive."""
+        """Memoise a part of a symbolic value, which is costly to build. It keeps ``whole``
+        alive."""
         if (id(whole), key) not in self._parts:
             self._parts[id(whole), key] = whole, make()
         part: R = self._parts[id(whole), key][1]
@@ -212,7 +213,8 @@ class Encoding:
 
     # ------------------------------------------------------------------------------ reading
     def read_state(self, fields: dict[str, v.Value], source: State, given: Assignment) -> State:
-        """The state that symbolic fields denote, where the structure is that of ``source``."""
+        """Return the state that symbolic fields denote, where the structure is that of
+        ``source``."""
         before = self._lowering.before
         return tuple(
             old if fields[name] is before[name] else self.read(fields[name], sort, given, old)
@@ -220,7 +222,8 @@ class Encoding:
         )
 
     def read(self, symbolic: v.Value, sort: s.Sort, given: Assignment, old: Value = None) -> Value:
-        """The value that a symbolic one denotes. ``old`` is a value that it may have replaced."""
+        """Return the value that a symbolic one denotes. ``old`` is a value that it may have
+        replaced."""
         value = self.structure.value
         match symbolic, sort:
             case Term(), _:
@@ -252,7 +255,8 @@ class Encoding:
     def _read_set(
         self, symbolic: v.SetValue, sort: s.Sort, given: Assignment, old: frozenset[Value]
     ) -> frozenset[Value]:
-        """A set is encoded twice, by its elements and by membership; the two must agree."""
+        """Read a set. It is encoded both by its elements and by membership, and the two must
+        agree."""
         found = frozenset(
             self.read(family.value, sort, solution)
             for family in self._once(symbolic, None, lambda: list(v.families(symbolic)))
@@ -276,7 +280,8 @@ Enumerations = dict[str, tuple[str, ...]]
 
 
 class _Members(dict[Term, Hashable]):
-    """The values of member terms. Those of enumerations are declared while formulas are made."""
+    """The values of member terms. Enumeration members are declared lazily, as formulas are
+    built."""
 
     def __init__(self, enumerations: Enumerations) -> None:
         super().__init__()
@@ -287,7 +292,7 @@ class _Members(dict[Term, Hashable]):
 
 
 class _Universe(dict[str, Sequence[Hashable]]):
-    """The elements of sorts. A sort of objects that no state has used yet has one, unused."""
+    """The elements of each sort. A sort of objects that no state has used has one dummy element."""
 
     def __init__(self, known: dict[str, Sequence[Hashable]], enumerations: Enumerations) -> None:
         super().__init__(known)

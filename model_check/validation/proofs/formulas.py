@@ -60,7 +60,7 @@ class FormulaValidator:
             self._cells.setdefault((cell.action_name, kind), []).append(cell)
 
     def load(self, state: State) -> None:
-        """Go to a state, which all comparisons until the next call are about."""
+        """Load the state that the following comparisons are about."""
         self._state = state
         with self._evaluating(None):
             self.encoding.load(state)
@@ -77,7 +77,8 @@ class FormulaValidator:
 
     # ------------------------------------------------------------------------------- axioms
     def compare_axioms(self) -> None:
-        """The assumptions have Python's values, and where all are true, so are the axioms."""
+        """Check that assumptions have Python's values and, if all are true, that the axioms
+        hold."""
         reference, value = self.reference, self.structure.value
         laws = laws_of(reference.model.protocol, reference.codec.universe)
         for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
@@ -92,7 +93,7 @@ class FormulaValidator:
 
     # --------------------------------------------------------------------------- invariants
     def compare_invariants(self) -> None:
-        """Compare each invariant, as the solver gets it for a hypothesis."""
+        """Compare each invariant in the form in which the solver gets it as a hypothesis."""
         for p in self.conditions.invariants:
             with self._evaluating(p.span):
                 found = self.structure.value(self._hypothesis(p.name), {})
@@ -112,7 +113,8 @@ class FormulaValidator:
             raise self.reference.disagreement(what, p.span, self._state)
 
     def _is_defined(self, action: n.Action | None, p: n.Property | None) -> bool:
-        """Whether the definedness obligation of an action or invariant is true in the state."""
+        """Return whether the definedness obligation of an action or invariant is true in the
+        state."""
         cells = (c for c in self.conditions.obligations if c.part is ObligationKind.DEFINED)
         cell = next(c for c in cells if c.action is action and c.goal is p)
         for question in self.lowering.queries(cell, ()):
@@ -180,8 +182,8 @@ class FormulaValidator:
         return steps
 
     def _compare_goals(self, action: n.Action, part: ObligationKind, step: Step) -> None:
-        """A goal must be false if the step breaks the property. It leaves out what is assumed to
-        hold before the step, so it may be true if the property was already false."""
+        """Check that a goal is false if the step breaks its property. A goal omits what is assumed
+        before the step, so it may be true if the property was already false."""
         case, given, target = step
         cells = self._cells.get((action.name, part), [])
         changed = [cell for cell in cells if not is_trivially_preserved(cell)]
@@ -205,7 +207,7 @@ class FormulaValidator:
                     self._require(p, expected, True, f" after {action.name}")
 
     def _negated_goal(self, cell: ProofObligation, case: Case) -> Term:
-        """What the solver must refute for a case; false where it is not asked."""
+        """Return the formula that the solver must refute for a case; false if it is not asked."""
         key = (cell.action_label, cell.part, cell.property_name)
         if key not in self._goals:
             questions = [] if is_trivially_preserved(cell) else self.lowering.queries(cell, ())

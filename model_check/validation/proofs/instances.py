@@ -29,10 +29,10 @@ from .formulas import FormulaValidator
 __all__ = ["Validated", "validate_proof"]
 
 BASE_CALLS = 600
-"""Calls of plain Python that every proof may spend on further states."""
+"""The budget of every proof for additional states, in calls of plain Python."""
 
 SOLVER_WORK_PER_CALL = 2_000
-"""A harder proof may spend one more for this much of the solver's work."""
+"""A harder proof may spend one more call for this much of the solver's work."""
 
 BINDINGS_PER_CALL = 5
 """Evaluating a formula takes the time of one call for this many bindings of its variables."""
@@ -156,13 +156,13 @@ class _Instance:
 
     @property
     def work(self) -> int:
-        """In calls of plain Python."""
+        """The work done so far, in calls of plain Python."""
         bindings = sum(x.structure.work for x in self.validators.values())
         return self.reference.calls + bindings // BINDINGS_PER_CALL
 
     def state_of(self, system: Interpreter, cells: Cells) -> State | None:
-        """A state of an interpreter without its count of restarts; None if it has another network
-        than the proof."""
+        """Convert an interpreter's state, dropping the restart count. Return None if its network
+        model differs from the proof's."""
         fields = self.conditions.spec.fields
         if [f.sort for f in system.spec.fields[: len(fields)]] != [f.sort for f in fields]:
             return None
@@ -193,7 +193,7 @@ class _Instance:
             validator.compare_axioms()
 
     def require_invariants(self, state: State) -> None:
-        """What is proved must be true of a reachable state, and of the protocol without ghosts."""
+        """Check that the proved invariants hold in a reachable state, also without ghost fields."""
         proved = [(self.reference, name, state) for name in self.conditions.invariants_by_name]
         if self._original is not None:
             goals = (
@@ -213,8 +213,8 @@ class _Instance:
 
     # -------------------------------------------------------------------------------- walks
     def walks(self) -> Iterator[list[State]]:
-        """Behaviours that prefer the actions taken least. The interpreter only proposes these
-        states: the comparison does not rely on it."""
+        """Yield random walks that prefer the least frequently taken actions. The interpreter only
+        proposes these states: the comparison does not rely on it."""
         spec = replace(self.conditions.spec, properties=(), refinements=())
         system = Interpreter(spec, replace(self.model, restarts=0))
         taken, chance = Counter[str](), self._random
@@ -237,7 +237,7 @@ class _Instance:
 
     # ------------------------------------------------------------------------------- ghosts
     def _without_ghosts(self) -> Reference | None:
-        """Plain Python for the protocol that the proof is about, if it adds to that."""
+        """Return the reference for the protocol without ghost fields, if the proof extends one."""
         proof, spec, codec = self.conditions.proof, self.conditions.spec, self.codec
         if proof.of is proof.protocol:
             return None
@@ -256,7 +256,7 @@ class _Instance:
     def _compare_with_original(
         self, action: n.Action, state: State, steps: Mapping[Arguments, State]
     ) -> None:
-        """Ghosts change nothing: without them the protocol has the same steps."""
+        """Check that the protocol has the same steps without its ghost fields."""
         original = self._original
         if original is None:
             return

@@ -27,7 +27,7 @@ Compiled = Callable[[Assignment], Any]
 Definitions = Mapping[Function, tuple[tuple[Term, ...], Term]]
 
 MAX_WORK = 2_000_000
-"""Bindings that may be tried in one state."""
+"""The maximum number of bindings tried in one state."""
 
 OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "<=": operator.le, "<": operator.lt, "+": operator.add, "-": operator.sub,
@@ -38,7 +38,7 @@ HINTS = ("tag.", "looked.", "mentioned.")
 """Relations that only guide a solver's instantiation. They are true of everything."""
 
 FOUND = t.variable("found!", "")
-"""The key under which an assignment carries the list of solutions."""
+"""The key under which an assignment stores the list of solutions."""
 
 
 class Undetermined(Exception):
@@ -76,13 +76,13 @@ class Structure:
         self._limit = self.work + MAX_WORK
 
     def value(self, term: Term, given: Assignment) -> Any:
-        """The value of a term or formula. **Errors** Undetermined."""
+        """Return the value of a term or formula. **Errors** Undetermined."""
         return self._compile(term)(given)
 
     def solutions(
         self, formula: Term, wanted: Iterable[Term], given: Assignment
     ) -> list[Assignment]:
-        """All extensions of ``given`` to the ``wanted`` unknowns that make the formula true.
+        """Return all extensions of ``given`` to the ``wanted`` unknowns that make the formula true.
         **Errors** Undetermined."""
         key = (formula, tuple(wanted))
         if key not in self._queries:
@@ -92,7 +92,7 @@ class Structure:
         return found
 
     def unknowns(self, term: Term) -> frozenset[Term]:
-        """The free variables and parameter constants of a term."""
+        """Return the free variables and parameter constants of a term."""
         found = self._unknowns.get(term)
         if found is None:
             found = frozenset({term} if _is_unknown(term) else ())
@@ -174,7 +174,7 @@ class Structure:
 
     # -------------------------------------------------------------------------- quantifiers
     def _quantifier(self, term: Term) -> Compiled:
-        """``forall x. F`` is evaluated as ``not exists x. not F``."""
+        """Compile a quantifier; ``forall x. F`` is evaluated as ``not exists x. not F``."""
         universal, (body,) = term.op == "forall", term.args
         variables = [x for x in term.binders if x in self.unknowns(body)]
         conjuncts = list(_conjuncts(t.negate(body) if universal else body))
@@ -182,8 +182,8 @@ class Structure:
         return lambda given: search(dict(given)) != universal
 
     def _query(self, unbound: list[Term], conjuncts: list[Term], finish: Compiled) -> Compiled:
-        """A function that binds these unknowns in every way that satisfies the conjuncts, and calls
-        ``finish`` on each until that returns true. It returns whether that happened."""
+        """Compile a function that binds these unknowns in every way that satisfies the conjuncts,
+        and calls ``finish`` on each until that returns true. It returns whether that happened."""
         conjuncts = [x for x in conjuncts if not self._is_hint(x)]
         ready = [x for x in conjuncts if self.unknowns(x).isdisjoint(unbound)]
         waiting = [x for x in conjuncts if x not in ready]
@@ -206,8 +206,8 @@ class Structure:
         return _connective([*tests, bind], decisive=False)
 
     def _generator(self, unbound: list[Term], conjuncts: list[Term]) -> tuple[list[Term], Compiled]:
-        """Some of the unknowns, and a function that gives rows of values for them, among which are
-        all that can satisfy the conjuncts."""
+        """Choose some of the unknowns to bind next. Return them with a function that yields
+        candidate rows of values, including all that can satisfy the conjuncts."""
         for atom in conjuncts:
             if atom.op == "app" and atom.function not in self._definitions:
                 if variables := [x for x in unbound if x in atom.args]:
@@ -240,7 +240,8 @@ class Structure:
         return rows
 
     def _range(self, x: Term, unbound: list[Term], conjuncts: list[Term]) -> Compiled | None:
-        """The integers between a lower and an upper bound of ``x``, if the conjuncts give both."""
+        """Return the integers between a lower and an upper bound of ``x``, if the conjuncts give
+        both."""
         low = high = None
         for smaller, larger in (pair for part in conjuncts for pair in _inequalities(part)):
             for side, other in ((smaller, larger), (larger, smaller)):
@@ -268,7 +269,7 @@ def _collect(given: Assignment) -> bool:
 
 
 def _connective(parts: list[Compiled], *, decisive: bool) -> Compiled:
-    """A disjunction if a true part is decisive, else a conjunction."""
+    """Compile a disjunction if ``decisive`` is true, and otherwise a conjunction."""
     if len(parts) == 1:
         return parts[0]
 
@@ -291,7 +292,7 @@ def _conjuncts(formula: Term) -> Iterator[Term]:
 
 
 def _inequalities(formula: Term) -> list[tuple[Term, Term]]:
-    """Pairs ``(a, b)`` of integer terms such that the formula implies ``a <= b``."""
+    """Return pairs ``(a, b)`` of integer terms such that the formula implies ``a <= b``."""
     negated = formula.op == "not"
     atom = formula.args[0] if negated else formula
     if atom.op in ("<=", "<"):
@@ -304,7 +305,7 @@ def _inequalities(formula: Term) -> list[tuple[Term, Term]]:
 
 
 def _linear(term: Term) -> tuple[Term, int]:
-    """The term as another plus a number."""
+    """Split a term into a base term and a constant offset."""
     if term.op in ("+", "-") and term.args[1].op == "number":
         return term.args[0], term.args[1].value * (1 if term.op == "+" else -1)
     return term, 0

@@ -54,4 +54,4 @@ def test_what_only_looks_like_a_python_file_beside_it(tmp_path, monkeypatch):
     uncalled = "    def dim(self) -> None: self.on = False"
     (tmp_path / "lamp.py").write_text(TEXT.format(uncalled), encoding="utf-8")
     result = CliRunner().invoke(main, ["ci", ".", "--strict"])
-    assert (result.exit_code, "dim() is called by nobody" in result.output) == (15, True)
+    assert (result.exit_code, "dim() is never called" in result.output) == (15, True)

@@ -204,13 +204,13 @@ def test_no_such_file_or_class(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("text", "place", "code", "message"),
     [
-        ("x = 1\ndef f(:\n", "2:7", "BP702", "this is no Python: "),
+        ("x = 1\ndef f(:\n", "2:7", "BP702", "this is not valid Python: "),
         ("x = 1\nimport not_there\n", "2:1", "BP703", "No module named 'not_there'"),
         ("from ballotproof.spec.lang import nothing\n", "1:1", "BP703", "cannot import name"),
         ("x = 1\n\ny = [x, 1 / 0]\n", "3:9", "BP704", "ZeroDivisionError: division by zero"),
         ("def f():\n    raise SystemExit(3)\nf()\n", "2:5", "BP704", "SystemExit: 3"),
-        ("MODELS = [1]\n", "1:1", "BP701", "is no list of models"),
-        ("x = 1\nMODELS = 3\n", "2:1", "BP701", "is no list of models"),
+        ("MODELS = [1]\n", "1:1", "BP701", "is not a list of models"),
+        ("x = 1\nMODELS = 3\n", "2:1", "BP701", "is not a list of models"),
     ],
 )
 def test_a_file_that_cannot_be_imported_says_where(

@@ -65,14 +65,14 @@ def test_networks_restarts_and_constants() -> None:
     [
         (Overrides(sizes=["Aceptor=3"]), "SingleDecree has no sort Aceptor; did you mean Acceptor"),
         (Overrides(sizes=["Quorum=3"]), "has no sort Quorum; it has Acceptor, "),
-        (Overrides(sizes=["Acceptor"]), "'Acceptor' names no value; write it as in `--size"),
-        (Overrides(sizes=["Acceptor=0"]), "'0' is no number of elements"),
-        (Overrides(sizes=["Acceptor=-1"]), "'-1' is no number of elements"),
-        (Overrides(sizes=["Acceptor=²"]), "is no number of elements"),
+        (Overrides(sizes=["Acceptor"]), "'Acceptor' has no value; write it as in `--size"),
+        (Overrides(sizes=["Acceptor=0"]), "'0' is not a positive integer"),
+        (Overrides(sizes=["Acceptor=-1"]), "'-1' is not a positive integer"),
+        (Overrides(sizes=["Acceptor=²"]), "is not a positive integer"),
         (Overrides(quorums=["Quorums=majority"]), "did you mean Quorum?"),
-        (Overrides(quorums=["Quorum=some"]), "'some' is no quorum system; there are majority,"),
+        (Overrides(quorums=["Quorum=some"]), "'some' is not a quorum system; choose from "),
         (Overrides(constants=["n=1"]), "SingleDecree has no constant n; it has none"),
-        (Overrides(network="tcp"), "'tcp' is no network; there are set, bag,"),
+        (Overrides(network="tcp"), "'tcp' is not a network model; choose from set, bag,"),
     ],
 )
 def test_what_is_not_there_is_named(overrides: Overrides, message: str) -> None:
@@ -152,5 +152,5 @@ def test_constants(text: str, annotation: Any, value: object) -> None:
     ("text", "annotation"), [("x", int), ("yes", bool), ("BLUE", Colour), ("n", Node)]
 )
 def test_what_is_no_constant_of_its_type(text: str, annotation: Any) -> None:
-    with pytest.raises(UsageError, match=f"'{text}' is no "):
+    with pytest.raises(UsageError, match=f"'{text}' is not a "):
         read_constant(text, annotation, "c=" + text)

@@ -74,30 +74,30 @@ def told(protocol: type[Protocol]) -> list[tuple[str, str]]:
 
 
 def test_a_misspelt_name() -> None:
-    advice = "write `def may_wait(...)` to replace that one"
-    assert told(Patient) == [("may_wayt() is called by nobody", advice)]
+    advice = "write `def may_wait(...)` to override that method"
+    assert told(Patient) == [("may_wayt() is never called", advice)]
 
 
 def test_another_name_for_the_same_question() -> None:
-    advice = "write `def grants(...)` to replace that one"
-    assert told(FirstComeAll) == [("will_vote() is called by nobody", advice)]
+    advice = "write `def grants(...)` to override that method"
+    assert told(FirstComeAll) == [("will_vote() is never called", advice)]
 
 
 def test_nothing_like_it() -> None:
-    assert told(Alone) == [("nobody_asks() is called by nobody", "leave it out")]
+    assert told(Alone) == [("nobody_asks() is never called", "remove it")]
 
 
 def test_helpers_that_only_call_each_other() -> None:
     assert [message for message, _ in told(Circle)] == [
-        "first_asks() is called by nobody",
-        "then_asks() is called by nobody",
+        "first_asks() is never called",
+        "then_asks() is never called",
     ]
 
 
 def test_a_forgotten_decorator() -> None:
     assert [advice for _, advice in told(Unmarked)] == [
-        "write `@invariant` above it, or leave it out",
-        "write `@action` above it, or leave it out",
+        "write `@invariant` above it, or remove it",
+        "write `@action` above it, or remove it",
     ]
 
 
@@ -126,5 +126,5 @@ def test_fields_constants_and_sizes_without_use() -> None:
     assert [x.message for x in unused(model)] == [
         "seen is never read",
         "limit is never read",
-        "Careless has nothing of the sort Node",
+        "Careless does not use the sort Node",
     ]

@@ -217,7 +217,7 @@ def test_the_command_says_how_it_ends() -> None:
     assert "there is no proof obligation 'give/nothing'; names look like" in text
     code, text = prove(f"{here}::Lock", "--candidate", "holder_asked")
     assert code == 64
-    assert "--candidate: holder_asked is no invariant that the proof Lock adds" in text
+    assert "--candidate: holder_asked is not an invariant that the proof Lock adds" in text
     code, text = prove("voting", "--states", "10", "--depth", "1", "--quiet")
     assert (code, text.count("\n")) == (0, 1)
 

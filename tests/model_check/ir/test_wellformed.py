@@ -77,13 +77,13 @@ def test_the_node_and_its_place_are_named() -> None:
         (n.Eq(b.COUNT, TRUE), "never bool"),
         (n.Lt(n.First(b.BALLOT), b.lit(1)), "Ballot and int"),
         (n.Get(b.PROMISED, b.lit(1), OptionSort(b.BALLOT)), "expected Node"),
-        (n.Get(b.COUNT, b.lit(1), INT), "no map"),
+        (n.Get(b.COUNT, b.lit(1), INT), "not a map"),
         (n.In(b.COUNT, b.SENT), "never Ask"),
         (n.At(b.LOG, TRUE, INT), "expected int"),
         (n.If(TRUE, b.lit(1), TRUE, INT), "expected int, found bool"),
         (n.Call("nothing", (), INT), "no helper nothing"),
         (b.every("m", ASKS, b.lit(1)), "expected bool"),
-        (n.Size(b.COUNT), "no domain"),
+        (n.Size(b.COUNT), "not a domain"),
         (n.Fold(n.Op.MAX, TRUE, (), BOOL), "has no order"),
         (n.Fold(n.Op.ANY, TRUE, (), BOOL, default=TRUE), "default that is never taken"),
         (n.SetOf((b.lit(1),), SetSort(BOOL)), "expected bool"),
@@ -159,7 +159,7 @@ def test_stages_leave_less_and_less() -> None:
     refused(returns, Stage.EFFECTS_INLINED, "a return in an action")
     calls = b.spec(b.action("s", n.Let("y", n.Call("two", (), INT))), functions=(value,))
     wellformed(calls, Stage.EFFECTS_INLINED)
-    refused(calls, Stage.INLINED, "helpers are left")
+    refused(calls, Stage.INLINED, "helpers were not inlined")
     long = b.invariant("claim", n.Let("y", b.lit(1)), n.Return(TRUE))
     wellformed(b.spec(properties=(long,)), Stage.EFFECTS_INLINED)
     refused(b.spec(properties=(long,)), Stage.INLINED, "not one Return")

@@ -215,7 +215,7 @@ def test_native_liveness_with_wrong_truth_values():
         always = rewritten(
             liveness, "_truth_value_expression", "(p.value, 3, 1)", "(p.value, 3, 3)"
         )
-        with always, pytest.raises(Disagreement, match="beyond has another value"):
+        with always, pytest.raises(Disagreement, match="beyond has a different value"):
             natively(model)
 
 
@@ -223,8 +223,8 @@ def test_native_liveness_with_wrong_truth_values():
 @pytest.mark.parametrize(
     ("function", "old", "new", "message"),
     [
-        ("step", "in self.spec.actions", "in self.spec.actions[1:]", "right has other steps"),
-        ("_layer", "Layer(choices, state,", "Layer(choices, before or state,", "another state"),
+        ("step", "in self.spec.actions", "in self.spec.actions[1:]", "right has different steps"),
+        ("_layer", "Layer(choices, state,", "Layer(choices, before or state,", "different state"),
         ("broken", "self.circuit.no(self.evaluator.truth(p.value, self.state))", "FALSE", "inside"),
     ],
 )

@@ -66,8 +66,8 @@ STATES = 4
 
 WITHOUT_FORM = {
     "paxos.simplified_fast": "a sum",
-    "paxos.state_machine_replication": "reading in a loop",
-    "broken.smr_unnumbered_commit_notice": "reading in a loop",
+    "paxos.state_machine_replication": "a loop that reads",
+    "broken.smr_unnumbered_commit_notice": "a loop that reads",
     "broken.fast_paxos_majority_fast_quorum": "a sum",
     "raft.ongaro": "Bag",
     "paxos.reconfiguration": "the number of elements",
