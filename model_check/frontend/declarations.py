@@ -33,18 +33,13 @@ from .annotations import failing_in
 from .method import Declared
 from .twice import check_names
 
-__all__ = ["TRIVIAL_IF_TRUE", "check_methods", "is_mark", "read_constants", "read_fields"]
+__all__ = ["check_methods", "is_mark", "read_constants", "read_fields"]
 
 DECORATORS = (
     action, claims.invariant, claims.step_invariant, claims.reachable, claims.eventually,
     claims.leads_to, claims.always_eventually, claims.eventually_always, claims.assumption,
     claims.constraint, claims.terminal,
 )  # fmt: skip
-TRIVIAL_IF_TRUE = (
-    "invariant", "step_invariant", "reachable", "eventually", "leads_to", "always_eventually",
-    "eventually_always", "assumption", "constraint",
-)  # fmt: skip
-"""The kinds of methods for which being constantly true is the same as being removed."""
 
 
 # ------------------------------------------------------------------------------------ fields
@@ -169,8 +164,6 @@ def _check_members(d: Declared) -> None:
                 )
         elif value is not None and name != "init":
             for base, old in [x for x in hidden if _role(x[1])][:1]:
-                if value is True and _role(old) in TRIVIAL_IF_TRUE:
-                    continue
                 error = Diagnostic.OVERRIDE_NOT_MARKED.error(
                     _place(cls, name), name=name, kind=_role(old), base=base.__name__
                 )

@@ -16,17 +16,9 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.network import Network
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
-from ...spec.lang.source import (
-    class_ast,
-    member_span,
-    name_span,
-    span_in,
-    span_of,
-    tree_of,
-    written_methods,
-)
+from ...spec.lang.source import class_ast, name_span, span_in, span_of, tree_of, written_methods
 from ..explore.system import NoEffect
-from .declarations import TRIVIAL_IF_TRUE, check_methods, is_mark
+from .declarations import check_methods, is_mark
 from .method import Declared
 
 __all__ = [
@@ -142,19 +134,12 @@ def _leads_to_protocol(cls: type[Any]) -> bool:
 
 
 def _other_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
-    """Warn of overrides that remove an inherited action or property: by another decorator, or by
-    the constant True."""
+    """Warn of overrides that remove an inherited action or property by having another decorator."""
     members: dict[str, list[tuple[type[Any], Any]]] = {}
     for cls in classes:
         for name, value in vars(cls).items():
             members.setdefault(name, []).append((cls, value))
     for name, ((cls, method), *hidden) in members.items():
-        if method is True and hidden:
-            old = getattr(hidden[0][1], "__kind__", None)
-            if old in TRIVIAL_IF_TRUE:
-                said = f"`{name} = True` removes the @{old} of {hidden[0][0].__name__}"
-                advice = f"rename it; to remove the inherited one, write `{name} = None`"
-                yield NoEffect(said, member_span(cls, name), advice)
         new = getattr(written_methods(cls).get(name), "__kind__", None) if hidden else None
         for base, value in hidden if new else ():
             if value is None:  # removed on purpose

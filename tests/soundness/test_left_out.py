@@ -74,7 +74,6 @@ WARNED = {
         FEW + VARIANT + FEW.replace("invariant", "constraint") + listed("Variant"),
         "removes the @invariant",
     ),
-    "set to True": (FEW + VARIANT + "    few = True\n" + listed("Variant"), "= True` removes the"),
     "bare model": (listed() + model(nodes=3), "not added to MODELS"),
     "sum without effect": (listed() + f"MODELS + [{model(nodes=3)}]", "not added to MODELS"),
     "named model": (listed() + f"large = {model(nodes=3)}", "large is not in MODELS"),
@@ -110,25 +109,14 @@ def test_what_is_used_gets_no_warning(name: str, run: Run) -> None:
     assert code == 0, output
 
 
-@pytest.mark.parametrize(
-    ("member", "code"), [("few = True", 0), ("few = False", 65), ("few = 1", 65), ("go = True", 65)]
-)
-def test_only_true_can_replace_a_property(member: str, code: int, run: Run) -> None:
-    found, output = run(f"{FEW}{VARIANT}    {member}\n{listed('Variant')}", "check")
-    assert (found, "BP115" in output) == (code, code == 65), output
-
-
 def test_prove_warns_of_a_list_that_is_replaced(run: Run) -> None:
     _, output = run(f"PROOFS: list = {proof('Spec')}PROOFS = {proof('Spec')}", "prove")
     assert "PROOFS is replaced" in output
 
 
-@pytest.mark.parametrize(
-    ("name", "value", "error"),
-    [("known", "None", "BP807"), ("known", "True", "BP807"), ("go", "None", "BP805")],
-)
-def test_a_proof_cannot_remove_a_method(name: str, value: str, error: str, run: Run) -> None:
-    text = f"{ACTION}{VARIANT}    {name} = {value}\nPROOFS = {proof('Variant')}"
+@pytest.mark.parametrize(("name", "error"), [("known", "BP807"), ("go", "BP805")])
+def test_a_proof_cannot_remove_a_method(name: str, error: str, run: Run) -> None:
+    text = f"{ACTION}{VARIANT}    {name} = None\nPROOFS = {proof('Variant')}"
     code, output = run(text, "prove")
     assert (code, error in output) == (65, True), output
 
@@ -141,11 +129,6 @@ def test_prove_warns_of_a_mark_outside_the_protocol(run: Run) -> None:
 def test_compare_takes_another_mark_for_a_dropped_property(run: Run) -> None:
     text = MARKED + VARIANT + FEW.replace("invariant", "reachable") + listed("Variant")
     code, output = run(text, "compare")
-    assert (code, "Variant drops few" in output) == (14, True), output
-
-
-def test_compare_takes_true_for_a_dropped_property(run: Run) -> None:
-    code, output = run(MARKED + VARIANT + "    few = True\n" + listed("Variant"), "compare")
     assert (code, "Variant drops few" in output) == (14, True), output
 
 
