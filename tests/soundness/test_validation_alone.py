@@ -281,7 +281,9 @@ ENCODING = {
     ),
     "framing ignores a write": (
         Dormant,
-        lambda: rewritten(queries, "unchanged", "walk.fields_written(cell.action.body)", "set()"),
+        lambda: rewritten(
+            queries, "is_trivially_preserved", "walk.fields_written(cell.action.body)", "set()"
+        ),
     ),
     "the changed part of a goal is dropped": (
         Dormant,

@@ -100,7 +100,7 @@ def test_universes(codec: Codec) -> None:
     assert codec.members(known["Quorum"]) == ((0, 1),)  # type: ignore[arg-type]  # by name
     assert codec.constant("limit", INT) == 2
     assert codec.constant("favourite", known["Node"]) == 0
-    with pytest.raises(InternalError, match="not finite"):
+    with pytest.raises(InternalError, match="not enumerable"):
         codec.values(INT)
 
 

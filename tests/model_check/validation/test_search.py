@@ -215,7 +215,7 @@ def test_native_liveness_with_wrong_truth_values():
         always = rewritten(
             liveness, "_truth_value_expression", "(p.value, 3, 1)", "(p.value, 3, 3)"
         )
-        with always, pytest.raises(Disagreement, match="beyond has a different value"):
+        with always, pytest.raises(Disagreement, match="beyond has another value"):
             natively(model)
 
 
