@@ -27,7 +27,7 @@ from ....spec.lang.errors import CheckpointError, UsageError
 from ..machine.machine import Code
 from .store import Shard
 
-__all__ = ["Archive", "Header", "Piece", "discard", "has_checkpoint", "read_header"]
+__all__ = ["Archive", "Header", "Piece", "discard", "has_checkpoint", "read_header", "read_values"]
 
 VERSION = 4
 """Version 2 has no ``home``, and 3 no parity in it. Both are read too."""
@@ -43,6 +43,13 @@ class Piece(msgspec.Struct, frozen=True):
     """Of their keys, as the program computes it whenever it reads them."""
     keys: str
     parents: str
+
+
+class Segment(msgspec.Struct, frozen=True):
+    """Bytes that were appended at once to the file of values."""
+
+    size: int
+    sha256: str
 
 
 class ShardHeader(msgspec.Struct, frozen=True, kw_only=True):
@@ -73,11 +80,11 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     generation: int
     serial: int
     stride: int
-    low: dict[str, int]
-    high: dict[str, int]
-    room: dict[str, int]
-    keys: list[tuple[str, str]]
-    patterns: dict[str, list[Any]]
+    low: dict[str, int] = {}
+    high: dict[str, int] = {}
+    room: dict[str, int] = {}
+    keys: list[tuple[str, str]] = []
+    patterns: dict[str, list[Any]] = {}
     shards: list[ShardHeader]
     starts: list[list[int]]
     levels: list[int]
@@ -85,13 +92,17 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     inside: int
     """States within the constraint when the level began."""
     seconds: float
-    witnesses: list[list[int]]
+    witnesses: list[list[int]] = []
     """The words of states in which something was seen for the first time."""
     deadlock: bool
     forgets: bool = False
     """Whether states beyond the constraint are missing."""
     home: str = "0"
     """The bits of a key that decide its shard, in hexadecimal (:mod:`.home`)."""
+    values: list[Segment] = []
+    """The parts of the file of values, if the keys refer to a table of values, as those of TLA+."""
+    generator: dict[str, Any] = {}
+    """What else the TLA+ kernel needs to continue. Empty for a program generated from the IR."""
 
 
 class Signed(msgspec.Struct, frozen=True):
@@ -149,6 +160,7 @@ class Archive:
         self.serial = 0
         self.pieces: list[list[Piece]] = []
         self.files: list[tuple[BinaryIO, BinaryIO]] = []
+        self.segments: list[Segment] = []
 
     # ---------------------------------------------------------------------------- writing
     def begin(self, shards: int) -> None:
@@ -157,7 +169,7 @@ class Archive:
         self.folder.mkdir(parents=True, exist_ok=True)
         taken = [int(path.name.split("-")[0]) for path in _left_behind(self.folder)]
         self.generation = max([0, self.generation, *taken]) + 1
-        self.pieces = [[] for _ in range(shards)]
+        self.pieces, self.segments = [[] for _ in range(shards)], []
         self.files = [self._open(i, "x+b") for i in range(shards)]
         if self.passing and os.name == "posix":  # gone as soon as they are closed
             self._leave()
@@ -209,6 +221,18 @@ class Archive:
             os.fsync(parents.fileno())
         total = shard.summed(first, first + states)
         self.pieces[at].append(Piece(states, total, of_keys.hexdigest(), of_parents.hexdigest()))
+
+    def append_values(self, table: memoryview) -> list[Segment]:
+        """Write what an append-only table of values has gained, and return all its segments."""
+        written = sum(segment.size for segment in self.segments)
+        path, new = _values_path(self.folder, self.generation), table[written:]
+        with open(path, "r+b" if written else "wb", buffering=0) as file:
+            file.seek(written)
+            _write(file, new)
+            os.fsync(file.fileno())
+        if len(new):
+            self.segments.append(Segment(len(new), hashlib.sha256(new).hexdigest()))
+        return self.segments
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None:
         """The keys of states from number ``first`` on. **Errors** CheckpointError, OSError."""
@@ -296,7 +320,7 @@ class Archive:
         _sync_folder(self.folder)
         needed = {p for i in range(len(header.shards)) for p in self._paths(i)}
         needed |= {self._tail(i, self.serial) for i in range(len(header.shards))}
-        _remove(self.folder, needed)
+        _remove(self.folder, {*needed, _values_path(self.folder, self.generation)})
 
     def finish(self) -> None:
         """The search is over: there is nothing to take up."""
@@ -323,7 +347,7 @@ class Archive:
         disk, and go on with its files. **Errors** CheckpointError."""
         self.close()
         self.generation, self.serial = header.generation, header.serial
-        self.pieces = [list(s.pieces) for s in header.shards]
+        self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
         for shard, kept, fresh in zip(shards, header.shards, header.starts[-1], strict=True):
             if into_memory:
                 shard.make_room(self.written(shard.number))
@@ -364,6 +388,23 @@ class Archive:
                 view[:] = actions
 
 
+def read_values(folder: Path, header: Header, table: memoryview) -> None:
+    """Read the table of values of a checkpoint. **Errors** CheckpointError."""
+    path, start = _values_path(folder, header.generation), 0
+    try:
+        with open(path, "rb", buffering=0) as file:
+            for segment in header.values:
+                if _read(file, table[start : start + segment.size]) != segment.sha256:
+                    raise damaged(path)
+                start += segment.size
+    except OSError:
+        raise damaged(path) from None
+
+
+def _values_path(folder: Path, generation: int) -> Path:
+    return folder / f"{generation}-all.values"
+
+
 def discard(folder: Path) -> None:
     """Remove a checkpoint, its header first."""
     (folder / HEADER).unlink(missing_ok=True)
@@ -381,7 +422,8 @@ def _remove(folder: Path, needed: set[Path]) -> None:
 def _left_behind(folder: Path) -> list[Path]:
     """The files of all generations: a process that is killed while it removes them may have
     left any."""
-    return [path for ending in ("keys", "parents", "tail") for path in folder.glob(f"*-*.{ending}")]
+    endings = "keys", "parents", "tail", "values"
+    return [path for ending in endings for path in folder.glob(f"*-*.{ending}")]
 
 
 def _sync_folder(folder: Path) -> None:

@@ -36,7 +36,6 @@ from ..machine.machine import Code
 from ..program.programs import ProgramCache
 from .connect import Lost, Spread, failure, start
 from .deal import dealt
-from .interruption import interruptions
 from .levels import Native
 from .member import Member, Plan, words_of
 from .store import OUTSIDE, Shard
@@ -116,6 +115,9 @@ class Distant(Shard):
 
     def recount(self, end: int) -> None:
         self.note(self.ask("recount", end))
+
+    def action_counts(self) -> list[int]:
+        return list(self.counts[: 3 * self.source.actions])
 
     def used(self) -> int:
         return 0
@@ -264,29 +266,52 @@ class Clustered(Native):
             self.ray.kill(shard.actor)
 
     # ------------------------------------------------------------------------- the search
-    def explore(self) -> None:
-        with (
-            tempfile.TemporaryDirectory(prefix="ballotproof-") as folder,
-            interruptions(self._interrupt),
-        ):
-            self._start()
-            pending = int(self.local.meta[Meta.PENDING])
-            parts, self.stored.starts = dealt(self.shards, self.starts, self.spread.workers, 1)
-            size = self.source.packing.size
+    def _search_levels(self) -> None:
+        """Run the level loop, and run it again from the last copy whenever a worker is lost."""
+        size = self.source.packing.size
+        with tempfile.TemporaryDirectory(prefix="ballotproof-") as folder:
             self.copy = Copy(File(folder), self.spread.workers, size)
             try:
-                for shard in parts:
-                    view, number = self.code.view, shard.count
-                    with (
-                        view(shard.keys, 0, number * size) as keys,
-                        view(shard.parents, 0, number * 4) as parents,
-                    ):
-                        self.copy.append(shard.number, 0, bytes(keys), bytes(parents))
-                self._mark_copy(parts, pending)
-                self._from_copy()
+                while not self._try_search():
+                    self.recovered += 1
             finally:
                 self._dismiss()
                 self.copy.close()
+
+    def _try_search(self) -> bool:
+        """Return whether the search ended without the loss of a worker. **Errors** Stopped."""
+        try:
+            super()._search_levels()
+            self._keep_some()
+        except Lost as lost:
+            self._dismiss()
+            self._tries += 1
+            if self._tries > TRIES:
+                raise Stopped(lost.why, lost.by) from None
+            return False
+        return True
+
+    def _store_initial_states(self) -> None:
+        """Start the workers from the copy, which at first holds the initial states."""
+        if not self.copy.starts:
+            super()._store_initial_states()
+            pending = int(self.local.meta[Meta.PENDING])
+            parts, self.stored.starts = dealt(self.shards, self.starts, self.spread.workers, 1)
+            for shard in parts:
+                view, number = self.code.view, shard.count
+                with (
+                    view(shard.keys, 0, number * self.copy.size) as keys,
+                    view(shard.parents, 0, number * 4) as parents,
+                ):
+                    self.copy.append(shard.number, 0, bytes(keys), bytes(parents))
+            self._mark_copy(parts, pending)
+        self._restore()
+
+    def _expand_level(self) -> bool:
+        deeper = super()._expand_level()
+        if deeper and time.monotonic() >= self._saved_s:
+            self._save()
+        return deeper
 
     def _mark_copy(self, shards: Sequence[Shard], pending: int) -> None:
         copy, actions = self.copy, self.source.actions
@@ -298,25 +323,6 @@ class Clustered(Native):
         copy.pending = pending
         self._saved_s = time.monotonic() + self.spread.every_s
         self._tries = 0
-
-    def _from_copy(self) -> None:
-        """Begin at the copy, and there again whenever a worker is lost."""
-        while True:
-            try:
-                self._restore()
-                self._begin_level()
-                while self._level():
-                    if time.monotonic() >= self._saved_s:
-                        self._save()
-                    self._begin_level()
-                self._keep_some()
-                return
-            except Lost as lost:
-                self._dismiss()
-                self._tries += 1
-                self.recovered += 1
-                if self._tries > TRIES:
-                    raise Stopped(lost.why, lost.by) from None
 
     def _restore(self) -> None:
         copy = self.copy
@@ -331,7 +337,7 @@ class Clustered(Native):
                 shard.ask("load", keys, parents)
             counts = array("q", copy.counts[number]).tobytes()
             shard.note(shard.ask("loaded", counts, copy.inside[number]))
-        self._prepare(copy.pending)
+        self._configure_shards(copy.pending)
         for each in self.shards:
             each.meta[Meta.BUDGET] = ROUND
             each.meta[Meta.LIMIT] = NEVER
@@ -362,11 +368,14 @@ class Clustered(Native):
     def _divide(self) -> None:
         pass
 
-    def _find_witnesses(self) -> None:
+    def _after_level(self) -> None:
         """The states are on other machines: validation makes do with the sample."""
 
     def _look_ahead(self) -> None:
         pass
+
+    def _conclude(self, stop: BaseException | None) -> None:
+        """The workers are gone by now: the sample was fetched level by level."""
 
     def _make_room(self) -> None:
         """Workers make room by themselves. **Errors** Stopped."""
@@ -375,7 +384,7 @@ class Clustered(Native):
         if limit is not None and sum(s.inside for s in self.shards) >= limit:
             raise Stopped(Why.STATES)
 
-    def _together(self) -> tuple[Shard, Status] | None:
+    def _expand_round(self) -> tuple[Shard, Status] | None:
         shards = self.distant()
         number = len(shards)
         asked = [

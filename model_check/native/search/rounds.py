@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from operator import add
 
 from ...explore.search import (
     Exploration,
@@ -107,19 +108,22 @@ def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
     return limit - sum(s.inside for s in shards) > reach
 
 
-def fits(shards: Sequence[Shard], team: Team, budget: Budget) -> bool:
-    """Whether one more batch has room, or is given some."""
+def fits(shards: Sequence[Shard], team: Team, budget: Budget, other_bytes: int = 0) -> bool:
+    """Make room for one more batch in each shard, and return whether the budget allows it.
+    ``other_bytes`` are in use besides the shards."""
+
+    def spare() -> int:
+        return budget.left(used(shards) + other_bytes)
+
     if len(shards) > 1 and any(s.tight for s in shards):
         # They fill alike, and all grow at once, each within its share: else the others wait.
-        share = budget.left(used(shards)) // len(shards)
+        share = spare() // len(shards)
         team.each(lambda s: s.grown(s.used() + share, early=True), shards)
-    return budget.left(used(shards)) >= 0 and all(
-        shard.grown(shard.used() + budget.left(used(shards))) for shard in shards if shard.tight
-    )
+    return spare() >= 0 and all(s.grown(s.used() + spare()) for s in shards if s.tight)
 
 
 def account(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
-    """Figures from what the program has counted."""
+    """Update the statistics of a search from the counters of its shards."""
     stored, inside = sum(s.count for s in shards), sum(s.inside for s in shards)
     result.states = inside
     result.outside = stored - inside
@@ -129,13 +133,13 @@ def account(result: Exploration, shards: Sequence[Shard], inside_before: int) ->
         result.levels.append(0)
     if new:
         result.levels[-1] = new
-    number = len(result.actions)
-    result.transitions = 0
+    number = shards[0].source.actions
+    counts, *others = (s.action_counts() for s in shards)
+    for other in others:
+        counts = [*map(add, counts, other)]
     for i, count in enumerate(result.actions.values()):
-        count.transitions = sum(s.counts[i] for s in shards)
-        count.enabled_in = sum(s.counts[number + i] for s in shards)
-        count.discovered = sum(s.counts[2 * number + i] for s in shards)
-        result.transitions += count.transitions
+        count.transitions, count.enabled_in, count.discovered = counts[i::number]
+    result.transitions = sum(counts[:number])
 
 
 def settle(shards: Sequence[Shard], team: Team, limit: int | None) -> list[Status]:

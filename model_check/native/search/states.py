@@ -16,6 +16,7 @@ from ..machine.machine import Code
 from ..program.source import Source
 from .room import cells_of
 from .store import Shard
+from .stored_levels import Location, StoredLevels
 
 __all__ = ["States"]
 
@@ -24,14 +25,11 @@ SHOWN = 1000
 KEPT_OF_LEVEL = 100
 """So many states of each level, about, are remembered where only marks are kept."""
 
-At = tuple[Shard, int]
-"""A shard and the number of a state in it."""
-
 
 class Sample(Sequence[State]):
     """Some of the stored states. Each is unpacked when it is looked at, which is seldom."""
 
-    def __init__(self, numbers: Sequence[At], state: Callable[[At], State]) -> None:
+    def __init__(self, numbers: Sequence[Location], state: Callable[[Location], State]) -> None:
         self._numbers = numbers
         self._state = state
 
@@ -48,12 +46,8 @@ class Sample(Sequence[State]):
         return self._state(self._numbers[at])
 
 
-class States:
-    """The states in some shards; or of those that keep marks only, the behaviours that they tell.
-
-    Where each level begins in each shard is said by ``starts``. A state has a *place* in its level,
-    by which those reached from it name it.
-    """
+class States(StoredLevels):
+    """The stored states of a generated program, decoded for the interpreter."""
 
     def __init__(
         self,
@@ -63,12 +57,11 @@ class States:
         symmetry: Symmetry | None,
         marks: Marks | None,
     ) -> None:
+        super().__init__([])
         self._system = system
         self.source = source
         self._symmetry = symmetry
         self._marks = marks
-        self.shards: list[Shard] = []
-        self.starts: list[list[int]] = []
         self._kept: list[State] = []
         self.code = code
         self._canonical = code.function("canonical")
@@ -88,19 +81,7 @@ class States:
 
     def at(self, level: int, place: int) -> State:
         """The stored state with this place in its level."""
-        position, at = divmod(place, len(self.shards))
-        return self.state(self.shards[at], self.starts[level][at] + position)
-
-    def _path_to(self, level: int, place: int) -> list[At]:
-        """Where the states are on the path to the one with this place in its level."""
-        made = []
-        for starts in self.starts[level::-1]:
-            position, at = divmod(place, len(self.shards))
-            shard = self.shards[at]
-            number = starts[at] + position
-            made.append((shard, number))
-            place = shard.parent(number)
-        return made[::-1]
+        return self.state(*self.locate(level, place))
 
     # ------------------------------------------------------------------------------ symmetry
     def representative(self, words: list[int]) -> list[int]:
@@ -127,7 +108,7 @@ class States:
         if self._marks is not None:
             stored = self._taken_again(level, place)
         else:
-            stored = [self.state(shard, number) for shard, number in self._path_to(level, place)]
+            stored = [self.state(shard, number) for shard, number in self.path_to(level, place)]
         if self._symmetry is None:
             return stored
         made = [stored[0]]
@@ -146,7 +127,7 @@ class States:
     def _taken_again(self, level: int, place: int) -> list[State]:
         """States with the marks of the path to this state, each the representative of a successor
         of the one before. Of several states with a mark, each is tried."""
-        path = self._path_to(level, place)
+        path = self.path_to(level, place)
         wanted = [shard.key(number) for shard, number in path[:-1]]
         shard, number = path[-1]
         wanted.append(self.source.packing.pack(shard.words(number)))

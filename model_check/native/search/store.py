@@ -162,6 +162,12 @@ class Shard:
         """States before the next one to expand."""
         return self.first + int(self.meta[Meta.NEXT])
 
+    def action_counts(self) -> list[int]:
+        """Return three lists in one: for each action its steps, the states that enable it, and the
+        states that it discovered."""
+        with self.code.view(self.counts, 0, 24 * self.source.actions) as view:
+            return view.cast("q").tolist()
+
     @property
     def tight(self) -> bool:
         """Whether it is time to make room."""

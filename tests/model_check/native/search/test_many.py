@@ -120,8 +120,10 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     monkeypatch.setattr(marks, "LEAST", 0)
     if on_disk:
         monkeypatch.setattr(store, "MOST_HELD", 3)
-    starts, start = [], levels.Native._start
-    monkeypatch.setattr(levels.Native, "_start", lambda self: starts.append(start(self)))
+    starts, start = [], levels.Native._store_initial_states
+    monkeypatch.setattr(
+        levels.Native, "_store_initial_states", lambda self: starts.append(start(self))
+    )
     system = interpreter(model(Pointers, {Node: 5}))
     options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
     (finding,) = native(system, Claims(system), code=Interpreted, **options).findings
@@ -152,7 +154,9 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
 
     monkeypatch.setattr(search, "sample", lambda *_: None)
     monkeypatch.setattr(
-        levels.Native, "observe_last", lambda _: monkeypatch.setattr(levels.Native, "_start", stop)
+        levels.Native,
+        "observe_last",
+        lambda _: monkeypatch.setattr(levels.Native, "_store_initial_states", stop),
     )
     system = interpreter(model(Pointers, {Node: 3}))
     found = native(system, Claims(system), code=Interpreted)

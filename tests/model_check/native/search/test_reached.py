@@ -77,7 +77,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
     assert figures(searched(disk=tmp_path)) == whole
     assert any(given)
     searched(2, checkpoint=tmp_path)
-    monkeypatch.delattr(levels.Native, "_start")
+    monkeypatch.delattr(levels.Native, "_store_initial_states")
     for most in (5, 12, 30):
         assert searched(most, checkpoint=tmp_path, resume=True).states == most
     assert figures(searched(checkpoint=tmp_path, resume=True)) == whole
@@ -90,13 +90,13 @@ def test_a_counterexample_leads_through_rewritten_states(rewritten):
 
 
 def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
-    start = levels.Native._start
+    start = levels.Native._store_initial_states
 
     def long_ago(self):
         self._start_s -= 1_000
         start(self)
 
-    monkeypatch.setattr(levels.Native, "_start", long_ago)
+    monkeypatch.setattr(levels.Native, "_store_initial_states", long_ago)
     system = interpreter(counting(2, nodes=1))
     assert native(system, Claims(system), code=Interpreted).seconds > 1_000
     assert rewritten

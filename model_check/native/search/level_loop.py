@@ -1,0 +1,289 @@
+"""The level loop of native breadth-first search, shared by both successor generators.
+
+The loop expands one level at a time, in rounds. Between two rounds it reports progress, enforces
+the limits, moves states to disk when memory is full, and saves checkpoints. A subclass supplies the
+shards, which know how to expand their states: :mod:`.levels` for a program generated from the IR,
+and :mod:`...tla.native.search` for the TLA+ kernel, through the interface of :mod:`.batch`.
+"""
+
+from __future__ import annotations
+
+import weakref
+from abc import abstractmethod
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from ...explore.fingerprint import Fingerprint
+from ...explore.resources import Resources
+from ...explore.search import Search, Stopped, Why
+from ..machine.interface import Meta, Status
+from . import rounds
+from .checkpoint import Header, read_header
+from .checkpointer import Checkpointer
+from .disk import Disk
+from .interruption import interruptions
+from .memory import Budget, process_bytes
+from .store import Shard
+from .stored_levels import StoredLevels
+from .team import Team
+
+if TYPE_CHECKING:
+    from ..lower.marks import Marks
+    from ..machine.machine import Code
+
+__all__ = ["LevelSearch"]
+
+
+class LevelSearch(Search):
+    """A breadth-first search over shards. A subclass calls :meth:`_open_store` before it runs."""
+
+    stored: StoredLevels
+
+    def _open_store(
+        self, code: Code, stored: StoredLevels, marks: Marks | None, resources: Resources
+    ) -> None:
+        self.code, self.stored, self.marks, self.resources = code, stored, marks, resources
+        self.key_bytes = stored.shards[0].source.packing.size
+        self.budget = Budget(resources.memory_bytes)
+        self.team = Team(1)
+        self.disk = Disk(resources, code, self.key_bytes)
+        self.archive = self.disk.archive
+        # A weak reference avoids a cycle, so the memory of a search is freed with the search.
+        self.checkpointer = Checkpointer(weakref.proxy(self), stored, self.disk, resources)
+        self._inside = 0  # states within the constraint when the level began
+        self._interrupted = False
+
+    @property
+    def shards(self) -> list[Shard]:
+        return self.stored.shards
+
+    @property
+    def starts(self) -> list[list[int]]:
+        """For each level reached so far, the number of its first state in each shard."""
+        return self.stored.starts
+
+    # --------------------------------------------------------------- what a subclass supplies
+    @abstractmethod
+    def _store_initial_states(self) -> None:
+        """Store, check and count the initial states, as the only level."""
+
+    @abstractmethod
+    def _load_checkpoint(self, header: Header) -> None:
+        """Fill the shards from a checkpoint. **Errors** CheckpointError."""
+
+    @abstractmethod
+    def _describe_for_checkpoint(self) -> dict[str, Any]:
+        """Return the fields of a checkpoint header that depend on the successor generator."""
+
+    @abstractmethod
+    def _configure_shards(self) -> None:
+        """Tell new shards what to check, and how many states to expand in a round."""
+
+    @abstractmethod
+    def _report_failure(self, shard: Shard, status: Status) -> None:
+        """Explain why native code stopped, other than for a limit."""
+
+    def _continue_earlier_search(self) -> bool:
+        """Take over the states of an earlier attempt, and return whether there was one."""
+        return False
+
+    def _after_round(self) -> None:
+        """Called whenever new states have been counted."""
+
+    def _after_level(self) -> None:
+        """Called when all states of a level have been expanded."""
+
+    def _conclude(self, stop: BaseException | None) -> None:
+        """Called when the search has ended, while its files are still open. ``stop`` is the
+        exception that ended it."""
+
+    def _close_store(self) -> None:
+        self.disk.close()
+
+    def _bytes_outside_store(self) -> int:
+        """Return the memory that the successor generator uses besides the shards."""
+        return 0
+
+    # --------------------------------------------------------------------------- the search
+    def explore(self) -> None:
+        with interruptions(self._interrupt):
+            try:
+                self._search_and_save()
+            except BaseException as stop:
+                self._conclude(stop)
+                raise
+            else:
+                self._conclude(None)
+            finally:
+                self.team.close()
+                self.result.disk_bytes = self.disk.used_bytes(self.shards)
+                self._close_store()
+
+    def _search_and_save(self) -> None:
+        """Run the search. Save a checkpoint if a limit stops it, or liveness is to be checked."""
+        try:
+            self._search_levels()
+            if self.archive is not None and self.claims.liveness:
+                self.checkpointer.note_progress()
+                self._save_checkpoint()
+                self.beat()
+        except (Stopped, KeyboardInterrupt) as stop:
+            disk_full = isinstance(stop, Stopped) and stop.why is Why.DISK
+            if self.archive is not None and self.checkpointer.progress and not disk_full:
+                self._save_checkpoint()
+            raise
+
+    def _search_levels(self) -> None:
+        if self.resources.resume:
+            self._resume()
+        elif not self._continue_earlier_search():
+            self._store_initial_states()
+            self._begin_level()
+        while self._expand_level():
+            self._begin_level()
+
+    def _begin_level(self) -> None:
+        """Make the states that were found last the frontier."""
+        self._inside = sum(s.inside for s in self.shards)
+        for shard, start in zip(self.shards, self.starts[-1], strict=True):
+            shard.level(start)
+        self.starts.append([s.count for s in self.shards])
+        self.result.depth = len(self.result.levels)
+
+    def _expand_level(self) -> bool:
+        """Expand the frontier, and return whether that found a new level."""
+        result = self.result
+        depth_limit = self.limits.depth
+        deeper = int(depth_limit is None or result.depth < depth_limit)
+        for shard in self.shards:
+            shard.meta[Meta.DEEPER] = deeper
+        while any(s.left for s in self.shards):
+            if self.archive is not None and not any(s.candidates for s in self.shards):
+                self.checkpointer.note_progress()
+            self._update_statistics()
+            self.beat()
+            self._make_room()
+            if self.checkpointer.is_due:
+                self._resolve_candidates()
+                self.checkpointer.note_progress()
+                self._save_checkpoint()
+            stopped = self._expand_round()
+            self._after_round()
+            if stopped is not None:
+                self._stop_at(*stopped)
+        self._resolve_candidates()
+        self._after_level()
+        self._update_statistics()
+        result.depth = len(result.levels)
+        return sum(s.inside for s in self.shards) > self._inside
+
+    def _expand_round(self) -> tuple[Shard, Status] | None:
+        """Expand some states of each shard. Return the first shard that stopped, and why."""
+        return rounds.expand(self.shards, self.team, self.limits.states)
+
+    def _update_statistics(self) -> None:
+        rounds.account(self.result, self.shards, self._inside)
+
+    def _stop_at(self, shard: Shard, status: Status) -> None:
+        """End the search where native code stopped. **Errors** Stopped, and those of
+        :meth:`_report_failure`."""
+        if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
+            self._count_steps_up_to(shard, shard.meta[Meta.SOURCE])
+        self._update_statistics()
+        if status is Status.STATES:
+            raise Stopped(Why.STATES)
+        if status is Status.DEPTH:
+            raise Stopped(Why.DEPTH)
+        self._report_failure(shard, status)
+
+    def _count_steps_up_to(self, shard: Shard, position: int) -> None:
+        """Count the steps of the frontier up to one state, and not those of the rest of its batch,
+        as the interpreter does. That is defined only for a single shard in memory."""
+        if len(self.shards) == 1 and not shard.base:
+            shard.recount(position + 1)
+
+    def _interrupt(self) -> None:
+        self._interrupted = True
+
+    def beat(self) -> None:
+        if self._interrupted:
+            raise KeyboardInterrupt
+        super().beat()
+
+    def finish(self) -> None:
+        result, resources = self.result, self.resources
+        result.depth = len(result.levels)
+        result.memory_bytes = max(self.budget.peak, process_bytes())  # LLVM may have run since
+        if resources.fingerprint is not None:
+            result.fingerprint = Fingerprint(
+                bits=None if self.marks is None else self.marks.bits,
+                asked_bits=resources.fingerprint_bits,
+                key_bytes=self.key_bytes,
+                seed=resources.fingerprint,
+                kept=sum(s.count for s in self.shards),
+            )
+        nothing_left = result.halted or not self.claims.liveness
+        if self.archive is not None and result.stopped is None and nothing_left:
+            result.checkpoint = None
+            self.archive.finish()
+
+    # ---------------------------------------------------------------------- memory and disk
+    def _make_room(self) -> None:
+        """Make room for one more batch in each shard, if necessary by moving all states to disk.
+        **Errors** Stopped."""
+        self.budget.note(rounds.used(self.shards))
+        if self._has_room():
+            return
+        if self.marks is None and any(s.held for s in self.shards):
+            self._move_to_disk()
+            if self._has_room():
+                return
+        raise Stopped(Why.MEMORY)
+
+    def _has_room(self) -> bool:
+        return rounds.fits(self.shards, self.team, self.budget, self._bytes_outside_store())
+
+    def _move_to_disk(self) -> None:
+        """Write all states to disk, and continue with none in memory. **Errors** Stopped."""
+        self._resolve_candidates()
+        self.disk.put(self.shards)
+        self.checkpointer.note_progress()
+
+    def _resolve_candidates(self) -> None:
+        """Drop the candidates that are on disk, and check the others (delayed duplicate detection).
+        **Errors** as :meth:`_stop_at`."""
+        shards = self.shards
+        if not any(s.base for s in shards):
+            return
+        with self.disk.refusals():
+            self.team.each(self.disk.sift, shards)
+        statuses = rounds.settle(shards, self.team, self.limits.states)
+        self._after_round()
+        for shard, status in zip(shards, statuses, strict=False):
+            if status is not Status.EDGE:
+                self._stop_at(shard, status)
+
+    # -------------------------------------------------------------------------- checkpoints
+    def _save_checkpoint(self) -> None:
+        self.checkpointer.save(self._inside, self._describe_for_checkpoint)
+
+    def _resume(self) -> None:
+        """Continue from the checkpoint. **Errors** CheckpointError."""
+        assert self.archive is not None
+        header = read_header(self.archive.folder)
+        self._load_checkpoint(header)
+        self._start_s -= header.seconds
+        if self.limits.seconds is not None:
+            self.limits = replace(self.limits, seconds=self.limits.seconds + header.seconds)
+        self._continue_within_level(header.levels)
+
+    def _continue_within_level(self, levels: list[int]) -> None:
+        """Continue where the shards say. They have been filled with levels of these sizes."""
+        result = self.result
+        for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
+            shard.level(start, end, int(shard.meta[Meta.NEXT]))
+        self._configure_shards()
+        result.initial, result.levels = sum(levels[:1]), list(levels)
+        result.depth = len(self.starts) - 1  # as it was when the level began
+        self._inside = sum(levels[: result.depth])
+        self.checkpointer.note_progress()
