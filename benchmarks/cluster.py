@@ -29,7 +29,7 @@ from pathlib import Path
 import uvloop
 from prometheus_client.parser import text_string_to_metric_families
 
-from ballotproof.impl.host.storage.system import to_medium
+from ballotproof.impl.host.storage.system import sync_to_disk
 
 from . import syncobj
 from .full import full
@@ -43,7 +43,7 @@ def counted(cluster: Ours) -> Counter[str]:
     """The metrics of all servers, added up."""
     found: Counter[str] = Counter()
     for n in cluster.processes:
-        with closing(cluster.client(n).connection()) as connection:
+        with closing(cluster.client(n).connect()) as connection:
             connection.request("GET", "/metrics")
             text = connection.getresponse().read().decode()
         for family in text_string_to_metric_families(text):
@@ -69,12 +69,12 @@ def disk(folder: Path, clients: int, seconds: float, slow_ms: float) -> float:
     def syncs(n: int) -> int:
         with (folder / f"probe{n}").open("wb", buffering=0) as file:
             file.write(bytes(PROBE_BYTES))
-            to_medium(file.fileno())
+            sync_to_disk(file.fileno())
             together.wait(60)
             done, until = 0, time.monotonic() + seconds
             while time.monotonic() < until:
                 os.pwrite(file.fileno(), data, done * len(data) % PROBE_BYTES)
-                to_medium(file.fileno(), times=False)
+                sync_to_disk(file.fileno(), times=False)
                 if slow_ms:
                     time.sleep(slow_ms / 1000)
                 done += 1
@@ -137,7 +137,7 @@ def failover(folder: Path, kills: int, election_ms: int) -> Iterator[str]:
     with Ours(folder, tables=tables) as cluster:
         for _ in range(kills):
             leader = cluster.leader()
-            with closing(cluster.client((leader + random.randint(1, 2)) % 3).connection()) as other:
+            with closing(cluster.client((leader + random.randint(1, 2)) % 3).connect()) as other:
                 ask(other, "kv/put")
                 began = time.monotonic()
                 cluster.kill(leader)
@@ -170,7 +170,7 @@ def cost(folder: Path, requests: int) -> Iterator[str]:
             ):
                 for where, n in (("the leader", leader), ("a follower", (leader + 1) % 3)):
                     before = counted(cluster)
-                    with closing(cluster.client(n).connection()) as connection:
+                    with closing(cluster.client(n).connect()) as connection:
                         for _ in range(requests):
                             ask(connection, path)
                     x = counted(cluster) - before

@@ -41,7 +41,7 @@ def _during(cluster: Ours, work: Callable[[], str]) -> str:
 
     def longest(n: int) -> float:
         waited = 0.0
-        with closing(cluster.client(n).connection()) as connection:
+        with closing(cluster.client(n).connect()) as connection:
             while not over.wait(0.05):
                 began = time.monotonic()
                 _asked(connection, "kv/deleterange", key=b"probe")  # a full store takes this write
@@ -62,7 +62,7 @@ def full(folder: Path, value_bytes: int) -> Iterator[str]:
     value, at_once = bytes(value_bytes), min(128, max(1, (512 << 10) // value_bytes))
 
     def fill() -> str:
-        with closing(cluster.client(0).connection()) as connection:
+        with closing(cluster.client(0).connect()) as connection:
             for n in range(0, 2 * Limits().store_bytes // value_bytes, at_once):
                 keys = (b"%09d" % k for k in range(n, n + at_once))
                 puts = [{"request_put": {"key": key, "value": value}} for key in keys]
@@ -72,7 +72,7 @@ def full(folder: Path, value_bytes: int) -> Iterator[str]:
         return f"the store is filled with values of {value_bytes:,} bytes"
 
     def read(_: int) -> int:
-        with closing(cluster.client(leader).connection()) as connection:
+        with closing(cluster.client(leader).connect()) as connection:
             return _asked(connection, "kv/range", key=b"\0", range_end=b"\0")
 
     def crowd() -> str:

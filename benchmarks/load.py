@@ -20,8 +20,8 @@ import uvloop
 
 from ballotproof.impl.cluster.gateway.call import BARE
 from ballotproof.impl.host.cluster.local import HOST
-from ballotproof.impl.host.live.address import Address
-from ballotproof.impl.host.live.tls import Tls
+from ballotproof.impl.host.transport.address import Address
+from ballotproof.impl.host.transport.tls import TlsTransport
 
 BODIES = [msgspec.json.encode({"key": b"key/%04d" % n, "value": bytes(100)}) for n in range(1000)]
 PUTS = [
@@ -44,10 +44,10 @@ class Writer(asyncio.Protocol):
         self.puts = itertools.cycle(random.sample(PUTS, len(PUTS)))
         self.done, self.until = 0, 0.0
         self.over = asyncio.Event()
-        self.transport: Tls
+        self.transport: TlsTransport
 
     async def connect(self, at: Address, context: ssl.SSLContext) -> None:
-        self.transport = Tls(self, context, at.host)
+        self.transport = TlsTransport(self, context, at.host)
         await asyncio.get_running_loop().create_connection(lambda: self.transport, at.host, at.port)
         await self.transport.settled.wait()
 
@@ -97,7 +97,7 @@ async def rates(
 
 class Answering(asyncio.Protocol):
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        self.write = cast("Tls", transport).write
+        self.write = cast("TlsTransport", transport).write
 
     def data_received(self, data: bytes) -> None:
         self.write(ANSWER)
@@ -109,7 +109,9 @@ def _answer(sock: socket.socket, certs: Path) -> None:
 
     async def serve() -> None:
         loop = asyncio.get_running_loop()
-        async with await loop.create_server(lambda: Tls(Answering(), context, None), sock=sock):
+        async with await loop.create_server(
+            lambda: TlsTransport(Answering(), context, None), sock=sock
+        ):
             await asyncio.sleep(LONGEST_S)
 
     uvloop.run(serve())

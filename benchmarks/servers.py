@@ -12,9 +12,9 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Self, TypeVar
 
-from ballotproof.impl.host.cluster.client import Client, Refusal
-from ballotproof.impl.host.cluster.local import HOST, configured, spawn
-from ballotproof.impl.host.live.address import Address
+from ballotproof.impl.host.cluster.client import Client, RequestFailed
+from ballotproof.impl.host.cluster.local import HOST, spawn_server, write_configs
+from ballotproof.impl.host.transport.address import Address
 
 T = TypeVar("T")
 
@@ -42,7 +42,7 @@ def eventually(attempt: Callable[[], T], seconds: float = 120.0) -> T:
         try:
             if found := attempt():
                 return found
-        except Refusal as error:
+        except RequestFailed as error:
             why = str(error)
         time.sleep(0.05)
     raise TimeoutError(why)
@@ -64,7 +64,7 @@ class Ours:
     ) -> None:
         self.folder, self.nodes = folder, nodes
         self.addresses = addresses or free_addresses(nodes + spare)
-        self.files = configured(folder, nodes, self.addresses, trace=trace, tables=tables)
+        self.files = write_configs(folder, nodes, self.addresses, trace=trace, tables=tables)
         self.authority = folder / "certs" / "ca.pem"
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
 
@@ -87,7 +87,7 @@ class Ours:
         return self.folder / f"s{n + 1}.log"
 
     def start(self, n: int, *options: str) -> None:
-        self.processes[n] = spawn(self.files[n], self.log(n), *options)
+        self.processes[n] = spawn_server(self.files[n], self.log(n), *options)
 
     def kill(self, n: int) -> None:
         process = self.processes.pop(n)

@@ -6,7 +6,7 @@ import sys
 import time
 from pathlib import Path
 
-from ballotproof.cluster_commands import read
+from ballotproof.cluster_commands import read_config
 from ballotproof.impl.host.cluster.serving import run
 from ballotproof.impl.host.storage.files import RealFiles
 
@@ -19,7 +19,7 @@ def main(milliseconds: str, file: str) -> None:
         time.sleep(float(milliseconds) / 1000)
 
     RealFiles.sync = slow  # type: ignore[method-assign]  # as a slower disk does
-    run(read(Path(file)), new=True)
+    run(read_config(Path(file)), new=True)
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ from ...model_check.frontend.discover import find
 from ...model_check.observed.logs.read import read_logs
 from ...model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ...spec.lang.model import Model
-from ..host.simulator.faults import Dose
+from ..host.simulator.faults import FaultProfile
 from ..host.simulator.runs import KINDS, run_of
 from .exhaustive import Deviation, Refinement, conform
 from .paxos.multi import MultiCluster
@@ -219,7 +219,7 @@ def logged(logs: int) -> Counter[str]:
     taken: Counter[str] = Counter()
     lines = unseen = 0
     kind = next(k for k in KINDS if "Figure 2" in k.name)
-    dose = Dose(ticks=900, longest=100, crashes=1, cuts=1, sync=0, disks=0)
+    dose = FaultProfile(ticks=900, longest=100, crashes=1, cuts=1, sync=0, disks=0)
     kind = structs.replace(kind, dose=dose)
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(logs):

@@ -29,13 +29,13 @@ EXTRA = ("httptools", "prometheus_client", "trustme", "uvloop")
 Command = Callable[..., int | None]
 
 
-def told(command: Command) -> Command:
+def report_errors(command: Command) -> Command:
     """What goes wrong is told in a line: exit code 64 if nothing was begun, else 1."""
 
     @wraps(command)
     def run(**options: Any) -> int | None:
         from .impl.core import ProtocolError
-        from .impl.host.cluster.client import Refusal
+        from .impl.host.cluster.client import RequestFailed
         from .impl.host.cluster.config import Misconfigured
         from .impl.host.storage.failures import Damaged, StorageFailure
 
@@ -50,7 +50,7 @@ def told(command: Command) -> Command:
             raise click.ClickException(need) from None
         except BrokenPipeError:
             raise
-        except (Refusal, StorageFailure, Damaged, ProtocolError, OSError) as error:
+        except (RequestFailed, StorageFailure, Damaged, ProtocolError, OSError) as error:
             text = str(error)
             if isinstance(error, OSError) and error.filename:
                 text = f"{error.filename}: {error.strerror}"
@@ -60,34 +60,36 @@ def told(command: Command) -> Command:
     return run
 
 
-def path_of(name: str) -> Path:
+def make_path(name: str) -> Path:
     from pathlib import Path
 
     return Path(name)
 
 
-def read(file: Path) -> Config:
-    from .impl.host.cluster.config import config_of
+def read_config(file: Path) -> Config:
+    from .impl.host.cluster.config import parse_config
     from .model_check.files import text_of
 
-    return config_of(text_of(file), file)
+    return parse_config(text_of(file), file)
 
 
-def local(folder: str) -> dict[Path, Config]:
+def find_local_servers(folder: str) -> dict[Path, Config]:
     """The servers in the folder of a local cluster that have a store."""
-    configs = {file: read(file) for file in sorted(path_of(folder).glob("node*.toml"))}
+    configs = {file: read_config(file) for file in sorted(make_path(folder).glob("node*.toml"))}
     return {file: x for file, x in configs.items() if x.data.is_dir()}
 
 
-def members(folder: str) -> dict[Path, Config]:
+def find_local_members(folder: str) -> dict[Path, Config]:
     """Those of them that were not removed."""
-    return {file: x for file, x in local(folder).items() if not x.farewell.exists()}
+    return {
+        file: x for file, x in find_local_servers(folder).items() if not x.removal_marker.exists()
+    }
 
 
-def local_client(folder: str) -> Client:
+def make_local_client(folder: str) -> Client:
     from .impl.host.cluster.client import Client
 
-    urls, certs = [x.url for x in members(folder).values()], path_of(folder) / "certs"
+    urls, certs = [x.url for x in find_local_members(folder).values()], make_path(folder) / "certs"
     if not urls:
         raise click.ClickException(
             f"there is no cluster in {folder}; name one with --url and --ca, or with --dir"
@@ -104,7 +106,7 @@ def local_client(folder: str) -> Client:
 @click.option("--trace", is_flag=True, help="It notes its steps, for `cluster conform`.")
 @click.option("--config", type=FILE, help="One server, as this TOML file says.")
 @click.option("--new", is_flag=True, help="This server has never run: make its store.")
-@told
+@report_errors
 def serve(
     nodes: int | None,
     folder: str | None,
@@ -120,34 +122,34 @@ def serve(
     ballotproof serve --config node1.toml --new  one server, the first time
     ballotproof serve --config node1.toml        and ever after
     """
-    from .impl.host.storage.system import lacking
+    from .impl.host.storage.system import explain_unsupported_platform
 
-    if (why := lacking()) is not None:
+    if (why := explain_unsupported_platform()) is not None:
         raise click.ClickException(why)
     if config is not None and not (nodes or folder or port or trace):
         from .impl.host.cluster.serving import run
 
-        run(read(path_of(config)), new=new)
+        run(read_config(make_path(config)), new=new)
     elif nodes is not None and config is None and not new:
-        serve_here(nodes, folder or FOLDER, port, trace=trace)
+        serve_local_cluster(nodes, folder or FOLDER, port, trace=trace)
     else:
         raise click.UsageError(
             "give --nodes 3 (with --dir, --port, --trace) or --config FILE (with --new)"
         )
 
 
-def serve_here(nodes: int, folder: str, port: int | None, *, trace: bool) -> None:
+def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: bool) -> None:
     import shlex
     from importlib.util import find_spec
 
-    from .impl.host.cluster.local import lay_out, supervise
+    from .impl.host.cluster.local import create_local_cluster, supervise
 
     for name in EXTRA:
         if find_spec(name) is None:
             raise ModuleNotFoundError(name=name)
-    if not local(folder):
-        lay_out(path_of(folder), nodes, port or PORT, trace=trace)
-    first = next(iter(local(folder).values()))
+    if not find_local_servers(folder):
+        create_local_cluster(make_path(folder), nodes, port or PORT, trace=trace)
+    first = next(iter(find_local_servers(folder).values()))
     if (
         len(first.founders) != nodes
         or port not in (None, first.clients.port)
@@ -159,7 +161,7 @@ def serve_here(nodes: int, folder: str, port: int | None, *, trace: bool) -> Non
     authority = shlex.quote(os.path.join(folder, "certs", "ca.pem"))
     where = "" if folder == FOLDER else f" --dir {shlex.quote(folder)}"
 
-    def ready(url: str) -> str:
+    def format_ready_message(url: str) -> str:
         return (
             "The cluster is ready; Ctrl-C stops it. In another terminal:\n"
             f"  curl --cacert {authority} {url}/v3/kv/put "
@@ -167,7 +169,9 @@ def serve_here(nodes: int, folder: str, port: int | None, *, trace: bool) -> Non
             f"  ballotproof cluster status{where}"
         )
 
-    supervise(members(folder), local_client(folder), click.echo, ready)
+    supervise(
+        find_local_members(folder), make_local_client(folder), click.echo, format_ready_message
+    )
 
 
 @click.group(short_help="Look at a running cluster, change it, back it up.")
@@ -178,7 +182,7 @@ def cluster() -> None:
     """
 
 
-def asking(command: Command) -> Command:
+def pass_client(command: Command) -> Command:
     """Give a command its ``client``, and the options that say which."""
 
     @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="Of a local cluster.")
@@ -189,15 +193,15 @@ def asking(command: Command) -> Command:
     @click.option(
         "--user", metavar="NAME", help="Asks for a password, or takes BALLOTPROOF_PASSWORD."
     )
-    @told
+    @report_errors
     @wraps(command)
     def run(folder: str, url: tuple[str, ...], user: str | None, **rest: Any) -> int | None:
         from .impl.host.cluster.client import Client
 
-        ca, cert, key = (x and path_of(x) for x in map(rest.pop, ("ca", "cert", "key")))
+        ca, cert, key = (x and make_path(x) for x in map(rest.pop, ("ca", "cert", "key")))
         if not url and (ca or cert or key):
             raise click.UsageError("--ca, --cert and --key go with --url")
-        client = Client(url, ca, cert, key) if url else local_client(folder)
+        client = Client(url, ca, cert, key) if url else make_local_client(folder)
         if user is not None:
             password = os.environ.get("BALLOTPROOF_PASSWORD")
             password = password or click.prompt("Password", hide_input=True, err=True)
@@ -211,18 +215,18 @@ KEY = click.argument("name", metavar="KEY")
 
 
 @cluster.command()
-@asking
+@pass_client
 def status(client: Client) -> None:
     """Show the members, and who leads."""
-    from .impl.host.cluster import operating
+    from .impl.host.cluster import admin
 
-    click.echo(operating.status(client))
+    click.echo(admin.format_status(client))
 
 
 @cluster.command()
 @KEY
 @click.argument("value")
-@asking
+@pass_client
 def put(client: Client, name: str, value: str) -> None:
     """Write a value."""
     client.ask("kv/put", key=os.fsencode(name), value=os.fsencode(value))
@@ -231,7 +235,7 @@ def put(client: Client, name: str, value: str) -> None:
 @cluster.command()
 @KEY
 @click.option("--serializable", is_flag=True, help="Ask no leader; the value may be old.")
-@asking
+@pass_client
 def get(client: Client, name: str, serializable: bool) -> int:
     """Print a value; exit code 1 if there is none."""
     from base64 import b64decode
@@ -247,29 +251,29 @@ def get(client: Client, name: str, serializable: bool) -> int:
 @cluster.command()
 @KEY
 @click.option("--prefix", is_flag=True, help="All keys that begin with it.")
-@asking
+@pass_client
 def delete(client: Client, name: str, prefix: bool) -> None:
     """Delete a key, and print how many were deleted."""
-    from .impl.host.cluster import operating
+    from .impl.host.cluster import admin
 
-    click.echo(operating.delete(client, os.fsencode(name), prefix=prefix))
+    click.echo(admin.delete(client, os.fsencode(name), prefix=prefix))
 
 
 @cluster.command()
 @click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions that stay.")
-@asking
+@pass_client
 def compact(client: Client, keep: int) -> None:
     """Forget old versions of keys in all groups, to make room."""
-    from .impl.host.cluster import operating
+    from .impl.host.cluster import admin
 
-    for line in operating.compact(client, keep):
+    for line in admin.compact(client, keep):
         click.echo(line)
 
 
 @cluster.command()
 @click.argument("address", metavar="HOST:PORT")
 @click.option("--learner", is_flag=True, help="It gets no vote until it is promoted.")
-@asking
+@pass_client
 def add(client: Client, address: str, learner: bool) -> None:
     """Add the member that servers will reach at this address."""
     added = client.ask("cluster/member/add", peerURLs=[f"https://{address}"], isLearner=learner)
@@ -277,39 +281,39 @@ def add(client: Client, address: str, learner: bool) -> None:
     click.echo(f'{name} is added. Start it with --new, and name = "{name}" and join = true.')
 
 
-def member(name: str) -> int:
-    from .impl.host.live.address import node_of
+def parse_member_id(name: str) -> int:
+    from .impl.host.transport.address import parse_server_name
 
     try:
-        return node_of(name) + 1
+        return parse_server_name(name) + 1
     except ValueError as error:
         raise click.ClickException(str(error)) from None
 
 
 @cluster.command()
 @click.argument("name")
-@asking
+@pass_client
 def promote(client: Client, name: str) -> None:
     """Give a learner its vote."""
-    client.ask("cluster/member/promote", ID=member(name))
+    client.ask("cluster/member/promote", ID=parse_member_id(name))
 
 
 @cluster.command()
 @click.argument("name")
-@asking
+@pass_client
 def remove(client: Client, name: str) -> None:
     """Remove a member. It ends by itself."""
-    client.ask("cluster/member/remove", ID=member(name))
+    client.ask("cluster/member/remove", ID=parse_member_id(name))
 
 
 def show_ranges(client: Client, verb: str, **request: object) -> None:
-    from .impl.host.cluster import operating
+    from .impl.host.cluster import admin
 
-    click.echo(operating.ranges(client.ask(f"ranges/{verb}", **request)))
+    click.echo(admin.format_ranges(client.ask(f"ranges/{verb}", **request)))
 
 
 @cluster.command()
-@asking
+@pass_client
 def ranges(client: Client) -> None:
     """Show the ranges of keys, and their groups."""
     show_ranges(client, "list")
@@ -317,7 +321,7 @@ def ranges(client: Client) -> None:
 
 @cluster.command()
 @KEY
-@asking
+@pass_client
 def split(client: Client, name: str) -> None:
     """Let a new range begin at this key."""
     show_ranges(client, "split", key=os.fsencode(name))
@@ -325,7 +329,7 @@ def split(client: Client, name: str) -> None:
 
 @cluster.command()
 @KEY
-@asking
+@pass_client
 def merge(client: Client, name: str) -> None:
     """Join the two ranges that meet at this key."""
     show_ranges(client, "merge", key=os.fsencode(name))
@@ -334,7 +338,7 @@ def merge(client: Client, name: str) -> None:
 @cluster.command()
 @KEY
 @click.argument("group", type=int)
-@asking
+@pass_client
 def move(client: Client, name: str, group: int) -> None:
     """Move the range with this key to a group, or to a new one."""
     show_ranges(client, "move", key=os.fsencode(name), group=group)
@@ -343,7 +347,7 @@ def move(client: Client, name: str, group: int) -> None:
 @cluster.command()
 @click.argument("traces", type=FILE, nargs=-1, required=True)
 @click.option("--logs", metavar="FOLDER", help="Keep the logs, for `ballotproof conform`.")
-@told
+@report_errors
 def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """Hold the traces of all servers against the specifications.
 
@@ -355,29 +359,29 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     from .impl.refine.cluster.traces import logs_of, pages_of, write_logs
     from .model_check.commands.conform import run_conform
 
-    found = logs_of([pages_of(path_of(x)) for x in traces])
+    found = logs_of([pages_of(make_path(x)) for x in traces])
     with tempfile.TemporaryDirectory() as folder:
-        files = write_logs(found, path_of(logs or folder))
+        files = write_logs(found, make_path(logs or folder))
         return max(run_conform([str(file)], None, 0) for file in files)
 
 
 @cluster.command()
 @click.argument("file", type=FILE)
-@asking
+@pass_client
 def backup(client: Client, file: str) -> None:
     """Write keys, leases, users and ranges to a new file."""
-    from .impl.host.cluster.operating import back_up
+    from .impl.host.cluster.admin import back_up
 
-    click.echo(f"{file}: {back_up(client, path_of(file)):,} bytes")
+    click.echo(f"{file}: {back_up(client, make_path(file)):,} bytes")
 
 
 @cluster.command()
 @click.argument("file", type=FILE)
 @click.option("--config", type=FILE, required=True, help="A server of the new cluster.")
-@told
+@report_errors
 def restore(file: str, config: str) -> None:
     """Make the store of one server from a backup."""
     from .impl.host.cluster import disk
 
-    disk.restore(read(path_of(config)), path_of(file))
+    disk.restore_backup(read_config(make_path(config)), make_path(file))
     click.echo(f"Restored. Start it without --new: ballotproof serve --config {config}")

@@ -4,7 +4,7 @@ import pytest
 
 from ballotproof.impl.cluster.messages import Pulse
 from ballotproof.impl.cluster.settings import Tuning
-from ballotproof.impl.host.simulator.cluster import World
+from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from benchmarks.cost import CASES, cost, table
 from tests.docs.pages import DOCS
 
@@ -21,7 +21,7 @@ def test_the_page_has_the_table():
 def test_a_cluster_spends_what_its_specification_does(servers, what, path):
     """A frame takes 10 ms and a sync 1 ms. The leader's sync is hidden behind its messages."""
     tuning = Tuning(heartbeat_ms=10_000, election_ms=30_000, lease_reads="lease" in what)
-    world, sent = World(servers, tuning=tuning), []
+    world, sent = SimulatedCluster(servers, tuning=tuning), []
     leader = world.leader()
     world.run(95_000)
     world.call(leader, "kv/range", key=b"a")

@@ -552,9 +552,11 @@ MUTANTS = (
     ),
     store(
         "impl-swallowed-save-error",
-        "            self._mark()\n        except (StorageFailure, OSError) as error:\n"
-        "            raise self._fail(error) from error\n",
-        "            self._mark()\n        except (StorageFailure, OSError) as error:\n"
+        "            self._write_sync_marker()\n        except (StorageFailure, OSError) as "
+        "error:\n"
+        "            raise self._mark_failed(error) from error\n",
+        "            self._write_sync_marker()\n        except (StorageFailure, OSError) as "
+        "error:\n"
         "            self._waiting = []\n",
     ),
     store("impl-fsync-retry", "        self._failed = str(error)\n", ""),
@@ -567,7 +569,7 @@ MUTANTS = (
     ),
     store(
         "impl-relies-on-the-page-cache",
-        "        self._write_anew(last, content)\n",
+        "        self._rewrite_segment(last, content)\n",
         "        self.files.truncate(last, len(content))\n        self.files.sync(last)\n",
     ),
     store(
@@ -577,7 +579,7 @@ MUTANTS = (
     ),
     store(
         "impl-others-files-removed",
-        "if left_of(name, self.files.read(name)):",
+        "if may_be_store_file(name, self.files.read(name)):",
         "if True:",
     ),
 )
@@ -757,7 +759,7 @@ def storage(mutant: Mutant) -> str | None:
         folder = "tests.impl.host.storage."
         tests, families, names = (
             importlib.import_module(folder + name)
-            for name in ("test_store", "test_families", "test_names")
+            for name in ("test_store", "test_file_systems", "test_names")
         )
     finally:
         sys.path.pop(0)

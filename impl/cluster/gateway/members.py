@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from urllib.parse import urlsplit
 
-from ...host.live.address import Address, host_of, name_of
+from ...host.transport.address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
 from ..api import Answer, Int, Message, parsed
@@ -37,7 +37,7 @@ class Asked(Message, frozen=True):
             (url,) = map(urlsplit, self.peer_urls)
             if url.scheme in ("http", "https") and url.hostname and url.port and not url.path:
                 if PEER.fullmatch(url.netloc) and url.hostname not in ("0.0.0.0", "::"):
-                    return str(Address(host_of("", url.hostname), url.port))
+                    return str(Address(parse_host("", url.hostname), url.port))
         except ValueError:
             pass
         raise Why.BAD_URLS()
@@ -48,7 +48,7 @@ def members_of(call: Call) -> list[Answer]:
     return [
         {
             "ID": n + 1,
-            "name": name_of(n),
+            "name": format_server_name(n),
             "peerURLs": [f"{scheme}://{member.peer}"],
             "clientURLs": [member.url] if member.url else [],
             "isLearner": not votes(node, n),

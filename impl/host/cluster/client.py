@@ -13,15 +13,15 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from ..live.address import host_of
+from ..transport.address import parse_host
 from .config import Misconfigured
 
-__all__ = ["Client", "Refusal"]
+__all__ = ["Client", "RequestFailed"]
 
 CONNECT_S = 5.0
 
 
-class Refusal(Exception):
+class RequestFailed(Exception):
     """No server could be reached (``status`` 0), or one has answered with an error."""
 
     def __init__(self, text: str, status: int = 0) -> None:
@@ -51,32 +51,34 @@ class Client:
             raise Misconfigured(f"{files}: not there, or not in PEM: {error.strerror}") from None
 
     def ask(self, path: str, **request: object) -> dict[str, Any]:
-        """``path`` counts from ``/v3/``. Bytes are sent in base64. **Errors** Refusal."""
+        """``path`` counts from ``/v3/``. Bytes are sent in base64. **Errors** RequestFailed."""
         (answer,) = self.stream(path, **request)
         return answer
 
     def stream(self, path: str, **request: object) -> Iterator[dict[str, Any]]:
-        """The parts of an answer. **Errors** Refusal."""
+        """The parts of an answer. **Errors** RequestFailed."""
         headers = {"Authorization": self.token} if self.token else {}
         where = path if path.startswith("/") else f"/v3/{path}"
-        with closing(self.connection()) as connection:
+        with closing(self.connect()) as connection:
             try:
                 connection.request("POST", where, msgspec.json.encode(request), headers)
                 with connection.getresponse() as response:
                     for line in response:
                         said = json.loads(line)
                         if "error" in said:
-                            raise Refusal(str(said["error"]), response.status)
+                            raise RequestFailed(str(said["error"]), response.status)
                         yield said.get("result", said)
             except (OSError, ValueError, http.client.HTTPException) as error:
                 at = f"{connection.host}:{connection.port}"
-                raise Refusal(f"no answer from {at} ({error}); it may have been done") from None
+                raise RequestFailed(
+                    f"no answer from {at} ({error}); it may have been done"
+                ) from None
 
-    def connection(self) -> http.client.HTTPConnection:
-        """**Errors** Refusal, Misconfigured."""
+    def connect(self) -> http.client.HTTPConnection:
+        """**Errors** RequestFailed, Misconfigured."""
         failures = []
         for url in self.urls:
-            connection = self._to(url)
+            connection = self._make_connection(url)
             try:
                 connection.connect()
             except OSError as error:
@@ -85,13 +87,13 @@ class Client:
             else:
                 connection.sock.settimeout(self.timeout_s)
                 return connection
-        raise Refusal("no server is reached: " + "; ".join(failures))
+        raise RequestFailed("no server is reached: " + "; ".join(failures))
 
-    def _to(self, url: str) -> http.client.HTTPConnection:
+    def _make_connection(self, url: str) -> http.client.HTTPConnection:
         wait = min(CONNECT_S, self.timeout_s)
         try:
             at = urlsplit(url)
-            host_of(url, at.hostname or "")
+            parse_host(url, at.hostname or "")
             if at.scheme == "https" and at.hostname:
                 return http.client.HTTPSConnection(
                     at.hostname, at.port, timeout=wait, context=self.context

@@ -14,11 +14,11 @@ from msgspec import Struct
 
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
-from ..live.address import Address, cluster_of, name_of, node_of
-from ..live.belonging import Belonging
-from ..live.security import Credentials
+from ..transport.address import Address, format_server_name, parse_peers, parse_server_name
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.security import Credentials
 
-__all__ = ["Config", "Misconfigured", "address_of", "config_of"]
+__all__ = ["Config", "Misconfigured", "parse_address", "parse_config"]
 
 EVERYWHERE = ("0.0.0.0", "::")
 
@@ -27,19 +27,19 @@ class Misconfigured(Exception):
     """Nothing was started. The text says what to change."""
 
 
-class Tls(Struct, frozen=True):
+class TlsSettings(Struct, frozen=True):
     certificate: str
     key: str
     authority: str
 
 
-class Clients(Struct, frozen=True):
+class ClientSettings(Struct, frozen=True):
     listen: str = "127.0.0.1:2379"
     url: str = ""
     require_certificate: bool = False
 
 
-class Written(Struct, frozen=True):
+class ConfigFile(Struct, frozen=True):
     name: str
     cluster: str
     data: str
@@ -48,13 +48,18 @@ class Written(Struct, frozen=True):
     join: bool = False
     insecure: bool = False
     trace: str = ""
-    tls: Tls | None = None
-    clients: Clients = Clients()
+    tls: TlsSettings | None = None
+    clients: ClientSettings = ClientSettings()
     raft: Tuning = Tuning()
     limits: Limits = Limits()
 
 
-TABLES: dict[str, type[Struct]] = {"tls": Tls, "clients": Clients, "raft": Tuning, "limits": Limits}
+TABLES: dict[str, type[Struct]] = {
+    "tls": TlsSettings,
+    "clients": ClientSettings,
+    "raft": Tuning,
+    "limits": Limits,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,52 +82,55 @@ class Config:
 
     @property
     def name(self) -> str:
-        return name_of(self.me)
+        return format_server_name(self.me)
 
     @property
-    def farewell(self) -> Path:
+    def removal_marker(self) -> Path:
         """The empty file that a server leaves when it hears that it was removed."""
         return self.data / "removed"
 
 
-def address_of(text: str) -> Address:
+def parse_address(text: str) -> Address:
     """**Errors** ValueError."""
     try:
         if "/" not in text:
-            return cluster_of([f"s1={text}"])[0]
+            return parse_peers([f"s1={text}"])[0]
     except ValueError:
         pass
     raise ValueError(f"{text!r} is not HOST:PORT")
 
 
-def config_of(text: str, path: Path) -> Config:
+def parse_config(text: str, path: Path) -> Config:
     """Of the text of this file. **Errors** Misconfigured."""
     try:
         said = tomllib.loads(text)
-        _spelt(said, Written, "")
-        return _config(msgspec.convert(said, Written), path.parent)
+        _validate_setting_names(said, ConfigFile, "")
+        return _build_config(msgspec.convert(said, ConfigFile), path.parent)
     except (ValueError, msgspec.ValidationError, RecursionError) as error:
         raise Misconfigured(f"{path}: {str(error).replace('`$.', '`')}") from None
 
 
-def _spelt(said: dict[str, Any], kind: type[Struct], table: str) -> None:
+def _validate_setting_names(said: dict[str, Any], kind: type[Struct], table: str) -> None:
     known = kind.__struct_fields__
     for name, value in said.items():
         if name not in known:
             near = difflib.get_close_matches(name.lower(), known, 1)
             hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(known)}"
-            if table and name in Written.__struct_fields__:
+            if table and name in ConfigFile.__struct_fields__:
                 hint = f"{name} belongs above the first [table]"
             raise ValueError(f"there is no setting {table}{name}; {hint}")
         if isinstance(value, str) and any(x < " " for x in value):
             raise ValueError(f"{table}{name} has a control character; in a path, write / for \\")
         if name in TABLES and isinstance(value, dict):
-            _spelt(value, TABLES[name], f"{name}.")
+            _validate_setting_names(value, TABLES[name], f"{name}.")
 
 
-def _config(x: Written, folder: Path) -> Config:
-    me, peers = node_of(x.name), {node_of(n): address_of(at) for n, at in x.peers.items()}
-    Belonging(x.cluster)
+def _build_config(x: ConfigFile, folder: Path) -> Config:
+    me, peers = (
+        parse_server_name(x.name),
+        {parse_server_name(n): parse_address(at) for n, at in x.peers.items()},
+    )
+    ClusterIdentity(x.cluster)
     if me not in peers:
         raise ValueError(f'[peers] lacks this server; add {x.name} = "HOST:PORT"')
     if len(set(peers.values())) < len(peers):
@@ -135,7 +143,7 @@ def _config(x: Written, folder: Path) -> Config:
         raise ValueError("give either [tls] or, for plain TCP and HTTP, `insecure = true`")
     if x.insecure and x.clients.require_certificate:
         raise ValueError("clients.require_certificate needs [tls]")
-    clients, scheme = address_of(x.clients.listen), "http" if x.insecure else "https"
+    clients, scheme = parse_address(x.clients.listen), "http" if x.insecure else "https"
     url = urlsplit(x.clients.url or f"{scheme}://{clients}")
     if url.scheme != scheme or url.hostname in (None, *EVERYWHERE):
         raise ValueError(
@@ -148,7 +156,7 @@ def _config(x: Written, folder: Path) -> Config:
         data=folder / x.data,
         founders={} if x.join else {n: str(at) for n, at in sorted(peers.items())},
         peer=peers[me],
-        listen=address_of(x.listen) if x.listen else peers[me],
+        listen=parse_address(x.listen) if x.listen else peers[me],
         clients=clients,
         url=url.geturl(),
         credentials=None

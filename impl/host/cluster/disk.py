@@ -26,14 +26,14 @@ from .config import Config, Misconfigured
 __all__ = [
     "FORM",
     "Disk",
-    "Earlier",
-    "check_trace",
-    "convert",
-    "create",
-    "opened",
-    "restore",
-    "store",
-    "trace_file",
+    "LegacyStoreFound",
+    "convert_legacy_store",
+    "create_store",
+    "open_store",
+    "open_trace_file",
+    "persist_records",
+    "restore_backup",
+    "validate_trace_path",
 ]
 
 FORM = Format(Stored(), Turn, written)
@@ -43,7 +43,7 @@ SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
 Disk = Kept[Stored, Turn]
 
 
-class Earlier(Exception):
+class LegacyStoreFound(Exception):
     """The store is one of ``impl.host.live``; here it is, open."""
 
     def __init__(self, disk: earlier.Disk) -> None:
@@ -52,7 +52,7 @@ class Earlier(Exception):
 
 
 @contextmanager
-def _files(config: Config) -> Iterator[RealFiles]:
+def _open_directory(config: Config) -> Iterator[RealFiles]:
     files = RealFiles(config.data)
     try:
         yield files
@@ -61,20 +61,20 @@ def _files(config: Config) -> Iterator[RealFiles]:
         raise
 
 
-def _drawn() -> int:
+def _generate_disk_id() -> int:
     return 1 + secrets.randbits(62)
 
 
-def create(config: Config, records: list[tuple[int, Record]]) -> None:
+def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
     """**Errors** StorageFailure, also if there is a store."""
-    with _files(config) as files:
+    with _open_directory(config) as files:
         disk = Kept.create(FORM, files, IDENTITY, owner=Owner(config.name, config.cluster))
-        disk.persist(Turn(records, config.founders, _drawn()))
+        disk.persist(Turn(records, config.founders, _generate_disk_id()))
         disk.sync()
     disk.close()
 
 
-def restore(config: Config, file: Path) -> None:
+def restore_backup(config: Config, file: Path) -> None:
     """**Errors** Misconfigured, StorageFailure, OSError."""
     try:
         backup = read_backup(file.read_bytes())
@@ -89,12 +89,12 @@ def restore(config: Config, file: Path) -> None:
         raise Misconfigured(
             "a server that joins gets its data from the others; start it with --new"
         )
-    create(config, restored(backup, config.founders))
+    create_store(config, restored(backup, config.founders))
 
 
-def opened(config: Config) -> Disk:
-    """**Errors** Earlier; StorageFailure, Damaged."""
-    with _files(config) as files:
+def open_store(config: Config) -> Disk:
+    """**Errors** LegacyStoreFound; StorageFailure, Damaged."""
+    with _open_directory(config) as files:
         identity = read_identity(files)[0]
         if not identity.startswith(f"raft, {config.name} of ".encode()):
             identity = IDENTITY
@@ -109,10 +109,10 @@ def opened(config: Config) -> Disk:
         if identity != f"raft, {config.name} of {len(config.founders)}".encode():
             raise StorageFailure(f"{config.data} is of {identity.decode()}; list all in [peers]")
         old = Kept(earlier.FORM, store, found)
-    raise Earlier(old)
+    raise LegacyStoreFound(old)
 
 
-def store(disk: Disk, records: list[tuple[int, Record]]) -> None:
+def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
     """One turn, durably. A large snapshot of a group takes the place of the files so far; and the
     store is kept from doing that by itself just before, on all servers at once."""
     new = sum(len(x.snapshot.data) for _, x in records if x.snapshot is not None)
@@ -122,7 +122,7 @@ def store(disk: Disk, records: list[tuple[int, Record]]) -> None:
         )
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
-            enough = _without_snapshots(disk.state, records)
+            enough = _strip_snapshots(disk.state, records)
             disk.rewrite(Turn(records), Turn(enough or []))
             if enough is None:
                 disk.wait()
@@ -131,7 +131,7 @@ def store(disk: Disk, records: list[tuple[int, Record]]) -> None:
     disk.sync()
 
 
-def _without_snapshots(
+def _strip_snapshots(
     state: Stored, records: list[tuple[int, Record]]
 ) -> list[tuple[int, Record]] | None:
     """A snapshot of entries that are in the log promises nothing new, so nobody need wait for it.
@@ -146,18 +146,18 @@ def _without_snapshots(
     return rest
 
 
-def convert(config: Config, old: earlier.Disk) -> None:
+def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
     """Term, vote and log become those of the first group, by one snapshot, which is there as a
     whole or not at all. A record that changes nothing gives it a number of its own."""
     durable = old.state.durable
     try:
-        old.persist(earlier.Step(Record(durable.term, durable.voted_for), old.state.stamp))
-        old.store.snapshot(FORM.packed(Stored(config.founders, {0: durable}, _drawn())))
+        old.persist(earlier.StepRecord(Record(durable.term, durable.voted_for), old.state.stamp))
+        old.store.snapshot(FORM.packed(Stored(config.founders, {0: durable}, _generate_disk_id())))
     finally:
         old.close()
 
 
-def check_trace(path: Path, *, new: bool) -> None:
+def validate_trace_path(path: Path, *, new: bool) -> None:
     """**Errors** Misconfigured if this server must not append to it; OSError."""
     if not path.parent.is_dir():
         raise Misconfigured(f"trace: there is no folder {path.parent}")
@@ -170,7 +170,7 @@ def check_trace(path: Path, *, new: bool) -> None:
             raise Misconfigured(f"{path} is the trace of a server that has run; leave out --new")
 
 
-def trace_file(path: Path) -> BinaryIO:
+def open_trace_file(path: Path) -> BinaryIO:
     """To append to. **Errors** OSError."""
     path.touch(0o600)
     file = path.open("ab")

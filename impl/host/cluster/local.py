@@ -10,15 +10,15 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from ..live.address import Address, name_of
-from ..live.certificates import CLIENT, make
-from ..live.sockets import listen
 from ..storage.owner import new_cluster
-from .client import Client, Refusal
-from .config import Config, Misconfigured, config_of
-from .disk import create
+from ..transport.address import Address, format_server_name
+from ..transport.demo_certificates import CLIENT, generate_certificates
+from ..transport.sockets import listen
+from .client import Client, RequestFailed
+from .config import Config, Misconfigured, parse_config
+from .disk import create_store
 
-__all__ = ["HOST", "configured", "lay_out", "spawn", "supervise"]
+__all__ = ["HOST", "create_local_cluster", "spawn_server", "supervise", "write_configs"]
 
 HOST = "127.0.0.1"
 SPARE = 2
@@ -43,7 +43,7 @@ authority = "certs/ca.pem"
 """
 
 
-def configured(
+def write_configs(
     folder: Path,
     nodes: int,
     addresses: Sequence[tuple[Address, Address]],
@@ -53,9 +53,9 @@ def configured(
 ) -> list[Path]:
     """Certificates, and a configuration for each pair of addresses: for clients, and for servers.
     The first ``nodes`` found the cluster. ``tables`` ends each file."""
-    cluster, names = new_cluster(), [name_of(n) for n in range(len(addresses))]
+    cluster, names = new_cluster(), [format_server_name(n) for n in range(len(addresses))]
     hosts = sorted({"localhost", *(clients.host for clients, _ in addresses)})
-    make(folder / "certs", [*names, CLIENT], None, hosts)
+    generate_certificates(folder / "certs", [*names, CLIENT], None, hosts)
     peers = [f'{name} = "{at[1]}"' for name, at in zip(names, addresses, strict=True)]
     files = [folder / f"node{n + 1}.toml" for n in range(len(names))]
     for n, name in enumerate(names):
@@ -70,7 +70,7 @@ def configured(
     return files
 
 
-def lay_out(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
+def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
     """A new cluster with its stores. **Errors** Misconfigured, StorageFailure, OSError."""
     if folder.exists() and any(folder.iterdir()):
         raise Misconfigured(f"--dir: {folder} has other things in it; name a new or empty folder")
@@ -81,11 +81,11 @@ def lay_out(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
             listen(at)[0].close()
         except OSError as error:
             raise Misconfigured(f"--port: {error}") from None
-    for file in configured(folder, nodes, addresses, trace=trace)[:nodes]:
-        create(config_of(file.read_text(encoding="utf-8"), file), [])
+    for file in write_configs(folder, nodes, addresses, trace=trace)[:nodes]:
+        create_store(parse_config(file.read_text(encoding="utf-8"), file), [])
 
 
-def spawn(
+def spawn_server(
     file: Path, log: Path, *options: str, within: Sequence[str] = ()
 ) -> subprocess.Popen[bytes]:
     """``within`` is a command that runs the server, as ``ip netns exec NAME``."""
@@ -114,24 +114,24 @@ def supervise(
     running: dict[Path, subprocess.Popen[bytes]] = {}
     try:
         for file, config in configs.items():
-            running[file] = spawn(file, logs[file])
+            running[file] = spawn_server(file, logs[file])
             say(f"{config.name}  {config.url}  pid {running[file].pid}  log {logs[file]}")
         starting, until = list(configs), time.monotonic() + START_S
         while running and not signals:
             for file in [x for x, process in running.items() if process.poll() is not None]:
                 name, code = configs[file].name, running.pop(file).returncode
                 if code > 0 and starting:
-                    raise Refusal(
+                    raise RequestFailed(
                         logs[file].read_text(errors="replace").strip().rpartition("\n")[2]
                     )
-                if configs[file].farewell.exists():
+                if configs[file].removal_marker.exists():
                     say(f"{name} was removed from the cluster, and has ended.")
                 else:
                     say(f"{name} has ended. To start it again: ballotproof serve --config {file}")
             if starting:
                 if time.monotonic() > until:
-                    raise Refusal(f"the cluster does not come up; see {logs[starting[0]]}")
-                if starting[0] not in running or _healthy(client, configs[starting[0]].url):
+                    raise RequestFailed(f"the cluster does not come up; see {logs[starting[0]]}")
+                if starting[0] not in running or _is_healthy(client, configs[starting[0]].url):
                     del starting[0]
                     if running and not starting:
                         say(ready(configs[next(iter(running))].url))
@@ -147,10 +147,10 @@ def supervise(
                 process.wait()
 
 
-def _healthy(client: Client, url: str) -> bool:
+def _is_healthy(client: Client, url: str) -> bool:
     client.urls, client.timeout_s = [url], 2.0
     try:
         client.ask("/health")
-    except Refusal:
+    except RequestFailed:
         return False
     return True

@@ -14,15 +14,15 @@ from prometheus_client.registry import Collector
 from ...cluster.gateway.routes import PATHS, Gateway
 from ...cluster.messages import Letter
 from ...raft.messages import AppendEntries
-from ..live.address import name_of
-from ..live.security import Security
+from ..transport.address import format_server_name
+from ..transport.security import TlsContexts
 
-__all__ = ["Counts", "Metrics"]
+__all__ = ["Counters", "Metrics"]
 
 BOUNDS_S = [0.00025 * 2**n for n in range(16)]
 
 
-class Durations:
+class DurationHistogram:
     def __init__(self) -> None:
         self.counts, self.total = [0] * (len(BOUNDS_S) + 1), 0.0
 
@@ -30,23 +30,23 @@ class Durations:
         self.counts[bisect_left(BOUNDS_S, seconds)] += 1
         self.total += seconds
 
-    def metric(self, name: str, text: str) -> Metric:
+    def to_metric(self, name: str, text: str) -> Metric:
         buckets = zip([*map(str, BOUNDS_S), "+Inf"], accumulate(self.counts), strict=True)
         return HistogramMetricFamily(f"ballotproof_{name}", text, list(buckets), self.total)
 
 
-class Counts:
+class Counters:
     def __init__(self) -> None:
         self.requests: defaultdict[tuple[str, int], int] = defaultdict(int)
         self.messages: defaultdict[str, int] = defaultdict(int)
-        self.answers, self.syncs = Durations(), Durations()
+        self.answers, self.syncs = DurationHistogram(), DurationHistogram()
         self.sent_bytes = self.elections = 0
 
-    def answered(self, path: str, status: int, seconds: float) -> None:
+    def record_response(self, path: str, status: int, seconds: float) -> None:
         self.requests[path if path in PATHS else "other", status] += 1
         self.answers.add(seconds)
 
-    def sent(self, letters: list[Letter], size: int) -> None:
+    def record_sent_messages(self, letters: list[Letter], size: int) -> None:
         self.sent_bytes += size
         for _, note in letters:
             empty = isinstance(note, AppendEntries) and not note.entries
@@ -54,19 +54,19 @@ class Counts:
 
 
 class Metrics(Collector):
-    def __init__(self, gateway: Gateway, counts: Counts, security: Security) -> None:
+    def __init__(self, gateway: Gateway, counts: Counters, security: TlsContexts) -> None:
         self.gateway, self.counts, self.security = gateway, counts, security
         self.registry = CollectorRegistry()
         self.registry.register(self)
         ProcessCollector(registry=self.registry)
 
-    def text(self) -> bytes:
+    def render(self) -> bytes:
         return generate_latest(self.registry)
 
     def collect(self) -> Iterator[Metric]:
         node, counts = self.gateway.node, self.counts
-        yield counts.answers.metric("request_seconds", "From a request to its answer.")
-        yield counts.syncs.metric("sync_seconds", "Writing and syncing one turn.")
+        yield counts.answers.to_metric("request_seconds", "From a request to its answer.")
+        yield counts.syncs.to_metric("sync_seconds", "Writing and syncing one turn.")
         answers = CounterMetricFamily("ballotproof_requests", "Answers.", labels=["path", "status"])
         for (path, status), n in counts.requests.items():
             answers.add_metric([path, str(status)], n)
@@ -75,7 +75,7 @@ class Metrics(Collector):
             sent.add_metric([kind], n)
         phi = GaugeMetricFamily("ballotproof_suspicion", "Phi; dead above 8.", labels=["peer"])
         for peer in sorted(node.detectors.keys() & node.peers.keys()):
-            phi.add_metric([name_of(peer)], node.detectors[peer].phi(node.now))
+            phi.add_metric([format_server_name(peer)], node.detectors[peer].phi(node.now))
         yield from (answers, sent, phi)
         yield CounterMetricFamily("ballotproof_sent_bytes", "To servers.", counts.sent_bytes)
         yield CounterMetricFamily("ballotproof_leader_changes", "In all groups.", counts.elections)
@@ -99,7 +99,7 @@ class Metrics(Collector):
             ("store_limit_bytes", "limits.store_bytes.", node.limits.store_bytes),
         ):
             yield GaugeMetricFamily(f"ballotproof_{name}", text, value)
-        self.security.renew()
+        self.security.reload_if_changed()
         if self.security.certificate is not None:
-            left = self.security.certificate.left.total_seconds()
+            left = self.security.certificate.time_to_expiry.total_seconds()
             yield GaugeMetricFamily("ballotproof_certificate_seconds", "Until it expires.", left)

@@ -18,16 +18,16 @@ from ...cluster.machine import disks_in
 from ...cluster.messages import Letter
 from ...cluster.node import Node
 from ...core import NodeId
-from ..live.address import Address, name_of
-from ..live.belonging import Belonging
-from ..live.link import Link, Refused, refusing
-from ..live.security import Security, names_of
-from ..live.watch import Watch
-from ..live.wire import Beat, Hello, Malformed, Refusal, Welcome, packed, read_frame
-from .config import Config, address_of
-from .metrics import Counts
+from ..live.wire import Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame, read_frame
+from ..transport.address import Address, format_server_name
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.link import Link, PeerRefused, send_refusal_on_error
+from ..transport.security import TlsContexts, get_peer_dns_names
+from ..transport.watchdog import IdleWatchdog
+from .config import Config, parse_address
+from .metrics import Counters
 
-__all__ = ["READY", "REMOVED", "VERSION", "Peers"]
+__all__ = ["READY", "REMOVED", "VERSION", "PeerConnections"]
 
 READY, VERSION = 3, 4
 """A server that greets with 3 speaks version 2, and waits until all can speak 4."""
@@ -47,7 +47,7 @@ class Here(Struct, frozen=True, tag=True):
     began: str = ""
 
 
-def beginning(node: Node) -> str:
+def describe_bootstrap(node: Node) -> str:
     """Raft takes for granted that the first servers begin alike. Empty for one that has joined."""
     data = f"backup {node.state.backup}" if node.state.backup else "no backup"
     return f"one of {len(node.founders)} from {data}" if node.founders else ""
@@ -57,32 +57,34 @@ _encode = msgspec.msgpack.Encoder().encode
 _decode = msgspec.msgpack.Decoder(list[Letter] | Here | Beat | Refusal).decode
 
 
-def framed(what: list[Letter] | Here) -> bytes:
+def encode_batch(what: list[Letter] | Here) -> bytes:
     data = _encode(what)
     if len(data) > FRAME_BYTES and isinstance(what, list) and (half := len(what) // 2):
-        return framed(what[:half]) + framed(what[half:])
+        return encode_batch(what[:half]) + encode_batch(what[half:])
     return len(data).to_bytes(4) + data
 
 
-class Line(Link):
+class PeerLink(Link):
     """A link that is written to at once, so that entries travel while the sender syncs."""
 
     version = VERSION
 
-    def __init__(self, peers: Peers, to: NodeId, address: Address) -> None:
+    def __init__(self, peers: PeerConnections, to: NodeId, address: Address) -> None:
         super().__init__(peers.node.me, to, address, peers.security, peers.belonging)
         self.peers = peers
         self.writer: StreamWriter | None = None
         self.task = asyncio.ensure_future(self.run())
 
-    async def serve(self, reader: StreamReader, writer: StreamWriter, version: int) -> None:
+    async def exchange_frames(
+        self, reader: StreamReader, writer: StreamWriter, version: int
+    ) -> None:
         if version < VERSION:
             raise ConnectionError("it is not upgraded yet")
-        writer.write(framed(self.peers.here))
+        writer.write(encode_batch(self.peers.here))
         self.writer = writer
         try:
-            await super().serve(reader, writer, version)
-        except Refused as error:
+            await super().exchange_frames(reader, writer, version)
+        except PeerRefused as error:
             for why in (REMOVED, FORGETFUL):
                 if str(error).endswith(why):
                     self.peers.dismissed(why)
@@ -91,30 +93,30 @@ class Line(Link):
             self.writer = None
 
 
-class Peers:
+class PeerConnections:
     """``wake`` asks for a turn. ``dismissed`` is told why the others do not want this server."""
 
     def __init__(
         self,
         node: Node,
         config: Config,
-        security: Security,
-        counts: Counts,
+        security: TlsContexts,
+        counts: Counters,
         wake: Callable[[], None],
         dismissed: Callable[[str], None],
     ) -> None:
         self.node, self.security, self.counts = node, security, counts
         self.wake, self.dismissed = wake, dismissed
-        self.belonging = Belonging(config.cluster)
-        self.here = Here(str(config.peer), node.disk, beginning(node))
+        self.belonging = ClusterIdentity(config.cluster)
+        self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
         self.logged = disks_in(node.first.core.log.entries)
         """After a restart the directory lacks these until there is a leader, which is too late."""
         self.configured = config.founders
-        self.lines: dict[NodeId, Line] = {}
+        self.lines: dict[NodeId, PeerLink] = {}
         self.said: dict[NodeId, str] = {}
         self._wanted: dict[NodeId, str] = {}
 
-    def connect(self) -> None:
+    def update_links(self) -> None:
         """Have a line to each member, and to nobody else. What a server says of itself counts
         most, and then what the configuration says."""
         node = self.node
@@ -123,7 +125,7 @@ class Peers:
         for n in [n for n in self.lines if wanted.get(n) != self._wanted[n]]:
             self.lines.pop(n).task.cancel()
         for n in wanted.keys() - self.lines.keys():
-            self.lines[n] = Line(self, n, address_of(wanted[n]))
+            self.lines[n] = PeerLink(self, n, parse_address(wanted[n]))
         self._wanted = wanted
 
     async def close(self) -> None:
@@ -136,47 +138,54 @@ class Peers:
             writer = self.lines[to].writer if to in self.lines else None
             if writer is not None and not (transport := writer.transport).is_closing():
                 if transport.get_write_buffer_size() < UNSENT_BYTES:
-                    data = framed(some)
+                    data = encode_batch(some)
                     transport.write(data)
-                    self.counts.sent(some, len(data))
+                    self.counts.record_sent_messages(some, len(data))
 
-    async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
+    async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Another server has. **Errors** OSError, Malformed: the connection is closed."""
-        with refusing(writer):
+        with send_refusal_on_error(writer):
             async with asyncio.timeout(FIRST_FRAME_S):
                 hello = await read_frame(reader)
             if hello is None:
                 return
             if not isinstance(hello, Hello):
-                raise Malformed("this port is for the servers of a cluster; clients speak HTTP")
-            name, names = name_of(hello.sender), names_of(writer)
-            if self.security.on and name not in names:
-                raise Malformed(
+                raise MalformedFrame(
+                    "this port is for the servers of a cluster; clients speak HTTP"
+                )
+            name, names = format_server_name(hello.sender), get_peer_dns_names(writer)
+            if self.security.is_enabled and name not in names:
+                raise MalformedFrame(
                     f"{name}, it says; its certificate names {', '.join(sorted(names))}"
                 )
-            self.belonging.meets(name, hello.cluster, names)
+            self.belonging.verify_peer(name, hello.cluster, names)
             if hello.sender == self.node.me:
-                raise Malformed(f"there is no other server {name}")
+                raise MalformedFrame(f"there is no other server {name}")
             if hello.version < VERSION:
-                raise Malformed(f"{name} is not upgraded yet")
-            writer.write(packed(Welcome(VERSION, self.belonging.name)))
-            with Watch(writer) as watch:
-                hearing = Hearing(self, hello.sender, reader, writer, watch)
+                raise MalformedFrame(f"{name} is not upgraded yet")
+            writer.write(encode_frame(Welcome(VERSION, self.belonging.name)))
+            with IdleWatchdog(writer) as watch:
+                hearing = PeerReceiver(self, hello.sender, reader, writer, watch)
                 try:
                     if await reader.read(1):
-                        raise Malformed("it does not wait for its welcome")
+                        raise MalformedFrame("it does not wait for its welcome")
                 finally:
                     hearing.over = True
                     if hello.sender in self.node.peers:
                         self.said.pop(hello.sender, None)
 
 
-class Hearing(asyncio.Protocol):
+class PeerReceiver(asyncio.Protocol):
     """The frames of another server. It takes the transport over from the streams, which would wake
     a task for each, and tells the ``reader`` only of the end and of what is Malformed."""
 
     def __init__(
-        self, peers: Peers, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: Watch
+        self,
+        peers: PeerConnections,
+        sender: NodeId,
+        reader: StreamReader,
+        writer: StreamWriter,
+        watch: IdleWatchdog,
     ) -> None:
         self.peers, self.sender, self.reader, self.watch = peers, sender, reader, watch
         self.transport = writer.transport
@@ -191,49 +200,50 @@ class Hearing(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         if self.over:
             return
-        self.watch.heard()
+        self.watch.reset()
         unread = self.unread
         unread += data
         try:
             while len(unread) >= 4:
                 size = int.from_bytes(unread[:4])
                 if size > FRAME_BYTES:
-                    raise Malformed(f"a frame of {size} bytes; {FRAME_BYTES} are the most")
+                    raise MalformedFrame(f"a frame of {size} bytes; {FRAME_BYTES} are the most")
                 if len(unread) < 4 + size:
                     break
-                self._hear(_decode(unread[4 : 4 + size]))
+                self._handle_frame(_decode(unread[4 : 4 + size]))
                 del unread[: 4 + size]
-        except Malformed as error:
-            self._end(error)
+        except MalformedFrame as error:
+            self._fail(error)
         except (msgspec.DecodeError, ValueError, RecursionError) as error:
-            self._end(Malformed(f"this is no frame: {error}"))
+            self._fail(MalformedFrame(f"this is no frame: {error}"))
 
-    def _end(self, error: Malformed) -> None:
+    def _fail(self, error: MalformedFrame) -> None:
         self.over = True
         self.reader.set_exception(error)
 
-    def _hear(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
+    def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
         peers, node, sender = self.peers, self.peers.node, self.sender
         if type(frame) is Refusal:
-            raise Malformed(f"it refuses this server: {frame.why}")
+            raise MalformedFrame(f"it refuses this server: {frame.why}")
         if type(frame) is Here:
-            self.here = Here(str(address_of(frame.peer)), frame.disk)
+            self.here = Here(str(parse_address(frame.peer)), frame.disk)
             if frame.began and peers.here.began not in ("", frame.began):
-                raise Malformed(
-                    f"{name_of(sender)} began as {frame.began}, {name_of(node.me)} as "
+                raise MalformedFrame(
+                    f"{format_server_name(sender)} began as {frame.began}, "
+                    f"{format_server_name(node.me)} as "
                     f"{peers.here.began}; the first servers need the same [peers] and backup"
                 )
         if self.here is None:
-            raise Malformed("it does not say where it is")
+            raise MalformedFrame("it does not say where it is")
         member = node.directory.members.get(sender)
         if member is None and node.directory.removed(sender):
-            raise Malformed(REMOVED)
+            raise MalformedFrame(REMOVED)
         disk = 0 if member is None else member.disk
         if (disk or peers.logged.get(sender, 0)) not in (0, self.here.disk):
-            raise Malformed(FORGETFUL)
+            raise MalformedFrame(FORGETFUL)
         peers.said[sender] = self.here.peer
         if isinstance(frame, list):
             node.inbox.append((sender, frame))
             peers.wake()
         elif isinstance(frame, Beat) and not self.transport.get_write_buffer_size():
-            self.transport.write(packed(Beat(peers.belonging.name)))
+            self.transport.write(encode_frame(Beat(peers.belonging.name)))

@@ -13,13 +13,13 @@ from msgspec import Struct
 
 from ...cluster.errors import Code, Failure, Why
 
-__all__ = ["Head", "Requests"]
+__all__ = ["RequestHead", "RequestParser"]
 
 HEAD_BYTES = 16 << 10
 MOST_KNOWN, KNOWN_BYTES = 4096, 1024
 
 
-class Head(Struct, frozen=True, gc=False):
+class RequestHead(Struct, frozen=True, gc=False):
     """All that matters of one. ``length`` is of the body. ``origin``: a web page has sent it.
     ``last``: the connection ends with the answer. ``chunks``: the client can read them."""
 
@@ -32,12 +32,12 @@ class Head(Struct, frozen=True, gc=False):
     chunks: bool = True
 
 
-class Requests:
+class RequestParser:
     """Of one connection; all share the ``known`` heads. ``expected`` is called when a client asks
     whether to send its body. The methods ``on_...`` are called by the parser."""
 
     def __init__(
-        self, known: dict[bytes, Head], body_bytes: int, expected: Callable[[], None]
+        self, known: dict[bytes, RequestHead], body_bytes: int, expected: Callable[[], None]
     ) -> None:
         self.known, self.body_bytes, self.expected = known, body_bytes, expected
         self.parser = httptools.HttpRequestParser(self)
@@ -45,29 +45,29 @@ class Requests:
         """The next byte begins a request."""
         self.url, self.body = b"", bytearray()
         self.headers: dict[bytes, bytes] = {}
-        self.whole: list[tuple[Head, bytes]] = []
+        self.whole: list[tuple[RequestHead, bytes]] = []
         self.head_bytes = self.unparsed = 0
 
-    def feed(self, data: bytes) -> list[tuple[Head, bytes]]:
+    def feed(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
         """Those that are whole now. **Errors** Failure; no further request can be read."""
         if not self.between:
-            return self._parsed(data)
+            return self._parse(data)
         text, _, body = data.partition(b"\r\n\r\n")
         head = self.known.get(text)
         if head is not None and head.length == len(body):
             return [(head, body)]
-        whole = self._parsed(data)
+        whole = self._parse(data)
         if len(whole) == 1 and body and whole[0][1] == body:
-            self._remember(text, whole[0][0])
+            self._cache_head(text, whole[0][0])
         return whole
 
-    def _remember(self, text: bytes, head: Head) -> None:
+    def _cache_head(self, text: bytes, head: RequestHead) -> None:
         if self.between and len(text) <= KNOWN_BYTES and b"expect" not in self.headers:
             if len(self.known) >= MOST_KNOWN:
                 self.known.clear()
             self.known[text] = head
 
-    def _parsed(self, data: bytes) -> list[tuple[Head, bytes]]:
+    def _parse(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
         self.unparsed += len(data)  # the parser gathers a header until it ends
         try:
             self.parser.feed_data(data)
@@ -78,11 +78,11 @@ class Requests:
                 raise error.__context__ from None
             raise Failure(Code.INVALID, f"this is no request of HTTP/1.1: {error}") from None
         if self.unparsed > HEAD_BYTES:
-            self._headed(self.unparsed)
+            self._count_header_bytes(self.unparsed)
         whole, self.whole = self.whole, []
         return whole
 
-    def _headed(self, size: int) -> None:
+    def _count_header_bytes(self, size: int) -> None:
         self.head_bytes += size
         if self.head_bytes > HEAD_BYTES:
             raise Failure(Code.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
@@ -91,11 +91,11 @@ class Requests:
         self.between, self.url, self.headers = False, b"", {}
 
     def on_url(self, part: bytes) -> None:
-        self._headed(len(part))
+        self._count_header_bytes(len(part))
         self.url += part
 
     def on_header(self, name: bytes, value: bytes) -> None:
-        self._headed(len(name) + len(value))
+        self._count_header_bytes(len(name) + len(value))
         self.headers[name.lower()] = value
 
     def on_headers_complete(self) -> None:
@@ -113,7 +113,7 @@ class Requests:
     def on_message_complete(self) -> None:
         parser, headers = self.parser, self.headers
         chunks = parser.get_http_version() == "1.1"
-        head = Head(
+        head = RequestHead(
             parser.get_method(),
             self.url.decode("latin-1").partition("?")[0],
             headers.get(b"authorization", b"").decode("latin-1"),

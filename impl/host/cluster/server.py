@@ -24,17 +24,17 @@ from ...cluster.gateway.members import API_VERSION
 from ...cluster.gateway.routes import PATHS, Gateway, refuse
 from ...cluster.node import Node, Output
 from ...cluster.trace import Tracer
-from ..live.address import name_of
-from ..live.listener import Listener
-from ..live.security import Security
-from ..live.sockets import room
 from ..storage.failures import StorageFailure
+from ..transport.address import format_server_name
+from ..transport.listener import Listener
+from ..transport.security import TlsContexts
+from ..transport.sockets import compute_connection_limit
 from .config import Config
-from .disk import Disk, store
-from .metrics import Counts, Metrics
-from .page import HEADERS, page
-from .peers import REMOVED, Peers
-from .web import ClientSecurity, Exchange, Web
+from .disk import Disk, persist_records
+from .metrics import Counters, Metrics
+from .peers import REMOVED, PeerConnections
+from .status_page import HEADERS, render_status_page
+from .web import HttpExchange, HttpServer, OptionalClientCertificates
 
 __all__ = ["Server"]
 
@@ -53,7 +53,7 @@ def now_ms() -> int:
 
 class Server:
     def __init__(
-        self, config: Config, disk: Disk, security: Security, trace: BinaryIO | None
+        self, config: Config, disk: Disk, security: TlsContexts, trace: BinaryIO | None
     ) -> None:
         self.config, self.disk, self.security, self.trace = config, disk, security, trace
         self.loop = asyncio.get_running_loop()
@@ -62,11 +62,15 @@ class Server:
         self.node = Node(
             config.me, disk.state, config.tuning, config.limits, chance, now_ms(), tracer
         )
-        self.gateway = Gateway(self.node, config.cluster, config.url, time.time, self._aside)
-        self.counts = Counts()
+        self.gateway = Gateway(
+            self.node, config.cluster, config.url, time.time, self._run_in_background
+        )
+        self.counts = Counters()
         self.metrics = Metrics(self.gateway, self.counts, security)
-        self.peers = Peers(self.node, config, security, self.counts, self.wake, self._dismissed)
-        self.web = Web(self._handle, config.cluster, config.limits, self.counts)
+        self.peers = PeerConnections(
+            self.node, config, security, self.counts, self.wake, self._on_rejected_by_peers
+        )
+        self.web = HttpServer(self._route_request, config.cluster, config.limits, self.counts)
         self._helper, self._syncer = ThreadPoolExecutor(1), ThreadPoolExecutor(1)
         self._awake = self._draining = False
         self._alarm: tuple[int, asyncio.TimerHandle] | None = None
@@ -75,17 +79,17 @@ class Server:
 
     async def run(self, peers: Sequence[socket.socket], clients: Sequence[socket.socket]) -> None:
         """Until it is stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
-        config, most, guard = self.config, room(), self.security
+        config, most, guard = self.config, compute_connection_limit(), self.security
         if not config.require_certificate:
-            guard = ClientSecurity(config.credentials, config.name)
-        inner = Listener(config.name, self.security, self.peers.connected, most // 8)
-        outer = Listener(config.name, guard, self.web.connected, most * 3 // 4)
+            guard = OptionalClientCertificates(config.credentials, config.name)
+        inner = Listener(config.name, self.security, self.peers.handle_connection, most // 8)
+        outer = Listener(config.name, guard, self.web.handle_connection, most * 3 // 4)
         try:
             inner.open(peers)
             outer.open(clients)
             log.info("listening", extra={"fields": {"url": config.url, "peer": str(config.listen)}})
             while not self.ended.done():
-                self._look()
+                self._run_periodic_tasks()
                 pause = LOOK_S if self._stop_by is None else LOOK_S / 10
                 await asyncio.wait([self.ended], timeout=pause)
             await self.ended
@@ -103,7 +107,7 @@ class Server:
             self._stop_by = now_ms() + 3 * self.config.tuning.election_ms
             self.node.stopping.add(self.node.me)
 
-    def _end(self, error: Exception | None = None) -> None:
+    def _finish(self, error: Exception | None = None) -> None:
         if self.ended.done():
             return
         if error is None:
@@ -111,20 +115,20 @@ class Server:
         else:
             self.ended.set_exception(error)
 
-    def _dismissed(self, why: str) -> None:
+    def _on_rejected_by_peers(self, why: str) -> None:
         log.warning("%s ends: %s", self.config.name, why)
         if why == REMOVED:
             with suppress(OSError):
-                self.config.farewell.touch()
-        self._end(None if why == REMOVED else StorageFailure(why))
+                self.config.removal_marker.touch()
+        self._finish(None if why == REMOVED else StorageFailure(why))
 
     # -------------------------------------------------------------------------------- turns
     def wake(self) -> None:
         if not self._awake:
             self._awake = True
-            self.loop.call_soon(self._turn)
+            self.loop.call_soon(self._process_batch)
 
-    def _turn(self) -> None:
+    def _process_batch(self) -> None:
         if self.ended.done():
             return
         node, crowded = self.node, self.gateway.waiting >= CROWD
@@ -138,24 +142,24 @@ class Server:
                     self.trace.flush()
             self.peers.send(output.early)
             if output.records and crowded:
-                syncing = self.loop.run_in_executor(self._syncer, self._store, output)
-                syncing.add_done_callback(lambda _: self._stored(output, syncing))
+                syncing = self.loop.run_in_executor(self._syncer, self._persist, output)
+                syncing.add_done_callback(lambda _: self._on_persisted(output, syncing))
                 return
             if output.records:
-                self._store(output)
+                self._persist(output)
         except Exception as error:
-            self._end(error)
+            self._finish(error)
             return
         finally:
             self.web.flush()
-        self._stored(output)
+        self._on_persisted(output)
 
-    def _store(self, output: Output) -> None:
+    def _persist(self, output: Output) -> None:
         began = time.monotonic()
-        store(self.disk, output.records)
+        persist_records(self.disk, output.records)
         self.counts.syncs.add(time.monotonic() - began)
 
-    def _stored(self, output: Output, syncing: asyncio.Future[None] | None = None) -> None:
+    def _on_persisted(self, output: Output, syncing: asyncio.Future[None] | None = None) -> None:
         try:
             if syncing is not None:
                 syncing.result()
@@ -164,62 +168,64 @@ class Server:
             self.peers.send(output.late)
             self.node.stored()
         except Exception as error:
-            self._end(error)
+            self._finish(error)
             return
         self._awake = False
         if self.node.busy:
             self.wake()
         else:
-            self._set_alarm(self.node.due)
+            self._schedule_wakeup(self.node.due)
 
-    def _set_alarm(self, due: int) -> None:
+    def _schedule_wakeup(self, due: int) -> None:
         if self._alarm is not None:
             if self._alarm[0] <= due:
                 return
             self._alarm[1].cancel()
-        self._alarm = due, self.loop.call_later(max(due - now_ms(), 1) / 1000, self._ring)
+        self._alarm = due, self.loop.call_later(max(due - now_ms(), 1) / 1000, self._on_wakeup)
 
-    def _ring(self) -> None:
+    def _on_wakeup(self) -> None:
         self._alarm = None
         self.wake()
 
-    def _aside(self, work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
-        def finished(future: asyncio.Future[bytes]) -> None:
+    def _run_in_background(self, work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
+        def on_done(future: asyncio.Future[bytes]) -> None:
             if not future.cancelled():
                 done(future.result())
                 self.wake()
 
-        self.loop.run_in_executor(self._helper, work).add_done_callback(finished)
+        self.loop.run_in_executor(self._helper, work).add_done_callback(on_done)
 
-    def _look(self) -> None:
+    def _run_periodic_tasks(self) -> None:
         """What is not urgent."""
         node = self.node
-        self.peers.connect()
-        self.web.sweep()
+        self.peers.update_links()
+        self.web.sweep_connections()
         for group, replica in node.replicas.items():
             core = replica.core
             if core.leader is not None:
-                leader = name_of(core.leader)
-                self.counts.elections += self._tell("leader", group, leader=leader, term=core.term)
-            voters = [name_of(n) for n in core.configuration.voters]
-            learners = [name_of(n) for n in core.configuration.learners]
-            self._tell("members", group, voters=voters, learners=learners)
+                leader = format_server_name(core.leader)
+                self.counts.elections += self._log_if_changed(
+                    "leader", group, leader=leader, term=core.term
+                )
+            voters = [format_server_name(n) for n in core.configuration.voters]
+            learners = [format_server_name(n) for n in core.configuration.learners]
+            self._log_if_changed("members", group, voters=voters, learners=learners)
             if core.snapshot is not None:
-                self._tell(
+                self._log_if_changed(
                     "snapshot", group, index=core.snapshot.index, bytes=len(core.snapshot.data)
                 )
             if replica.machine.state.epoch:
-                self._tell("range moved", group, epoch=replica.machine.state.epoch)
+                self._log_if_changed("range moved", group, epoch=replica.machine.state.epoch)
         if node.directory.named:
-            self._tell("authentication", 0, enabled=node.state.access.enabled)
+            self._log_if_changed("authentication", 0, enabled=node.state.access.enabled)
         if self._stop_by is not None:
             handing = [r for r in node.replicas.values() if node.abdicate(r)]
             if now_ms() > self._stop_by or (self._draining and not self.gateway.waiting):
-                self._end()
+                self._finish()
             self._draining = not handing
         self.wake()
 
-    def _tell(self, what: str, group: int, **fields: object) -> bool:
+    def _log_if_changed(self, what: str, group: int, **fields: object) -> bool:
         """Log it, if it is news."""
         if self._told.get((what, group)) == fields:
             return False
@@ -228,7 +234,7 @@ class Server:
         return True
 
     # ------------------------------------------------------------------------------ clients
-    def _handle(self, x: Exchange, body: bytes) -> None:
+    def _route_request(self, x: HttpExchange, body: bytes) -> None:
         head, who = x.head, x.connection
         if self._draining or self.ended.done():
             refuse(x, Why.STOPPED())
@@ -238,9 +244,9 @@ class Server:
             self.gateway.ask(head.path, body, x, head.token, who.certified, who.address)
             self.wake()
         elif head.path == "/":
-            x.answer(200, page(self.node, self.config.cluster), HEADERS)
+            x.answer(200, render_status_page(self.node, self.config.cluster), HEADERS)
         elif head.path == "/metrics":
-            x.answer(200, self.metrics.text(), b"Content-Type: text/plain; version=0.0.4\r\n")
+            x.answer(200, self.metrics.render(), b"Content-Type: text/plain; version=0.0.4\r\n")
         elif head.path == "/version":
             x.answer(
                 200, msgspec.json.encode(dict.fromkeys(("etcdserver", "etcdcluster"), API_VERSION))

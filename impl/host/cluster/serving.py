@@ -12,24 +12,31 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
 
-from ..live.address import Address
-from ..live.belonging import Belonging, Foreign
-from ..live.certificate import Unfit
-from ..live.security import Security
-from ..live.sockets import MOST_CONNECTIONS, listen
+from ..transport.address import Address
+from ..transport.certificate_validation import InvalidCredentials
+from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
+from ..transport.security import TlsContexts
+from ..transport.sockets import MOST_CONNECTIONS, listen
 from .config import Config, Misconfigured
-from .disk import Earlier, check_trace, convert, create, opened, trace_file
+from .disk import (
+    LegacyStoreFound,
+    convert_legacy_store,
+    create_store,
+    open_store,
+    open_trace_file,
+    validate_trace_path,
+)
 from .server import Server
-from .upgrade import Waiting
+from .upgrade import UpgradingServer
 
-__all__ = ["Serving", "run"]
+__all__ = ["ServerLifecycle", "run"]
 
 log = logging.getLogger(__name__)
 
 BACKLOG = 1024
 
 
-class Structured(logging.Formatter):
+class JsonLogFormatter(logging.Formatter):
     """One JSON object a line. Nobody logs a key, a value, a password or a token."""
 
     def __init__(self, server: str) -> None:
@@ -49,19 +56,19 @@ class Structured(logging.Formatter):
         return json.dumps(line)
 
 
-class Serving:
+class ServerLifecycle:
     """The life of one server; ``server`` is there once its store is open."""
 
     def __init__(self, config: Config) -> None:
         """**Errors** Misconfigured."""
         self.config, self.stopped = config, False
-        self.server: Server | Waiting | None = None
+        self.server: Server | UpgradingServer | None = None
         try:
-            self.security = Security(config.credentials, config.name)
+            self.security = TlsContexts(config.credentials, config.name)
             if self.security.certificate is not None:
                 names = self.security.certificate.names
-                Belonging(config.cluster).meets("the certificate", None, names)
-        except (Unfit, Foreign) as error:
+                ClusterIdentity(config.cluster).verify_peer("the certificate", None, names)
+        except (InvalidCredentials, ClusterMismatch) as error:
             raise Misconfigured(str(error)) from None
 
     def stop(self) -> None:
@@ -74,52 +81,56 @@ class Serving:
         config = self.config
         with ExitStack() as stack:
 
-            def listening(at: Address) -> list[socket.socket]:
+            def open_listening_sockets(at: Address) -> list[socket.socket]:
                 sockets = [stack.enter_context(sock) for sock in listen(at)]
                 for sock in sockets:
                     sock.listen(BACKLOG)
                 return sockets
 
-            peers, clients, trace = listening(config.listen), listening(config.clients), None
+            peers, clients, trace = (
+                open_listening_sockets(config.listen),
+                open_listening_sockets(config.clients),
+                None,
+            )
             if config.trace is not None:
-                check_trace(config.trace, new=new)
+                validate_trace_path(config.trace, new=new)
             if new:
-                create(config, [])
+                create_store(config, [])
             while not self.stopped:
                 try:
-                    disk = opened(config)
-                except Earlier as earlier:
+                    disk = open_store(config)
+                except LegacyStoreFound as earlier:
                     await self._upgrade(earlier, peers)
                     continue
                 stack.callback(disk.close)
                 if config.trace is not None:
-                    trace = stack.enter_context(trace_file(config.trace))
+                    trace = stack.enter_context(open_trace_file(config.trace))
                 else:  # a trace says of each turn that it was stored as a whole
                     disk.aside = stack.enter_context(ThreadPoolExecutor(1))
                 self.server = Server(config, disk, self.security, trace)
                 await self.server.run(peers, clients)
                 return
 
-    async def _upgrade(self, earlier: Earlier, peers: list[socket.socket]) -> None:
-        if isinstance(self.server, Waiting) and self.server.over:
-            convert(self.config, earlier.disk)
+    async def _upgrade(self, earlier: LegacyStoreFound, peers: list[socket.socket]) -> None:
+        if isinstance(self.server, UpgradingServer) and self.server.over:
+            convert_legacy_store(self.config, earlier.disk)
             log.info("the store is upgraded")
         else:
             log.info("running as before, until all servers are upgraded")
-            self.server = Waiting(
+            self.server = UpgradingServer(
                 self.config, earlier.disk, self.security, [s.dup() for s in peers]
             )
             await self.server.run()
 
 
 def run(config: Config, *, new: bool) -> None:
-    """Until SIGTERM or SIGINT. **Errors** Those of :class:`Serving`."""
+    """Until SIGTERM or SIGINT. **Errors** Those of :class:`ServerLifecycle`."""
     import resource  # noqa: PLC0415  # only Unix has it
 
     import uvloop  # noqa: PLC0415  # likewise
 
     handler = logging.StreamHandler()
-    handler.setFormatter(Structured(config.name))
+    handler.setFormatter(JsonLogFormatter(config.name))
     logging.basicConfig(level=logging.INFO, handlers=[handler])
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     with suppress(ValueError, OSError):  # the usual 1,024 are for programs that call select
@@ -128,7 +139,7 @@ def run(config: Config, *, new: bool) -> None:
         )
     gc.freeze()
     gc.set_threshold(50_000)  # requests leave few cycles, and a collection stops everything
-    serving = Serving(config)
+    serving = ServerLifecycle(config)
 
     async def main() -> None:
         for number in (signal.SIGTERM, signal.SIGINT):

@@ -13,21 +13,21 @@ from collections.abc import Sequence
 from ...core import NodeId
 from ..live.disk import Disk
 from ..live.journal import Journal
-from ..live.security import Security
 from ..live.server import Server
-from .config import Config, address_of
+from ..transport.security import TlsContexts
+from .config import Config, parse_address
 from .peers import READY, VERSION
 
-__all__ = ["Waiting"]
+__all__ = ["UpgradingServer"]
 
 
-class Waiting(Server):
+class UpgradingServer(Server):
     """Ends by itself when it is time to convert; then ``over`` is set."""
 
     def __init__(
-        self, config: Config, disk: Disk, security: Security, sockets: Sequence[socket.socket]
+        self, config: Config, disk: Disk, security: TlsContexts, sockets: Sequence[socket.socket]
     ) -> None:
-        addresses = [address_of(at) for at in config.founders.values()]
+        addresses = [parse_address(at) for at in config.founders.values()]
         journal, tick = Journal(None, None, disk.state.stamp), config.tuning.election_ms / 100_000
         super().__init__(
             config.me, addresses, disk, journal, security, tick, new=False, sockets=sockets
@@ -36,9 +36,9 @@ class Waiting(Server):
             link.version = READY
         self.versions = dict.fromkeys(self.links, 0)
         self.over = False
-        self.greeted(config.me, READY)
+        self.on_peer_version(config.me, READY)
 
-    def greeted(self, sender: NodeId, version: int) -> None:
+    def on_peer_version(self, sender: NodeId, version: int) -> None:
         self.versions[sender] = version
         if version >= VERSION or min(self.versions.values()) >= READY:
             self.over = True

@@ -21,13 +21,13 @@ import msgspec
 
 from ...cluster.errors import Failure, Why
 from ...cluster.settings import Limits
-from ..live.belonging import Belonging
-from ..live.complaints import Complaints
-from ..live.security import Credentials, Security, names_of
-from .metrics import Counts
-from .requests import Head, Requests
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.rate_limited_log import RateLimitedLog
+from ..transport.security import Credentials, TlsContexts, get_peer_dns_names
+from .metrics import Counters
+from .requests import RequestHead, RequestParser
 
-__all__ = ["ClientSecurity", "Exchange", "Web"]
+__all__ = ["HttpExchange", "HttpServer", "OptionalClientCertificates"]
 
 log = logging.getLogger(__name__)
 
@@ -43,21 +43,21 @@ STATUS = {int(x): f"HTTP/1.1 {int(x)} {x.phrase}\r\n".encode() for x in HTTPStat
 STATUS[429] += b"Retry-After: 1\r\n"
 
 
-class ClientSecurity(Security):
+class OptionalClientCertificates(TlsContexts):
     """The server's certificate, for those who may have none of their own."""
 
-    def read(self, credentials: Credentials) -> None:
-        super().read(credentials)
+    def load_credentials(self, credentials: Credentials) -> None:
+        super().load_credentials(credentials)
         assert self.contexts is not None
         self.contexts[0].verify_mode = ssl.CERT_OPTIONAL
 
 
-class Exchange:
+class HttpExchange:
     """One request, and the way back to who has sent it."""
 
     __slots__ = ("began", "connection", "head", "over", "pours", "streams")
 
-    def __init__(self, connection: Connection, head: Head) -> None:
+    def __init__(self, connection: Connection, head: RequestHead) -> None:
         self.connection, self.head, self.began = connection, head, time.monotonic()
         self.over = self.pours = self.streams = False
 
@@ -75,24 +75,26 @@ class Exchange:
             return
         if self.streams:
             if self.pours:  # half of a document must not pass for a whole answer
-                self.connection.drop()
+                self.connection.abort()
             self.send(b'{"error":%b}\n' % body)
             self.finish()
             return
         head, now = self.head, time.monotonic()
-        self.connection.web.counts.answered(head.path, status, now - self.began)
+        self.connection.web.counts.record_response(head.path, status, now - self.began)
         if head.last:
             headers += CLOSE
         sent = b"" if head.method == b"HEAD" else body
         data = b"%b%bContent-Length: %d\r\n\r\n%b" % (STATUS[status], headers, len(body), sent)
-        self._end(data, now)
+        self._finish_response(data, now)
 
     def send(self, part: bytes) -> None:
         head, start = self.head, b""
         if not self.streams:
             self.streams = True
             start = STATUS[200] + JSON + CLOSE * head.last + CHUNKED * head.chunks + b"\r\n"
-            self.connection.web.counts.answered(head.path, 200, time.monotonic() - self.began)
+            self.connection.web.counts.record_response(
+                head.path, 200, time.monotonic() - self.began
+            )
         if not self.over:
             self.connection.write(
                 b"%b%x\r\n%b\r\n" % (start, len(part), part) if head.chunks else start + part
@@ -103,9 +105,9 @@ class Exchange:
         self.send(part)
 
     def finish(self) -> None:
-        self._end(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
+        self._finish_response(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
 
-    def _end(self, data: bytes, now: float) -> None:
+    def _finish_response(self, data: bytes, now: float) -> None:
         if not self.over:
             self.over, connection = True, self.connection
             connection.write(data)
@@ -113,14 +115,14 @@ class Exchange:
             if self.head.last:
                 connection.transport.close()
             elif connection.waiting:
-                asyncio.get_running_loop().call_soon(connection.next)
+                asyncio.get_running_loop().call_soon(connection.handle_next_request)
 
 
 class Connection(asyncio.Protocol):
     """It takes the transport over from the streams, which would wake a task for each request, and
     tells them only of the end. ``held`` is the bytes that it had in memory when last weighed."""
 
-    def __init__(self, web: Web, writer: StreamWriter) -> None:
+    def __init__(self, web: HttpServer, writer: StreamWriter) -> None:
         self.web, self.transport = web, writer.transport
         self.streams = self.transport.get_protocol()
         self.transport.set_protocol(self)
@@ -129,8 +131,8 @@ class Connection(asyncio.Protocol):
         self.certified = next(
             (str(v) for part in subject for k, v in part if k == "commonName"), ""
         )
-        self.requests = Requests(web.known, web.limits.request_bytes, self._expected)
-        self.waiting: deque[tuple[Head, bytes]] = deque()
+        self.requests = RequestParser(web.known, web.limits.request_bytes, self._send_continue)
+        self.waiting: deque[tuple[RequestHead, bytes]] = deque()
         self.busy = self.gone = False
         self.held = 0
         self.unsent = self.transport.get_write_buffer_size
@@ -160,51 +162,51 @@ class Connection(asyncio.Protocol):
             return
         if len(whole) == 1 and requests.between and not (self.busy or self.held or self.waiting):
             self.busy, (head, body) = True, whole[0]
-            self.web.handle(Exchange(self, head), body)
+            self.web.handle(HttpExchange(self, head), body)
             return
         if not requests.between and (begins or whole):
             self.until = time.monotonic() + REQUEST_S
         self.waiting += whole
         if len(self.waiting) > MOST_PIPELINED:
             self._refuse(Why.BUSY())
-        self.next()
-        self.web.weigh(self)
+        self.handle_next_request()
+        self.web.enforce_buffer_limit(self)
 
-    def _expected(self) -> None:
+    def _send_continue(self) -> None:
         if not self.busy:
             self.write(STATUS[100] + b"\r\n")
 
     def _refuse(self, failure: Failure) -> None:
         if self.busy:  # the refusal would pass for the answer to a request that may be done
-            self.drop()
+            self.abort()
             return
         body = msgspec.json.encode(failure.document)
-        Exchange(self, Head()).answer(failure.status, body, JSON + CLOSE)
+        HttpExchange(self, RequestHead()).answer(failure.status, body, JSON + CLOSE)
         # Not closed at once: who is still sending would miss the answer.
         self.gone, self.until = True, time.monotonic() + LINGER_S
 
-    def next(self) -> None:
+    def handle_next_request(self) -> None:
         """Who does not read the answers gets no further ones."""
         if self.waiting and not (self.busy or self.closed or self.full):
             self.busy, (head, body) = True, self.waiting.popleft()
-            self.web.handle(Exchange(self, head), body)
+            self.web.handle(HttpExchange(self, head), body)
 
     def write(self, data: bytes) -> None:
         if data and not (self.gone or self.transport.is_closing()):
             self.transport.write(data)
             if self.unsent():
-                self.web.weigh(self)
+                self.web.enforce_buffer_limit(self)
 
-    def weight(self) -> int:
+    def count_buffered_bytes(self) -> int:
         waiting = sum([len(body) + len(x.path) + len(x.token) for x, body in self.waiting])
         return self.unsent() + len(self.requests.body) + waiting
 
-    def drop(self) -> None:
+    def abort(self) -> None:
         """End it at once, and give its memory back."""
-        self.forget()
+        self.release_buffers()
         self.transport.abort()
 
-    def forget(self) -> None:
+    def release_buffers(self) -> None:
         self.web.connections.discard(self)
         self.web.held -= self.held
         self.gone, self.held = True, 0
@@ -212,23 +214,23 @@ class Connection(asyncio.Protocol):
         self.requests.body.clear()
 
 
-class Web:
+class HttpServer:
     """``handle`` is given each request, and answers it sooner or later."""
 
     def __init__(
         self,
-        handle: Callable[[Exchange, bytes], None],
+        handle: Callable[[HttpExchange, bytes], None],
         cluster: str,
         limits: Limits,
-        counts: Counts,
+        counts: Counters,
     ) -> None:
         self.handle, self.limits, self.counts = handle, limits, counts
-        self.belonging = Belonging(cluster)
+        self.belonging = ClusterIdentity(cluster)
         self.connections: set[Connection] = set()
-        self.known: dict[bytes, Head] = {}
+        self.known: dict[bytes, RequestHead] = {}
         self.held = 0
-        self.complaints = Complaints(log)
-        self.deferred: list[tuple[Exchange, int, bytes, bytes]] | None = None
+        self.complaints = RateLimitedLog(log)
+        self.deferred: list[tuple[HttpExchange, int, bytes, bytes]] | None = None
         """If it is a list, whole answers wait in it until :meth:`flush`."""
 
     def flush(self) -> None:
@@ -236,12 +238,12 @@ class Web:
         for exchange, status, body, headers in deferred or ():
             exchange.answer(status, body, headers)
 
-    async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
+    async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """**Errors** Malformed if the client's certificate is for another cluster."""
         if writer.is_closing():
             return
-        self.belonging.meets("this client", None, names_of(writer))
-        _patient(writer.get_extra_info("socket"))
+        self.belonging.verify_peer("this client", None, get_peer_dns_names(writer))
+        _relax_tcp_timeouts(writer.get_extra_info("socket"))
         connection = Connection(self, writer)
         self.connections.add(connection)
         try:
@@ -249,41 +251,41 @@ class Web:
                 while data := await reader.read(1 << 16):  # what came with the handshake
                     connection.data_received(data)
         finally:
-            connection.forget()
+            connection.release_buffers()
 
-    def weigh(self, connection: Connection) -> None:
+    def enforce_buffer_limit(self, connection: Connection) -> None:
         """When all together hold too much, those that hold the most are let go. The last one that
         holds anything stays, so one change of any size can be told to a watch."""
-        self._weigh(connection)
+        self._update_buffered_bytes(connection)
         most = self.limits.buffer_bytes
         if self.held > most:
             holding = [x for x in self.connections if x.held]
             for x in holding:
-                self._weigh(x)
+                self._update_buffered_bytes(x)
             for x in sorted(holding, key=lambda x: -x.held):
                 if self.held <= max(most * 7 // 8, x.held):
                     break
-                self.complaints.tell(
+                self.complaints.warn(
                     x.address, f"a client at {x.address} is let go: limits.buffer_bytes is used up"
                 )
-                x.drop()
+                x.abort()
 
-    def _weigh(self, connection: Connection) -> None:
+    def _update_buffered_bytes(self, connection: Connection) -> None:
         if connection in self.connections:
-            before, connection.held = connection.held, connection.weight()
+            before, connection.held = connection.held, connection.count_buffered_bytes()
             self.held += connection.held - before
 
-    def sweep(self) -> None:
+    def sweep_connections(self) -> None:
         """Let go who is too slow or idle, and go on with who has read its answers."""
         now = time.monotonic()
         for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:
-            x.next()
-            self._weigh(x)
+            x.handle_next_request()
+            self._update_buffered_bytes(x)
             if now > x.until and not x.busy:
-                x.drop()
+                x.abort()
 
 
-def _patient(sock: socket.socket) -> None:
+def _relax_tcp_timeouts(sock: socket.socket) -> None:
     """A client may be silent, or not read, for longer than a server may."""
     for name, value in (("TCP_USER_TIMEOUT", 1000 * SILENT_S), ("TCP_KEEPIDLE", SILENT_S // 2)):
         with suppress(OSError, AttributeError):

@@ -15,24 +15,34 @@ from typing import Any
 import click
 
 from ..storage.owner import Owner
-from ..storage.system import lacking
-from .address import name_of, node_of
-from .belonging import Belonging
-from .certificates import CLIENT, make
-from .client import Client, NoAnswer, Unsayable
-from .options import DIRECTORY, FILE, Commands, Stopped, Wrong, addresses, belonging, common, guard
+from ..storage.system import explain_unsupported_platform
+from ..transport.address import format_server_name, parse_server_name
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.demo_certificates import CLIENT, generate_certificates
+from .client import Client, InvalidRequest, NoAnswer
+from .options import (
+    DIRECTORY,
+    FILE,
+    CommandFailed,
+    InvalidUsage,
+    OneLineErrorGroup,
+    add_connection_options,
+    load_tls_options,
+    parse_peer_options,
+    resolve_cluster_option,
+)
 
 DEADLINE = click.option("--deadline-s", type=click.FloatRange(0.1), default=30.0, show_default=True)
 
 
-@click.group(cls=Commands)
+@click.group(cls=OneLineErrorGroup)
 def main() -> None:
     """Raft as it runs: start servers, write and read values."""
 
 
 @main.command()
 @click.option("--id", "server", required=True, help="Which of the servers this is.")
-@common
+@add_connection_options
 @click.option(
     "--data", type=DIRECTORY, required=True, help="Where it stores what it must not lose."
 )
@@ -59,29 +69,31 @@ def serve(
     tick_ms: float,
 ) -> None:
     """Run one server, until it is told to end (SIGTERM, SIGINT). On Linux and macOS."""
-    servers = addresses(peers)
+    servers = parse_peer_options(peers)
     try:
-        me = node_of(server)
+        me = parse_server_name(server)
     except ValueError as error:
-        raise Wrong(f"--id: {error}") from None
+        raise InvalidUsage(f"--id: {error}") from None
     if me >= len(servers):
-        raise Wrong(f"--id: there is no --peer {server}")
+        raise InvalidUsage(f"--id: there is no --peer {server}")
     if len(set(servers)) < len(servers):
-        raise Wrong("--peer: two servers have the same address; each needs a port of its own")
+        raise InvalidUsage(
+            "--peer: two servers have the same address; each needs a port of its own"
+        )
     if math.isnan(tick_ms):
-        raise Wrong("--tick-ms: a number from 1 to 1000 is needed")
-    security = guard(cert, key, ca, server, insecure=insecure)
-    owner = Owner(server, belonging(cluster, security).name)
-    why = lacking()
+        raise InvalidUsage("--tick-ms: a number from 1 to 1000 is needed")
+    security = load_tls_options(cert, key, ca, server, insecure=insecure)
+    owner = Owner(server, resolve_cluster_option(cluster, security).name)
+    why = explain_unsupported_platform()
     if why is not None:
-        raise Wrong(f"{why}. put, get and certificates work here")
+        raise InvalidUsage(f"{why}. put, get and certificates work here")
     from .serving import run  # noqa: PLC0415 - it cannot be imported everywhere
 
     run(me, servers, security, data, owner, file, tick_ms / 1000, new=new)
 
 
 @main.command()
-@common
+@add_connection_options
 @DEADLINE
 @click.argument("name")
 @click.argument("value")
@@ -97,18 +109,20 @@ def put(
     value: str,
 ) -> None:
     """Write a value. When this ends with success, it is there for good."""
-    security = guard(cert, key, ca, None, insecure=insecure)
-    client = Client(addresses(peers), security, deadline_s, belonging(cluster, security))
+    security = load_tls_options(cert, key, ca, None, insecure=insecure)
+    client = Client(
+        parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
+    )
 
-    async def ask() -> None:
+    async def write_value() -> None:
         await client.write(name, value)
         await client.close()
 
-    asked(ask)
+    run_client_request(write_value)
 
 
 @main.command()
-@common
+@add_connection_options
 @DEADLINE
 @click.argument("name")
 def get(
@@ -122,26 +136,28 @@ def get(
     name: str,
 ) -> None:
     """Print a value, as of now; nothing, with exit code 1, if there is none."""
-    security = guard(cert, key, ca, None, insecure=insecure)
-    client = Client(addresses(peers), security, deadline_s, belonging(cluster, security))
+    security = load_tls_options(cert, key, ca, None, insecure=insecure)
+    client = Client(
+        parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
+    )
 
-    async def ask() -> None:
+    async def print_value() -> None:
         found = await client.read(name)
         await client.close()
         if found is None:
-            raise Stopped(f"there is no {name}")
+            raise CommandFailed(f"there is no {name}")
         click.echo(found)
 
-    asked(ask)
+    run_client_request(print_value)
 
 
-def asked(ask: Callable[[], Any]) -> None:
+def run_client_request(ask: Callable[[], Any]) -> None:
     try:
         asyncio.run(ask())
-    except Unsayable as error:
-        raise Wrong(str(error)) from None
+    except InvalidRequest as error:
+        raise InvalidUsage(str(error)) from None
     except NoAnswer as error:
-        raise Stopped(str(error)) from None
+        raise CommandFailed(str(error)) from None
 
 
 @main.command()
@@ -151,15 +167,15 @@ def asked(ask: Callable[[], Any]) -> None:
 def certificates(directory: Path, servers: int, cluster: str | None) -> None:
     """Make an authority and certificates to try things out with, for s1, s2 and so on, and for a
     client. Needs trustme (`pip install 'ballotproof[live]'`); real ones come from your own."""
-    names = [name_of(n) for n in range(servers)] + [CLIENT]
+    names = [format_server_name(n) for n in range(servers)] + [CLIENT]
     try:
-        made = make(directory, names, Belonging(cluster).name)
+        made = generate_certificates(directory, names, ClusterIdentity(cluster).name)
     except ValueError as error:
-        raise Wrong(f"--cluster: {error}") from None
+        raise InvalidUsage(f"--cluster: {error}") from None
     except ImportError:
-        raise Wrong("trustme is needed: pip install 'ballotproof[live]'") from None
+        raise InvalidUsage("trustme is needed: pip install 'ballotproof[live]'") from None
     except OSError as error:
-        raise Wrong(str(error)) from None
+        raise InvalidUsage(str(error)) from None
     for path in made:
         click.echo(str(path))
 

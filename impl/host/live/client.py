@@ -9,24 +9,24 @@ from asyncio import StreamReader, StreamWriter
 from collections.abc import Sequence
 
 from ...core import NodeId
-from .address import Address, name_of
-from .belonging import Belonging
-from .reasons import reason
-from .security import Security, names_of
-from .sockets import Way
-from .streams import closed, opened
+from ..transport.address import Address, format_server_name
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.error_messages import describe_error
+from ..transport.security import TlsContexts, get_peer_dns_names
+from ..transport.sockets import Dialer
+from ..transport.streams import close_stream, open_streams
 from .wire import (
     NAME_LENGTH,
     VALUE_LENGTH,
     Answer,
     Call,
-    Malformed,
+    MalformedFrame,
     Refusal,
-    packed,
+    encode_frame,
     read_frame,
 )
 
-__all__ = ["Client", "NoAnswer", "Unsayable"]
+__all__ = ["Client", "InvalidRequest", "NoAnswer"]
 
 ATTEMPT_S = 2.0
 """How long one server may take, before another is asked."""
@@ -38,7 +38,7 @@ class NoAnswer(Exception):
     servers, one after the other, will not speak with this client, which no time would mend."""
 
 
-class Unsayable(ValueError):
+class InvalidRequest(ValueError):
     """What no server would take, told before one is asked."""
 
 
@@ -46,18 +46,18 @@ class Client:
     """Has one call under way at a time. A value is written once, however often it has to be asked
     for: each call has a number, and the state machine knows the last one.
 
-    **Errors** NoAnswer; Unsayable for a key or a value that is too long, or no text.
+    **Errors** NoAnswer; InvalidRequest for a key or a value that is too long, or no text.
     """
 
     def __init__(
         self,
         addresses: Sequence[Address],
-        security: Security,
+        security: TlsContexts,
         deadline_s: float = 30.0,
-        belonging: Belonging | None = None,
+        belonging: ClusterIdentity | None = None,
     ) -> None:
-        self.belonging = belonging or Belonging()
-        self.ways = [Way(address) for address in addresses]
+        self.belonging = belonging or ClusterIdentity()
+        self.ways = [Dialer(address) for address in addresses]
         self.security, self.deadline_s = security, deadline_s
         self.name = secrets.randbits(62)
         self.number = 0
@@ -67,23 +67,27 @@ class Client:
         self.refusals = 0
 
     async def write(self, key: str, value: str) -> None:
-        fits("name", key, NAME_LENGTH)
-        fits("value", value, VALUE_LENGTH)
+        validate_text("name", key, NAME_LENGTH)
+        validate_text("value", value, VALUE_LENGTH)
         self.number += 1
-        await self.call(Call(self.name, self.number, "write", key, value, self.belonging.name))
+        await self.call_with_retries(
+            Call(self.name, self.number, "write", key, value, self.belonging.name)
+        )
 
     async def read(self, key: str) -> str | None:
-        fits("name", key, NAME_LENGTH)
+        validate_text("name", key, NAME_LENGTH)
         self.number += 1
         cluster = self.belonging.name
-        return (await self.call(Call(self.name, self.number, "read", key, None, cluster))).value
+        return (
+            await self.call_with_retries(Call(self.name, self.number, "read", key, None, cluster))
+        ).value
 
-    async def call(self, call: Call) -> Answer:
+    async def call_with_retries(self, call: Call) -> Answer:
         try:
             async with asyncio.timeout(self.deadline_s):
                 self.refusals = 0
                 while self.refusals < len(self.ways):
-                    answer = await self.attempt(call)
+                    answer = await self.try_one_server(call)
                     if answer is not None:
                         return answer
                     await asyncio.sleep(PAUSE_S)
@@ -92,18 +96,18 @@ class Client:
             await self.close()
             raise NoAnswer(f"no answer in {self.deadline_s:g} s; last: {self.last}") from None
 
-    async def attempt(self, call: Call) -> Answer | None:
+    async def try_one_server(self, call: Call) -> Answer | None:
         """Ask one server; None if another has to be asked, or the same one later."""
-        at = name_of(self.target)
+        at = format_server_name(self.target)
         refusals, self.refusals = self.refusals, 0
         try:
             async with asyncio.timeout(ATTEMPT_S):
-                answer = await self.asked(call)
+                answer = await self.send_call(call)
         except TimeoutError:
             self.last = f"{at} takes too long"
-        except (OSError, Malformed) as error:
-            self.last = f"{at}: {reason(error)}"
-            if isinstance(error, (ssl.SSLError, Malformed)):
+        except (OSError, MalformedFrame) as error:
+            self.last = f"{at}: {describe_error(error)}"
+            if isinstance(error, (ssl.SSLError, MalformedFrame)):
                 self.refusals = refusals + 1
         else:
             if answer.refused is None:
@@ -119,13 +123,17 @@ class Client:
         self.target = (self.target + 1) % len(self.ways)
         return None
 
-    async def asked(self, call: Call) -> Answer:
+    async def send_call(self, call: Call) -> Answer:
         if self.connection is None:
             sock = await self.ways[self.target].connect()
-            self.connection = await opened(sock, self.security.connecting, name_of(self.target))
+            self.connection = await open_streams(
+                sock, self.security.client_context, format_server_name(self.target)
+            )
         reader, writer = self.connection
-        self.belonging.meets(name_of(self.target), None, names_of(writer))
-        writer.write(packed(call))
+        self.belonging.verify_peer(
+            format_server_name(self.target), None, get_peer_dns_names(writer)
+        )
+        writer.write(encode_frame(call))
         await writer.drain()
         while True:
             match await read_frame(reader):
@@ -133,24 +141,24 @@ class Client:
                     if answer.number == call.number:
                         return answer  # others are of calls that took too long
                 case Refusal(why):
-                    raise Malformed(why)
+                    raise MalformedFrame(why)
                 case None:
                     raise ConnectionError("the connection was closed")
                 case other:
-                    raise Malformed(f"{type(other).__name__} in the place of an answer")
+                    raise MalformedFrame(f"{type(other).__name__} in the place of an answer")
 
     async def close(self) -> None:
         if self.connection is not None:
             _, writer = self.connection
             self.connection = None
-            await closed(writer)
+            await close_stream(writer)
 
 
-def fits(what: str, text: str, most: int) -> None:
-    """**Errors** Unsayable."""
+def validate_text(what: str, text: str, most: int) -> None:
+    """**Errors** InvalidRequest."""
     if len(text) > most:
-        raise Unsayable(f"the {what} has {len(text):,} characters; {most:,} are the most")
+        raise InvalidRequest(f"the {what} has {len(text):,} characters; {most:,} are the most")
     try:
         text.encode()
     except UnicodeEncodeError:
-        raise Unsayable(f"the {what} is no text in UTF-8") from None
+        raise InvalidRequest(f"the {what} is no text in UTF-8") from None

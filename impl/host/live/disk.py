@@ -11,35 +11,35 @@ from ...raft import records
 from ..storage.files import RealFiles
 from ..storage.kept import Format, Kept
 from ..storage.owner import Owner
-from .journal import Stamp
+from .journal import TimestampedLines
 
-__all__ = ["Disk", "Step", "Stored", "disk"]
+__all__ = ["Disk", "StepRecord", "StoredState", "open_disk"]
 
 
-class Stored(Struct, frozen=True):
+class StoredState(Struct, frozen=True):
     """All that was stored. ``stamp`` is of the last step."""
 
     durable: records.Durable = records.Durable()
-    stamp: Stamp = Stamp()
+    stamp: TimestampedLines = TimestampedLines()
 
 
-class Step(Struct, frozen=True):
+class StepRecord(Struct, frozen=True):
     """What one step stores."""
 
     record: records.Record
-    stamp: Stamp
+    stamp: TimestampedLines
 
 
-def written(stored: Stored, step: Step) -> Stored:
-    return Stored(records.written(stored.durable, step.record), step.stamp)
+def apply_record(stored: StoredState, step: StepRecord) -> StoredState:
+    return StoredState(records.written(stored.durable, step.record), step.stamp)
 
 
-FORM = Format(Stored(), Step, written)
+FORM = Format(StoredState(), StepRecord, apply_record)
 
-Disk = Kept[Stored, Step]
+Disk = Kept[StoredState, StepRecord]
 
 
-def disk(directory: Path, identity: str, *, new: bool, owner: Owner | None = None) -> Disk:
+def open_disk(directory: Path, identity: str, *, new: bool, owner: Owner | None = None) -> Disk:
     """The disk of this server; ``new``: it has none yet, and never had one.
 
     **Errors** StorageFailure, Damaged; also if a server that is not new has no store, or if the

@@ -25,12 +25,12 @@ from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Reject
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server, Timer
 from ...raft.step import step
-from ..simulator.application import KeyValue, command, meaning
+from ..simulator.application import KeyValueStore, decode_command, encode_command
 from ..simulator.simulator import Observed
-from .address import name_of
-from .belonging import Belonging, named_in, naming
-from .disk import Disk, Step
-from .journal import Journal, Stamp
+from ..transport.address import format_server_name
+from ..transport.cluster_identity import ClusterIdentity, make_naming_command, read_cluster_name
+from .disk import Disk, StepRecord
+from .journal import Journal, TimestampedLines
 from .wire import Answer, Call, Packet
 
 __all__ = ["CONFIG", "Host"]
@@ -46,7 +46,8 @@ Reply = Callable[[Answer], None]
 class Host:
     """One server. ``send`` is the network: it may lose what it is given. ``tick`` is in seconds.
 
-    **Errors** Whatever storing and writing raise, and ProtocolError, comes out of :meth:`give` and
+    **Errors** Whatever storing and writing raise, and ProtocolError, comes out of
+    :meth:`step_core` and
     of what calls it; ``failed`` is told when a timer called it. The server must stop then.
     """
 
@@ -59,7 +60,7 @@ class Host:
         send: Callable[[NodeId, Packet], None],
         failed: Callable[[Exception], None],
         tick: float,
-        belonging: Belonging,
+        belonging: ClusterIdentity,
         *,
         new: bool,
     ) -> None:
@@ -71,7 +72,7 @@ class Host:
         self.began = self.loop.time()
         self.chance = random.SystemRandom()
         self.timers: dict[Timer, asyncio.TimerHandle] = {}
-        self.app = KeyValue()
+        self.app = KeyValueStore()
         self.writes: dict[tuple[int, int], Reply] = {}
         self.reads: dict[int, tuple[Call, Reply]] = {}
         self.read_names = 0
@@ -79,8 +80,10 @@ class Host:
         initial = Configuration(tuple(range(servers)))
         self.core, effects = recovered(me, initial, disk.state.durable, CONFIG)
         if not new:
-            journal.write(journal.stamp(self.observed(None, self.core, (), crashed=0)))
-        self.carry_out(effects, Stamp())
+            journal.write(
+                journal.timestamp_step(self.describe_step(None, self.core, (), crashed=0))
+            )
+        self.execute_effects(effects, TimestampedLines())
 
     @property
     def now(self) -> int:
@@ -88,70 +91,72 @@ class Host:
         jump when somebody sets the machine's clock, and stands still while the machine sleeps."""
         return int((self.loop.time() - self.began) / self.tick)
 
-    def observed(
+    def describe_step(
         self, given: Input | None, before: Server, effects: Effects, crashed: int | None = None
     ) -> Observed:
         return Observed(self.now, self.me, given, before, self.core, effects, crashed)
 
     # ------------------------------------------------------------------------------- inputs
     def receive(self, sender: NodeId, packet: Packet) -> None:
-        self.journal.heard(packet.at)
-        self.give(Receive(sender, packet.message, self.now))
+        self.journal.advance_clock(packet.at)
+        self.step_core(Receive(sender, packet.message, self.now))
 
-    def call(self, call: Call, reply: Reply) -> None:
+    def handle_call(self, call: Call, reply: Reply) -> None:
         """A client asks. It is answered once, or never: then it asks again."""
         if call.name == "read":
             self.read_names += 1
             self.reads[self.read_names] = (call, reply)
-            self.give(Read(self.read_names, self.now))
+            self.step_core(Read(self.read_names, self.now))
         else:
             self.writes[call.client, call.number] = reply
-            data = command(call.client, call.number, "write", call.key, call.value)
-            self.give(Propose(data))
+            data = encode_command(call.client, call.number, "write", call.key, call.value)
+            self.step_core(Propose(data))
 
-    def forget(self, reply: Reply) -> None:
+    def forget_client(self, reply: Reply) -> None:
         """This client is gone."""
         self.writes = {k: r for k, r in self.writes.items() if r != reply}
         self.reads = {k: (c, r) for k, (c, r) in self.reads.items() if r != reply}
 
-    def expire(self, timer: Timer) -> None:
+    def on_timer(self, timer: Timer) -> None:
         self.timers.pop(timer, None)
         try:
-            self.give(TimerExpired(timer, self.now))
+            self.step_core(TimerExpired(timer, self.now))
         except Exception as error:
             self.failed(error)
 
-    def give(self, given: Input) -> None:
+    def step_core(self, given: Input) -> None:
         before = self.core
         self.core, effects = step(before, given)
-        self.carry_out(effects, self.journal.stamp(self.observed(given, before, effects)))
-        self.name_cluster()
+        self.execute_effects(
+            effects, self.journal.timestamp_step(self.describe_step(given, before, effects))
+        )
+        self.propose_cluster_name()
 
-    def name_cluster(self) -> None:
+    def propose_cluster_name(self) -> None:
         """A leader that has applied all that was committed before it, and found no name there, has
         one committed."""
         core = self.core
         if (
             core.role is Role.LEADER
             and self.naming != core.term == core.log.term_at(core.commit)
-            and named_in(self.app) is None
+            and read_cluster_name(self.app) is None
         ):
             self.naming = core.term
-            self.give(Propose(naming(self.belonging)))
+            self.step_core(Propose(make_naming_command(self.belonging)))
 
-    def learn(self, cluster: str) -> None:
+    def adopt_cluster_name(self, cluster: str) -> None:
         """**Errors** StorageFailure if the store is of another."""
         if self.disk.store.owner is not None:
             self.disk.store.belongs_to(cluster)
         self.belonging.name = cluster
-        log.info("%s is of cluster %s", name_of(self.me), cluster)
+        log.info("%s is of cluster %s", format_server_name(self.me), cluster)
 
     # ------------------------------------------------------------------------------ effects
-    def carry_out(self, effects: Effects, stamp: Stamp) -> None:
+    def execute_effects(self, effects: Effects, stamp: TimestampedLines) -> None:
         """One step stores one record at most, and before all else."""
         for effect in effects:
             if isinstance(effect, Persist):
-                self.disk.persist(Step(effect.record, stamp))
+                self.disk.persist(StepRecord(effect.record, stamp))
                 self.disk.sync()
         self.journal.write(stamp)
         for effect in effects:
@@ -159,32 +164,32 @@ class Host:
                 case Persist():
                     pass
                 case Send(to, message):
-                    self.deliver_message(to, message)
+                    self.send_message(to, message)
                 case SetTimer(timer, least, most):
                     self.set_timer(timer, self.chance.uniform(least, most))
                 case Deliver(value):
-                    self.tell(value)
+                    self.handle_delivery(value)
                 case _:
                     assert_never(effect)
 
-    def deliver_message(self, to: NodeId, message: Message) -> None:
+    def send_message(self, to: NodeId, message: Message) -> None:
         self.send(to, Packet(self.journal.clock, message))
 
     def set_timer(self, timer: Timer, ticks: float) -> None:
         old = self.timers.pop(timer, None)
         if old is not None:
             old.cancel()
-        self.timers[timer] = self.loop.call_later(ticks * self.tick, self.expire, timer)
+        self.timers[timer] = self.loop.call_later(ticks * self.tick, self.on_timer, timer)
 
-    def tell(self, value: object) -> None:
+    def handle_delivery(self, value: object) -> None:
         match value:
             case Applied(index, entry):
                 payload = entry.payload
                 done = self.app.apply(index, payload if isinstance(payload, bytes) else None)
                 if done is not None:
                     client, number, result = done
-                    if (cluster := named_in(self.app)) not in (None, self.belonging.name):
-                        self.learn(cluster)
+                    if (cluster := read_cluster_name(self.app)) not in (None, self.belonging.name):
+                        self.adopt_cluster_name(cluster)
                     reply = self.writes.pop((client, number), None)
                     if reply is not None:
                         reply(Answer(number, result))
@@ -194,7 +199,7 @@ class Host:
                     call, reply = asked
                     reply(Answer(call.number, self.app.values.get(call.key)))
             case Rejected(Propose(data), reason, leader):
-                client, number, *_ = meaning(data)
+                client, number, *_ = decode_command(data)
                 reply = self.writes.pop((client, number), None)
                 if reply is not None:
                     reply(Answer(number, refused=reason.value, leader=leader))

@@ -9,21 +9,21 @@ from typing import Any, TypeVar
 
 import click
 
-from .address import Address, cluster_of
-from .belonging import Belonging, Foreign, certified
-from .certificate import Unfit
-from .security import Credentials, Security
+from ..transport.address import Address, parse_peers
+from ..transport.certificate_validation import InvalidCredentials
+from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch, find_certified_clusters
+from ..transport.security import Credentials, TlsContexts
 
 __all__ = [
     "DIRECTORY",
     "FILE",
-    "Commands",
-    "Stopped",
-    "Wrong",
-    "addresses",
-    "belonging",
-    "common",
-    "guard",
+    "CommandFailed",
+    "InvalidUsage",
+    "OneLineErrorGroup",
+    "add_connection_options",
+    "load_tls_options",
+    "parse_peer_options",
+    "resolve_cluster_option",
 ]
 
 FILE = click.Path(dir_okay=False, path_type=Path)
@@ -41,35 +41,35 @@ EXAMPLES = {
 }
 
 
-class Wrong(click.ClickException):
+class InvalidUsage(click.ClickException):
     """The command cannot be meant so."""
 
     exit_code = 64
 
 
-class Stopped(click.ClickException):
+class CommandFailed(click.ClickException):
     """It was begun, and had to be given up."""
 
     exit_code = 1
 
 
-class Misspelt(click.ClickException):
+class CommandLineError(click.ClickException):
     """There is no such command or option, or it is not written so."""
 
     exit_code = click.UsageError.exit_code
 
 
-class Commands(click.Group):
+class OneLineErrorGroup(click.Group):
     """Tells of a wrong command line in one line, and what to type instead."""
 
     def invoke(self, ctx: click.Context) -> Any:
         try:
             return super().invoke(ctx)
         except click.UsageError as error:
-            raise Misspelt(_line(error)) from None
+            raise CommandLineError(_format_usage_error(error)) from None
 
 
-def _line(error: click.UsageError) -> str:
+def _format_usage_error(error: click.UsageError) -> str:
     text = " ".join(error.format_message().split())
     match error:
         case click.MissingParameter(param=click.Parameter(name=str() as name)):
@@ -85,7 +85,7 @@ def _line(error: click.UsageError) -> str:
     return text if error.ctx is None else f"{text} See `{error.ctx.command_path} --help`."
 
 
-def common(f: F) -> F:
+def add_connection_options(f: F) -> F:
     """What servers and clients have to know."""
     for option in (
         click.option("--cluster", metavar="NAME", help="Which cluster; refuse servers of others."),
@@ -106,45 +106,49 @@ def common(f: F) -> F:
     return f
 
 
-def addresses(peers: tuple[str, ...]) -> tuple[Address, ...]:
+def parse_peer_options(peers: tuple[str, ...]) -> tuple[Address, ...]:
     try:
-        return cluster_of(peers)
+        return parse_peers(peers)
     except ValueError as error:
-        raise Wrong(f"--peer: {error}") from None
+        raise InvalidUsage(f"--peer: {error}") from None
 
 
-def guard(
+def load_tls_options(
     cert: Path | None, key: Path | None, ca: Path | None, server: str | None, *, insecure: bool
-) -> Security:
+) -> TlsContexts:
     """For server ``server``, or for a client."""
     if insecure:
         if (cert, key, ca) != (None, None, None):
-            raise Wrong("--insecure uses no --cert, --key and --ca")
-        return Security(None)
+            raise InvalidUsage("--insecure uses no --cert, --key and --ca")
+        return TlsContexts(None)
     if cert is None or key is None or ca is None:
-        raise Wrong("--cert, --key and --ca are needed; or --insecure, for plain TCP")
+        raise InvalidUsage("--cert, --key and --ca are needed; or --insecure, for plain TCP")
 
-    def ask() -> str:
+    def prompt_passphrase() -> str:
         answer: str = click.prompt(f"Passphrase of {key}", hide_input=True, err=True)
         return answer
 
     try:
-        return Security(Credentials(cert, key, ca), server, ask if sys.stdin.isatty() else None)
-    except Unfit as error:
-        raise Wrong(str(error)) from None
+        return TlsContexts(
+            Credentials(cert, key, ca), server, prompt_passphrase if sys.stdin.isatty() else None
+        )
+    except InvalidCredentials as error:
+        raise InvalidUsage(str(error)) from None
 
 
-def belonging(cluster: str | None, security: Security) -> Belonging:
+def resolve_cluster_option(cluster: str | None, security: TlsContexts) -> ClusterIdentity:
     """To the cluster that is named, or for which the certificate is."""
     certificate = security.certificate
-    names = frozenset[str]() if certificate is None else certified(certificate.names)
+    names = frozenset[str]() if certificate is None else find_certified_clusters(certificate.names)
     try:
-        called = Belonging(cluster)
-        called.meets("this certificate", None, [] if certificate is None else certificate.names)
+        called = ClusterIdentity(cluster)
+        called.verify_peer(
+            "this certificate", None, [] if certificate is None else certificate.names
+        )
     except ValueError as error:
-        raise Wrong(f"--cluster: {error}") from None
-    except Foreign as error:
-        raise Wrong(
+        raise InvalidUsage(f"--cluster: {error}") from None
+    except ClusterMismatch as error:
+        raise InvalidUsage(
             f"--cluster: {error}; name that one, or have another certificate issued"
         ) from None
-    return Belonging(min(names)) if cluster is None and len(names) == 1 else called
+    return ClusterIdentity(min(names)) if cluster is None and len(names) == 1 else called

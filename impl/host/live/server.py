@@ -10,27 +10,27 @@ from contextlib import nullcontext
 from functools import partial
 
 from ...core import NodeId
-from .address import Address, name_of
-from .belonging import Belonging
+from ..transport.address import Address, format_server_name
+from ..transport.cluster_identity import ClusterIdentity
+from ..transport.link import Link, send_refusal_on_error
+from ..transport.listener import Listener
+from ..transport.security import TlsContexts, get_peer_dns_names
+from ..transport.sockets import compute_connection_limit, listen
+from ..transport.watchdog import IdleWatchdog
 from .disk import Disk
 from .host import Host
 from .journal import Journal
-from .link import Link, refusing
-from .listener import Listener
-from .security import Security, names_of
-from .sockets import listen, room
-from .watch import Watch
 from .wire import (
     VERSION,
     Answer,
     Beat,
     Call,
     Hello,
-    Malformed,
+    MalformedFrame,
     Packet,
     Refusal,
     Welcome,
-    packed,
+    encode_frame,
     read_frame,
 )
 
@@ -51,7 +51,7 @@ OTHERS = 0.25
 
 class Server:
     """``run`` it; ``ready`` is set when it listens. ``sockets`` are those that it listens on, if
-    they were made before (:func:`.sockets.listen`); it closes them."""
+    they were made before (:func:`..transport.sockets.listen`); it closes them."""
 
     def __init__(
         self,
@@ -59,7 +59,7 @@ class Server:
         addresses: Sequence[Address],
         disk: Disk,
         journal: Journal,
-        security: Security,
+        security: TlsContexts,
         tick: float,
         *,
         new: bool,
@@ -67,7 +67,7 @@ class Server:
     ) -> None:
         self.me, self.address, self.security = me, addresses[me], security
         owner = disk.store.owner
-        self.belonging = belonging = Belonging(None if owner is None else owner.cluster)
+        self.belonging = belonging = ClusterIdentity(None if owner is None else owner.cluster)
         self.ready = asyncio.Event()
         self.ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.links = {
@@ -76,16 +76,16 @@ class Server:
             if n != me
         }
         self.sockets = sockets
-        most = room()
+        most = compute_connection_limit()
         self.most_clients, self.clients = int(most * (1 - OTHERS)), 0
-        self.listener = Listener(name_of(me), security, self.connected, most)
-        count, send, failed = len(addresses), self.send, self.failed
+        self.listener = Listener(format_server_name(me), security, self.handle_connection, most)
+        count, send, failed = len(addresses), self.send, self.stop_with_error
         self.host = Host(me, count, disk, journal, send, failed, tick, belonging, new=new)
 
     def send(self, to: NodeId, packet: Packet) -> None:
         self.links[to].send(packet)
 
-    def failed(self, error: Exception) -> None:
+    def stop_with_error(self, error: Exception) -> None:
         """Storing has failed, or the protocol is broken: :meth:`run` ends with this."""
         self.host.stop()
         if not self.ended.done():
@@ -111,7 +111,7 @@ class Server:
             await asyncio.gather(*links, return_exceptions=True)
 
     # -------------------------------------------------------------------------- connections
-    async def connected(self, reader: StreamReader, writer: StreamWriter) -> None:
+    async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Somebody has. **Errors** OSError, Malformed: the connection is closed."""
         try:
             async with asyncio.timeout(FIRST_FRAME_S):
@@ -120,43 +120,49 @@ class Server:
             raise TimeoutError("it does not say what it wants") from None
         match first:
             case Hello(sender, version, cluster):
-                with refusing(writer) if version > 1 else nullcontext():
+                with send_refusal_on_error(writer) if version > 1 else nullcontext():
                     self.check(sender, writer)
-                    self.belonging.meets(name_of(sender), cluster, names_of(writer))
+                    self.belonging.verify_peer(
+                        format_server_name(sender), cluster, get_peer_dns_names(writer)
+                    )
                     self.belonging.heard = self.belonging.heard or cluster
-                    self.greeted(sender, version)
+                    self.on_peer_version(sender, version)
                     mine = Welcome(VERSION, self.belonging.name) if version > 1 else Welcome()
-                    writer.write(packed(mine))
-                    with Watch(writer) if version > 1 else nullcontext() as watch:
-                        await self.hear(sender, reader, writer, watch)
+                    writer.write(encode_frame(mine))
+                    with IdleWatchdog(writer) if version > 1 else nullcontext() as watch:
+                        await self.receive_packets(sender, reader, writer, watch)
             case Call(cluster=cluster) as call:
-                with refusing(writer):
-                    self.belonging.meets("this client", cluster, names_of(writer))
+                with send_refusal_on_error(writer):
+                    self.belonging.verify_peer("this client", cluster, get_peer_dns_names(writer))
                 self.clients += 1
                 try:
-                    await self.answer(call, reader, writer)
+                    await self.serve_client(call, reader, writer)
                 finally:
                     self.clients -= 1
             case Refusal(why):
-                raise Malformed(f"it refuses this server: {why}")
+                raise MalformedFrame(f"it refuses this server: {why}")
             case None:
                 pass
             case other:
-                raise Malformed(f"{type(other).__name__} is no beginning")
+                raise MalformedFrame(f"{type(other).__name__} is no beginning")
 
-    def greeted(self, sender: NodeId, version: int) -> None:
+    def on_peer_version(self, sender: NodeId, version: int) -> None:
         """For a server that waits until all others are upgraded."""
 
     def check(self, sender: NodeId, writer: StreamWriter) -> None:
         """A message comes from the server that it claims. **Errors** Malformed."""
         if sender not in self.links:
-            raise Malformed(f"there is no other server {name_of(sender)}")
-        if self.security.on and name_of(sender) not in names_of(writer):
-            names = ", ".join(sorted(names_of(writer))) or "nobody"
-            raise Malformed(f"{name_of(sender)}, it says; its certificate names {names}")
+            raise MalformedFrame(f"there is no other server {format_server_name(sender)}")
+        if self.security.is_enabled and format_server_name(sender) not in get_peer_dns_names(
+            writer
+        ):
+            names = ", ".join(sorted(get_peer_dns_names(writer))) or "nobody"
+            raise MalformedFrame(
+                f"{format_server_name(sender)}, it says; its certificate names {names}"
+            )
 
-    async def hear(
-        self, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: Watch | None
+    async def receive_packets(
+        self, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: IdleWatchdog | None
     ) -> None:
         """A frame that has arrived is read without a wait (asyncio-stream, as of ``drain``: it
         "returns immediately"), and a step may take a sync. So timers and others get their turn
@@ -165,22 +171,22 @@ class Server:
             await asyncio.sleep(0)
             frame = await read_frame(reader)
             if watch is not None:
-                watch.heard()
+                watch.reset()
             match frame:
                 case Packet() as packet:
-                    self.guarded(partial(self.host.receive, sender, packet))
+                    self.run_or_stop(partial(self.host.receive, sender, packet))
                 case Beat(cluster):
-                    self.belonging.meets(name_of(sender), cluster)
+                    self.belonging.verify_peer(format_server_name(sender), cluster)
                     if not writer.transport.get_write_buffer_size():  # else it reads nothing
-                        writer.write(packed(Beat(self.belonging.name)))
+                        writer.write(encode_frame(Beat(self.belonging.name)))
                 case Refusal(why):
-                    raise Malformed(f"it refuses this server: {why}")
+                    raise MalformedFrame(f"it refuses this server: {why}")
                 case None:
                     return
                 case other:
-                    raise Malformed(f"{type(other).__name__} among packets")
+                    raise MalformedFrame(f"{type(other).__name__} among packets")
 
-    async def answer(self, call: Call, reader: StreamReader, writer: StreamWriter) -> None:
+    async def serve_client(self, call: Call, reader: StreamReader, writer: StreamWriter) -> None:
         unread = False
 
         def reply(answer: Answer) -> None:
@@ -189,14 +195,14 @@ class Server:
                 unread = True
                 writer.transport.abort()
             elif not writer.is_closing():
-                writer.write(packed(answer))
+                writer.write(encode_frame(answer))
 
         if self.clients > self.most_clients:
             reply(Answer(call.number, refused="it has too many clients"))
             return
         try:
             while not self.ended.done():
-                self.guarded(partial(self.host.call, call, reply))
+                self.run_or_stop(partial(self.host.handle_call, call, reply))
                 await asyncio.sleep(0)
                 idle = asyncio.timeout(IDLE_S)
                 try:
@@ -210,17 +216,17 @@ class Server:
                     case Call() as call:
                         pass
                     case None if unread:
-                        raise Malformed("this client does not read its answers")
+                        raise MalformedFrame("this client does not read its answers")
                     case None:
                         return
                     case other:
-                        raise Malformed(f"{type(other).__name__} among calls")
+                        raise MalformedFrame(f"{type(other).__name__} among calls")
         finally:
-            self.host.forget(reply)
+            self.host.forget_client(reply)
 
-    def guarded(self, act: Callable[[], None]) -> None:
+    def run_or_stop(self, act: Callable[[], None]) -> None:
         """Hand something to the host. Whatever goes wrong there ends the server."""
         try:
             act()
         except Exception as error:
-            self.failed(error)
+            self.stop_with_error(error)

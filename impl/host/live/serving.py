@@ -17,13 +17,13 @@ from ...core import NodeId, ProtocolError
 from ...refine.raft.live import Beyond, LiveLog
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.owner import Owner
-from .address import Address, name_of
-from .disk import disk
-from .journal import Incomplete, Journal
-from .options import Stopped, Wrong
-from .security import Security
+from ..transport.address import Address, format_server_name
+from ..transport.security import TlsContexts
+from ..transport.sockets import listen
+from .disk import open_disk
+from .journal import IncompleteLog, Journal
+from .options import CommandFailed, InvalidUsage
 from .server import Server
-from .sockets import listen
 
 __all__ = ["run"]
 
@@ -31,7 +31,7 @@ __all__ = ["run"]
 def run(
     me: NodeId,
     addresses: tuple[Address, ...],
-    security: Security,
+    security: TlsContexts,
     data: Path,
     owner: Owner,
     log: Path | None,
@@ -40,43 +40,49 @@ def run(
     new: bool,
 ) -> None:
     """Until it is told to end. **Errors** Wrong, Stopped."""
-    name = name_of(me)
+    name = format_server_name(me)
     if log is not None:
-        fit(log, data, new=new)
+        validate_log_path(log, data, new=new)
     logging.basicConfig(level=logging.INFO, format="%(message)s")
     try:
         # Before the store is made: a port that is taken leaves nothing behind.
         sockets = listen(addresses[me])
         try:
-            asyncio.run(serving(me, addresses, security, data, owner, log, tick, sockets, new=new))
+            asyncio.run(
+                open_store_and_serve(
+                    me, addresses, security, data, owner, log, tick, sockets, new=new
+                )
+            )
         finally:
             for sock in sockets:
                 sock.close()
-    except (StorageFailure, Damaged, Incomplete, Beyond, OSError) as error:
-        raise Stopped(f"{name} stops: {error}") from None
+    except (StorageFailure, Damaged, IncompleteLog, Beyond, OSError) as error:
+        raise CommandFailed(f"{name} stops: {error}") from None
     except ProtocolError as error:
-        raise Stopped(f"{name} stops, for a peer broke the protocol: {error}") from None
+        raise CommandFailed(f"{name} stops, for a peer broke the protocol: {error}") from None
 
 
-def fit(log: Path, data: Path, *, new: bool) -> None:
+def validate_log_path(log: Path, data: Path, *, new: bool) -> None:
     """**Errors** Wrong if this server cannot write its log there."""
     if new and log.exists() and log.stat().st_size:
-        raise Wrong(
+        raise InvalidUsage(
             f"--log: {log} is not empty, and a new server begins a new log; name another file"
         )
     folder, store = log.resolve().parent, data.resolve()
     if not folder.is_dir():
         if folder in (store, *store.parents):
             return  # it is made with the store
-        raise Wrong(f"--log: there is no directory {log.parent}; make it, or name another file")
+        raise InvalidUsage(
+            f"--log: there is no directory {log.parent}; make it, or name another file"
+        )
     if not os.access(log if log.exists() else folder, os.W_OK):
-        raise Wrong(f"--log: {log} cannot be written; name another file")
+        raise InvalidUsage(f"--log: {log} cannot be written; name another file")
 
 
-async def serving(
+async def open_store_and_serve(
     me: NodeId,
     addresses: tuple[Address, ...],
-    security: Security,
+    security: TlsContexts,
     data: Path,
     owner: Owner,
     log: Path | None,
@@ -94,7 +100,7 @@ async def serving(
     for number in (signal.SIGTERM, signal.SIGINT):  # now, as opening the store may take a while
         asyncio.get_running_loop().add_signal_handler(number, stop)
     count = len(addresses)
-    stored = disk(data, f"raft, {name_of(me)} of {count}", new=new, owner=owner)
+    stored = open_disk(data, f"raft, {format_server_name(me)} of {count}", new=new, owner=owner)
     try:
         journal = Journal(log, None if log is None else LiveLog(count), stored.state.stamp)
     except BaseException:
@@ -105,8 +111,8 @@ async def serving(
     ready = asyncio.ensure_future(server.ready.wait())
     await asyncio.wait({running, ready}, return_when=asyncio.FIRST_COMPLETED)
     if server.ready.is_set():
-        how = "TLS" if security.on else "plain TCP, insecure"
+        how = "TLS" if security.is_enabled else "plain TCP, insecure"
         with contextlib.suppress(OSError):  # nobody has to listen to this
-            click.echo(f"{name_of(me)} listens on {addresses[me]} ({how})")
+            click.echo(f"{format_server_name(me)} listens on {addresses[me]} ({how})")
     ready.cancel()
     await running

@@ -7,10 +7,12 @@ hears :class:`Welcome`, and from then on sends packets; a client sends calls and
 **Versions** Both say theirs in the greeting, and then speak the lower one. A field that one side
 does not know is skipped by msgspec, and one that is missing has its default, so a greeting can
 grow. Version 1 has no more than the sender and an empty welcome. Version 2 has beats
-(:mod:`.watch`), says which cluster it is (:mod:`.belonging`), and why it refuses. Versions 3
+(:mod:`..transport.watchdog`), says which cluster it is (:mod:`..transport.cluster_identity`), and
+why it refuses. Versions 3
 and 4 are those of :mod:`..cluster.peers`.
 
-Nothing that comes in is trusted to be well formed. What is not is :class:`Malformed`, and closes
+Nothing that comes in is trusted to be well formed. What is not is :class:`MalformedFrame`, and
+closes
 the connection that it came over.
 """
 
@@ -27,25 +29,25 @@ from ...raft.log import Entry
 from ...raft.messages import AppendEntries, AppendReply, Message, RequestVote, VoteReply
 
 __all__ = [
-    "Answer",
-    "Beat",
-    "Call",
     "FRAME_BYTES",
-    "Frame",
-    "Hello",
-    "Malformed",
     "NAME_BYTES",
     "NAME_LENGTH",
-    "Packet",
-    "Refusal",
     "VALUE_BYTES",
     "VALUE_LENGTH",
     "VERSION",
+    "Answer",
+    "Beat",
+    "Call",
+    "Frame",
+    "Hello",
+    "MalformedFrame",
+    "Packet",
+    "Refusal",
     "Welcome",
-    "packed",
+    "decode_frame",
+    "encode_frame",
     "read_frame",
-    "read_sized",
-    "unpacked",
+    "read_length_prefixed",
 ]
 
 VERSION = 2
@@ -66,7 +68,7 @@ Key = Annotated[str, Meta(max_length=NAME_LENGTH)]
 Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
 
 
-class Malformed(ProtocolError):
+class MalformedFrame(ProtocolError):
     """A peer sends what no peer of this version sends. Its connection is closed."""
 
 
@@ -145,7 +147,7 @@ _encode = msgspec.msgpack.Encoder().encode
 _decoder = msgspec.msgpack.Decoder(Frame)
 
 
-def packed(frame: Frame) -> bytes:
+def encode_frame(frame: Frame) -> bytes:
     """**Errors** ValueError if it is too long."""
     data = _encode(frame)
     if len(data) > FRAME_BYTES:
@@ -156,50 +158,50 @@ def packed(frame: Frame) -> bytes:
 async def read_frame(reader: StreamReader) -> Frame | None:
     """The next frame; None at the end of the stream.
 
-    **Errors** Malformed; OSError when the connection is lost.
+    **Errors** MalformedFrame; OSError when the connection is lost.
     """
-    data = await read_sized(reader, FRAME_BYTES)
-    return None if data is None else unpacked(data)
+    data = await read_length_prefixed(reader, FRAME_BYTES)
+    return None if data is None else decode_frame(data)
 
 
-async def read_sized(reader: StreamReader, most: int) -> bytes | None:
+async def read_length_prefixed(reader: StreamReader, most: int) -> bytes | None:
     """The bytes of the next frame, of which there may be ``most``. **Errors** Likewise."""
     try:
         prefix = await reader.readexactly(PREFIX_BYTES)
     except IncompleteReadError as error:
         if error.partial:
-            raise Malformed("the stream ends within a frame") from None
+            raise MalformedFrame("the stream ends within a frame") from None
         return None
     size = int.from_bytes(prefix, "big")
     if size > most:
         other = OTHERS.get(prefix) or OTHERS.get(prefix[:2])
         if other is not None:
-            raise Malformed(f"this is {other}")
-        raise Malformed(f"a frame of {size} bytes; {most} are the most")
+            raise MalformedFrame(f"this is {other}")
+        raise MalformedFrame(f"a frame of {size} bytes; {most} are the most")
     try:
         return await reader.readexactly(size)
     except IncompleteReadError:
-        raise Malformed("the stream ends within a frame") from None
+        raise MalformedFrame("the stream ends within a frame") from None
 
 
-def unpacked(data: bytes) -> Frame:
-    """**Errors** Malformed."""
+def decode_frame(data: bytes) -> Frame:
+    """**Errors** MalformedFrame."""
     try:
         frame: Frame = _decoder.decode(data)
     except (msgspec.DecodeError, ValueError, RecursionError) as error:
-        raise Malformed(f"this is no frame: {error}") from None
+        raise MalformedFrame(f"this is no frame: {error}") from None
     match frame:
         case Packet(_, message):
-            sensible(message)
+            validate_message(message)
         case Call(name="write", value=None):
-            raise Malformed("a call writes no value")
+            raise MalformedFrame("a call writes no value")
         case _:
             pass
     return frame
 
 
-def sensible(message: Message) -> None:
-    """**Errors** Malformed for what Figure 2 has not, and for numbers that count nothing."""
+def validate_message(message: Message) -> None:
+    """**Errors** MalformedFrame for what Figure 2 has not, and for numbers that count nothing."""
     numbers: tuple[int, ...]
     match message:
         case RequestVote(term, last_index, last_term, False):
@@ -209,19 +211,19 @@ def sensible(message: Message) -> None:
         case AppendEntries(term, prev_index, prev_term, entries, commit, round_):
             numbers = (term, prev_index, prev_term, commit, round_)
             if len(entries) > 1:
-                raise Malformed("there are several entries in a message")
+                raise MalformedFrame("there are several entries in a message")
             for entry in entries:
-                numbers += (command(entry),)
+                numbers += (validate_entry(entry),)
         case AppendReply(term, _, match_, None, round_, True):
             numbers = (term, match_, round_)
         case _:
-            raise Malformed(f"{type(message).__name__} is no message of Figure 2")
+            raise MalformedFrame(f"{type(message).__name__} is no message of Figure 2")
     if min(numbers) < 0:
-        raise Malformed(f"{type(message).__name__} with a number below zero")
+        raise MalformedFrame(f"{type(message).__name__} with a number below zero")
 
 
-def command(entry: Entry) -> int:
+def validate_entry(entry: Entry) -> int:
     """The term of an entry of Figure 2."""
     if not (entry.payload is None or isinstance(entry.payload, bytes)):
-        raise Malformed("an entry changes the membership")
+        raise MalformedFrame("an entry changes the membership")
     return entry.term

@@ -12,7 +12,7 @@ from typing import Any
 
 import msgspec
 
-__all__ = ["Command", "KeyValue", "command"]
+__all__ = ["Command", "KeyValueStore", "encode_command"]
 
 Command = tuple[int, int, str, str, Any]
 
@@ -21,11 +21,11 @@ _decode = msgspec.msgpack.Decoder(Command).decode
 _known: dict[bytes, Command] = {}
 
 
-def command(client: int, number: int, name: str, key: str, argument: Any) -> bytes:
+def encode_command(client: int, number: int, name: str, key: str, argument: Any) -> bytes:
     return _encode((client, number, name, key, argument))
 
 
-def meaning(data: bytes) -> Command:
+def decode_command(data: bytes) -> Command:
     found = _known.get(data)
     if found is None:
         if len(_known) > 100_000:
@@ -34,7 +34,7 @@ def meaning(data: bytes) -> Command:
     return found
 
 
-class KeyValue:
+class KeyValueStore:
     """One copy."""
 
     __slots__ = ("applied", "sessions", "values")
@@ -49,16 +49,16 @@ class KeyValue:
         self.applied = index
         if data is None:
             return None
-        client, number, name, key, argument = meaning(data)
+        client, number, name, key, argument = decode_command(data)
         last, answer = self.sessions.get(client, (0, None))
         if number < last:
             return None  # long since answered, or given up
         if number > last:
-            answer = self.act(name, key, argument)
+            answer = self.execute(name, key, argument)
             self.sessions[client] = (number, answer)
         return client, number, answer
 
-    def act(self, name: str, key: str, argument: Any) -> Any:
+    def execute(self, name: str, key: str, argument: Any) -> Any:
         match name:
             case "read":
                 return self.values.get(key)

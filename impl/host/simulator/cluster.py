@@ -1,7 +1,7 @@
 """The servers of :mod:`ballotproof.impl.cluster` in one process, with simulated time, network and
 disks. The seed decides everything.
 
->>> world = World(seed=1)
+>>> world = SimulatedCluster(seed=1)
 >>> world.call(0, "kv/put", key=b"a", value=b"b")["header"]["revision"]
 '2'
 >>> world.crash(world.leader())
@@ -29,10 +29,10 @@ from ...cluster.stored import Stored, Turn, written
 from ...cluster.trace import Page, Tracer
 from ...core import NodeId
 
-__all__ = ["Reply", "Stuck", "World"]
+__all__ = ["Reply", "SimulatedCluster", "WaitTimedOut"]
 
 
-class Stuck(Exception):
+class WaitTimedOut(Exception):
     """What was waited for has not happened."""
 
 
@@ -69,7 +69,7 @@ class Reply:
 
 
 @dataclass(eq=False)
-class Process:
+class SimulatedServer:
     """Its clock runs at ``rate``, and is ``ahead``. It stands still until ``resumes``."""
 
     node: Node
@@ -81,7 +81,7 @@ class Process:
     storing: Output | None = None
 
 
-class World:
+class SimulatedCluster:
     """**Units** milliseconds. A frame takes ``delay`` and a sync ``sync``, each drawn between two
     bounds. ``loss`` is the share of frames that are lost, and of those that come again much later.
     Nothing passes from a to b while (a, b) is in ``cuts``."""
@@ -104,29 +104,29 @@ class World:
         self.disks = {n: Stored(founders, {}, n + 1) for n in founders}
         self.syncs: dict[NodeId, int] = {}
         self.pages: dict[NodeId, list[Page]] = {}
-        self.up: dict[NodeId, Process] = {}
+        self.up: dict[NodeId, SimulatedServer] = {}
         self._events: list[tuple[int, int, Callable[[], object]]] = []
         self._order = itertools.count()
         for n in founders:
             self.start(n)
 
     # --------------------------------------------------------------------------------- time
-    def after(self, wait: int, event: Callable[[], object]) -> None:
+    def schedule_after(self, wait: int, event: Callable[[], object]) -> None:
         heapq.heappush(self._events, (self.now + wait, next(self._order), event))
 
-    def until(self, condition: Callable[[], object], most: int = 60_000) -> None:
-        """**Errors** Stuck."""
+    def run_until(self, condition: Callable[[], object], most: int = 60_000) -> None:
+        """**Errors** WaitTimedOut."""
         end = self.now + most
         while not condition():
             if not self._events or self.now > end:
-                raise Stuck(f"not within {most} ms")
+                raise WaitTimedOut(f"not within {most} ms")
             self.now, _, event = heapq.heappop(self._events)
             event()
 
     def run(self, duration: int) -> None:
         over: list[bool] = []
-        self.after(duration, lambda: over.append(True))
-        self.until(lambda: over, duration)
+        self.schedule_after(duration, lambda: over.append(True))
+        self.run_until(lambda: over, duration)
 
     # ------------------------------------------------------------------------------ servers
     def start(self, n: NodeId, rate: float = 1.0) -> None:
@@ -135,12 +135,12 @@ class World:
         tracer = Tracer() if self.traced else None
         node = Node(n, disk, self.tuning, self.limits, chance, int(self.now * rate), tracer)
 
-        def aside(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
-            self.after(1, partial(self._on, process, lambda: done(work())))
+        def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
+            self.schedule_after(1, partial(self._run_on_server, process, lambda: done(work())))
 
         url = f"https://s{n + 1}.invalid:2379"
-        gateway = Gateway(node, "simulated", url, lambda: self.now / 1000, aside)
-        process = self.up[n] = Process(node, gateway, rate)
+        gateway = Gateway(node, "simulated", url, lambda: self.now / 1000, run_in_background)
+        process = self.up[n] = SimulatedServer(node, gateway, rate)
         self._wake(process, 0)
 
     def crash(self, n: NodeId) -> None:
@@ -156,7 +156,7 @@ class World:
             found = ((p.node.replicas.get(group), n) for n, p in self.up.items())
             return [(r.core.term, n) for r, n in found if r is not None and r.leads]
 
-        self.until(leaders)
+        self.run_until(leaders)
         return max(leaders())[1]
 
     # ------------------------------------------------------------------------------ clients
@@ -166,35 +166,45 @@ class World:
         body = request if isinstance(request, bytes) else msgspec.json.encode(request)
         if n in self.up:
             asking = partial(self.up[n].gateway.ask, f"/v3/{path}", body, reply, token)
-            self.after(0, partial(self._on, self.up[n], asking))
+            self.schedule_after(0, partial(self._run_on_server, self.up[n], asking))
         return reply
 
     def call(self, n: NodeId, path: str, token: str = "", **request: object) -> Any:
         """Ask, and wait for the answer."""
         reply = self.ask(n, path, request, token)
-        self.until(lambda: reply.closed)
+        self.run_until(lambda: reply.closed)
         return reply.parts[-1]
 
     # -------------------------------------------------------------------------------- turns
-    def _on(self, process: Process, event: Callable[[], object], *, wake: bool = True) -> None:
+    def _run_on_server(
+        self, process: SimulatedServer, event: Callable[[], object], *, wake: bool = True
+    ) -> None:
         if self.up.get(process.node.me) is not process:
             return
         if process.resumes > self.now:
-            self.after(process.resumes - self.now, partial(self._on, process, event, wake=wake))
+            self.schedule_after(
+                process.resumes - self.now, partial(self._run_on_server, process, event, wake=wake)
+            )
             return
         event()
         if wake:
             self._wake(process, 0)
 
-    def _wake(self, process: Process, wait: int) -> None:
+    def _wake(self, process: SimulatedServer, wait: int) -> None:
         at = self.now + wait
         if process.storing is None and (process.wakes is None or at < process.wakes):
             process.wakes = at
-            self.after(
-                wait, partial(self._on, process, partial(self._turn, process, at), wake=False)
+            self.schedule_after(
+                wait,
+                partial(
+                    self._run_on_server,
+                    process,
+                    partial(self._process_batch, process, at),
+                    wake=False,
+                ),
             )
 
-    def _turn(self, process: Process, at: int) -> None:
+    def _process_batch(self, process: SimulatedServer, at: int) -> None:
         if process.wakes != at:
             return
         node, process.wakes = process.node, None
@@ -207,12 +217,17 @@ class World:
                 self.pages.setdefault(node.me, []).append(page)
         self._send(node.me, output.early)
         if output.records:
-            synced = partial(self._on, process, partial(self._stored, process, output), wake=False)
-            self.after(self.chance.randint(*self.sync), synced)
+            synced = partial(
+                self._run_on_server,
+                process,
+                partial(self._on_persisted, process, output),
+                wake=False,
+            )
+            self.schedule_after(self.chance.randint(*self.sync), synced)
         else:
-            self._stored(process, output)
+            self._on_persisted(process, output)
 
-    def _stored(self, process: Process, output: Output) -> None:
+    def _on_persisted(self, process: SimulatedServer, output: Output) -> None:
         node, process.storing = process.node, None
         self._write(node.me, output)
         self._send(node.me, output.late)
@@ -230,13 +245,16 @@ class World:
             if self.tap is not None:
                 self.tap(sender, to, letters)
             if (sender, to) not in self.cuts:
-                arrive, fate = partial(self._arrive, sender, to, letters), self.chance.random()
+                arrive, fate = (
+                    partial(self._deliver_messages, sender, to, letters),
+                    self.chance.random(),
+                )
                 if fate >= self.loss:
-                    self.after(self.chance.randint(*self.delay), arrive)
+                    self.schedule_after(self.chance.randint(*self.delay), arrive)
                 if fate > 1 - self.loss:
-                    self.after(self.chance.randint(1, 3 * self.tuning.election_ms), arrive)
+                    self.schedule_after(self.chance.randint(1, 3 * self.tuning.election_ms), arrive)
 
-    def _arrive(self, sender: NodeId, to: NodeId, letters: list[Letter]) -> None:
+    def _deliver_messages(self, sender: NodeId, to: NodeId, letters: list[Letter]) -> None:
         if to in self.up:
             node = self.up[to].node
-            self._on(self.up[to], lambda: node.inbox.append((sender, letters)))
+            self._run_on_server(self.up[to], lambda: node.inbox.append((sender, letters)))

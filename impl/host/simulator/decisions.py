@@ -15,9 +15,9 @@ from random import Random
 from msgspec import Struct
 
 from ...core import NodeId
-from .faults import Dose
+from .faults import FaultProfile
 
-__all__ = ["Chance", "Decision", "Noted", "Recalled"]
+__all__ = ["Decision", "RandomDecisions", "RecordedDecisions", "ReplayedDecisions"]
 
 
 class Decision(Struct, frozen=True, tag=True):
@@ -33,17 +33,17 @@ class Decision(Struct, frozen=True, tag=True):
     what: tuple[int, ...]
 
 
-class Chance:
+class RandomDecisions:
     """Drawn from a seed."""
 
-    def __init__(self, seed: int, dose: Dose) -> None:
+    def __init__(self, seed: int, dose: FaultProfile) -> None:
         random = Random(seed)
         self.draw = random.random
         self.loss = dose.loss / 1000
         self.noise = (dose.loss + dose.copies) / 1000
         self.spread = dose.spread
 
-    def message(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
+    def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
         """The ticks after which a message arrives, one for each copy."""
         draw = self.draw
         x = draw()
@@ -53,77 +53,81 @@ class Chance:
             return ()
         return (1 + int(draw() * self.spread), 1 + int(draw() * 10 * self.spread))
 
-    def timer(self, node: NodeId, least: int, most: int) -> int:
+    def choose_timeout(self, node: NodeId, least: int, most: int) -> int:
         """How long a timer runs."""
         return least if least == most else least + int(self.draw() * (most - least + 1))
 
-    def survivors(self, node: NodeId, records: int) -> int:
+    def choose_surviving_records(self, node: NodeId, records: int) -> int:
         """How many of the records that were not synced are there after a crash."""
         return int(self.draw() * (records + 1))
 
-    def disk(self, node: NodeId) -> int:
+    def choose_crash_seed(self, node: NodeId) -> int:
         """A number from which follows what a disk goes through in a crash."""
         return int(self.draw() * (1 << 32))
 
 
-class Noted(Chance):
+class RecordedDecisions(RandomDecisions):
     """Drawn from a seed, and written down in ``decisions``."""
 
-    def __init__(self, seed: int, dose: Dose) -> None:
+    def __init__(self, seed: int, dose: FaultProfile) -> None:
         super().__init__(seed, dose)
         self.decisions: list[Decision] = []
         self.counts: dict[tuple[str, NodeId, NodeId], int] = {}
 
-    def note(self, kind: str, sender: NodeId, to: NodeId, what: tuple[int, ...]) -> None:
+    def record(self, kind: str, sender: NodeId, to: NodeId, what: tuple[int, ...]) -> None:
         key = (kind, sender, to)
         number = self.counts[key] = self.counts.get(key, 0) + 1
         self.decisions.append(Decision(kind, sender, to, number, what))
 
-    def message(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
-        found = super().message(sender, to)
-        self.note("message", sender, to, found)
+    def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
+        found = super().choose_message_delays(sender, to)
+        self.record("message", sender, to, found)
         return found
 
-    def timer(self, node: NodeId, least: int, most: int) -> int:
-        found = super().timer(node, least, most)
-        self.note("timer", node, node, (found,))
+    def choose_timeout(self, node: NodeId, least: int, most: int) -> int:
+        found = super().choose_timeout(node, least, most)
+        self.record("timer", node, node, (found,))
         return found
 
-    def survivors(self, node: NodeId, records: int) -> int:
-        found = super().survivors(node, records)
-        self.note("survivors", node, node, (found,))
+    def choose_surviving_records(self, node: NodeId, records: int) -> int:
+        found = super().choose_surviving_records(node, records)
+        self.record("survivors", node, node, (found,))
         return found
 
-    def disk(self, node: NodeId) -> int:
-        found = super().disk(node)
-        self.note("disk", node, node, (found,))
+    def choose_crash_seed(self, node: NodeId) -> int:
+        found = super().choose_crash_seed(node)
+        self.record("disk", node, node, (found,))
         return found
 
 
-class Recalled(Chance):
+class ReplayedDecisions(RandomDecisions):
     """What was written down, and as usual otherwise."""
 
     def __init__(self, decisions: Iterable[Decision]) -> None:
         self.known = {(d.kind, d.sender, d.to, d.number): d.what for d in decisions}
         self.counts: dict[tuple[str, NodeId, NodeId], int] = {}
 
-    def recall(self, kind: str, sender: NodeId, to: NodeId) -> tuple[int, ...] | None:
+    def next_recorded(self, kind: str, sender: NodeId, to: NodeId) -> tuple[int, ...] | None:
         key = (kind, sender, to)
         number = self.counts[key] = self.counts.get(key, 0) + 1
         return self.known.get((kind, sender, to, number))
 
-    def message(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
-        found = self.recall("message", sender, to)
+    def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
+        found = self.next_recorded("message", sender, to)
         return (1,) if found is None else found
 
-    def timer(self, node: NodeId, least: int, most: int) -> int:
-        found = self.recall("timer", node, node)
+    def choose_timeout(self, node: NodeId, least: int, most: int) -> int:
+        found = self.next_recorded("timer", node, node)
         return min(most, least + 10 * max(node, 0)) if found is None else found[0]
 
-    def survivors(self, node: NodeId, records: int) -> int:
-        found = self.recall("survivors", node, node)
+    def choose_surviving_records(self, node: NodeId, records: int) -> int:
+        found = self.next_recorded("survivors", node, node)
         return 0 if found is None else min(found[0], records)
 
-    def disk(self, node: NodeId) -> int:
-        found = self.recall("disk", node, node)
+    def choose_crash_seed(self, node: NodeId) -> int:
+        found = self.next_recorded("disk", node, node)
         return 0 if found is None else found[0]
+
+
+Chance = RandomDecisions
+"""The earlier name, which programs pass to :class:`~.simulator.Simulator`."""

@@ -17,11 +17,11 @@ from random import Random
 from typing import Any
 
 from ..storage.failures import Damaged, StorageFailure
-from ..storage.families import Family
+from ..storage.file_systems import Family
 from ..storage.kept import Format, Kept
-from ..storage.modelled import Fault, Image, ModelledFiles, image
+from ..storage.modelled import Fault, Image, ModelledFiles, make_disk_image
 
-__all__ = ["Disk"]
+__all__ = ["SimulatedDisk"]
 
 SECTOR_BYTES = 64
 SEGMENT_BYTES = 600
@@ -29,11 +29,11 @@ SNAPSHOT_BYTES = 1500
 """Small, so that a short run has many of each."""
 
 
-class Ended(BaseException):
+class SimulatedCrash(BaseException):
     """In the middle of an operation; no host can catch it."""
 
 
-class Disk:
+class SimulatedDisk:
     """The disk of one server. ``kept`` is what its host works with. ``refused`` are the errors for
     which it could not be opened the last time, before it could. ``ends`` counts how often power
     failed, how often only the process ended, and how many operations have failed."""
@@ -42,7 +42,7 @@ class Disk:
         self.form, self.identity = form, f"server {node}".encode()
         self.ends: Counter[str] = Counter()
         self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=family)
-        self.kept = self._made()
+        self.kept = self._create_store()
         self.before = 0
         self.failed = False
         self.refused: list[str] = []
@@ -55,7 +55,7 @@ class Disk:
     def family(self, family: Family) -> None:
         self.files.family = family
 
-    def will_fail(self, fault: Fault, operation: int, reading: bool) -> None:
+    def schedule_fault(self, fault: Fault, operation: int, reading: bool) -> None:
         """The operation of this number from now on fails, once."""
         if reading:
             self.files.read_faults[self.files.reads + operation] = fault
@@ -66,7 +66,7 @@ class Disk:
         """Whether an operation is still to fail that is not a reading one."""
         return any(number > self.files.operations for number in self.files.faults)
 
-    def _made(self) -> Kept[Any, Any]:
+    def _create_store(self) -> Kept[Any, Any]:
         return Kept.create(
             self.form,
             self.files,
@@ -75,7 +75,7 @@ class Disk:
             snapshot_bytes=SNAPSHOT_BYTES,
         )
 
-    def _opened(self) -> Kept[Any, Any]:
+    def _open_store(self) -> Kept[Any, Any]:
         """**Errors** Damaged."""
         return Kept.open(
             self.form,
@@ -85,7 +85,7 @@ class Disk:
             snapshot_bytes=SNAPSHOT_BYTES,
         )
 
-    def _put(self, content: Image, drawn: Random) -> None:
+    def _reopen_from_image(self, content: Image, drawn: Random) -> None:
         """Files with this in them take the place of those that are there, and are opened. An
         operation that is still to fail does so there as well; then the host does not start, power
         fails once more, and it is tried again.
@@ -95,20 +95,20 @@ class Disk:
         while True:
             old = self.files
             self.files = ModelledFiles(content, SECTOR_BYTES, family=old.family)
-            self.files.faults = later(old.faults, old.operations)
-            self.files.read_faults = later(old.read_faults, old.reads)
+            self.files.faults = shift_pending_faults(old.faults, old.operations)
+            self.files.read_faults = shift_pending_faults(old.read_faults, old.reads)
             try:
-                self.kept = self._opened()
+                self.kept = self._open_store()
                 self.failed = False
                 return
             except StorageFailure as error:
-                if not self.files.faulted:
+                if not self.files.has_faulted:
                     raise
                 self.refused.append(str(error))
                 self.ends["failed operations"] += 1
                 content = self.files.after_power_failure(drawn)
 
-    def keep(self, records: Sequence[Any]) -> None:
+    def persist(self, records: Sequence[Any]) -> None:
         """Store these together.
 
         **Errors** StorageFailure; then the host has to stop.
@@ -123,7 +123,7 @@ class Disk:
             self.failed = True
             raise
 
-    def stops(self, writing: Sequence[Any], number: int) -> tuple[int, str]:
+    def crash(self, writing: Sequence[Any], number: int) -> tuple[int, str]:
         """The host does, while a group of records is being written, or nothing is, or after storing
         that group has failed. How many of them are there after that, and how it ended. ``number``
         draws all of that, also when it is and what is left of what was not synced; with 0 power
@@ -132,37 +132,37 @@ class Disk:
         **Errors** Damaged, which would be a mistake of the store.
         """
         if number % 2:
-            return self.is_killed(writing, number), "the machine runs on"
-        return self.power_fails(writing, number), "power fails"
+            return self.simulate_process_kill(writing, number), "the machine runs on"
+        return self.simulate_power_failure(writing, number), "power fails"
 
-    def power_fails(self, writing: Sequence[Any], number: int) -> int:
-        """As :meth:`stops`."""
-        drawn, before = Random(number), self._interrupted(writing, number)
+    def simulate_power_failure(self, writing: Sequence[Any], number: int) -> int:
+        """As :meth:`crash`."""
+        drawn, before = Random(number), self._write_partially(writing, number)
         self.ends["power failures"] += 1
-        self._put(self.files.after_power_failure(drawn), drawn)
+        self._reopen_from_image(self.files.after_power_failure(drawn), drawn)
         return self.kept.store.last - before
 
-    def is_killed(self, writing: Sequence[Any], number: int) -> int:
-        """As :meth:`stops`, and the next process works with what the system has in memory. It may
+    def simulate_process_kill(self, writing: Sequence[Any], number: int) -> int:
+        """As :meth:`crash`, and the next process works with what the system has in memory. It may
         have failed to write some of that, and nobody was told. If the file system takes nothing any
         more, somebody turns the machine off and on."""
-        drawn, before = Random(number), self._interrupted(writing, number)
+        drawn, before = Random(number), self._write_partially(writing, number)
         self.ends["ends of processes"] += 1
         if drawn.random() < 0.5:
-            self.files.fails_unheard()
+            self.files.fail_writeback_silently()
         try:
-            self.kept = self._opened()
+            self.kept = self._open_store()
             self.failed = False
         except StorageFailure as error:
-            if not self.files.faulted:
+            if not self.files.has_faulted:
                 raise
             self.refused.append(str(error))
             self.ends["failed operations"] += 1
             self.ends["power failures"] += 1
-            self._put(self.files.after_power_failure(drawn), drawn)
+            self._reopen_from_image(self.files.after_power_failure(drawn), drawn)
         return self.kept.store.last - before
 
-    def _interrupted(self, writing: Sequence[Any], number: int) -> int:
+    def _write_partially(self, writing: Sequence[Any], number: int) -> int:
         """Begin to write these, and come to some operation; the number of the last record before
         them."""
         self.refused = []
@@ -170,19 +170,19 @@ class Disk:
         if writing and number and not self.failed:
             left = Random(number).randrange(1, 5)
 
-            def operation(_: str) -> None:
+            def count_down_to_crash(_: str) -> None:
                 nonlocal left
                 left -= 1
                 if not left:
-                    raise Ended
+                    raise SimulatedCrash
 
-            self.files.before_change = operation
-            with suppress(Ended, StorageFailure):
-                self.keep(writing)
+            self.files.before_change = count_down_to_crash
+            with suppress(SimulatedCrash, StorageFailure):
+                self.persist(writing)
             self.files.before_change = None
         return before
 
-    def rots(self, number: int) -> bool:
+    def flip_bit(self, number: int) -> bool:
         """A bit flips while the server is off, and all that it had written is on the disk. Whether
         the store refuses what is left; it is empty then, and knows that it was not."""
         self.refused = []
@@ -193,19 +193,19 @@ class Disk:
         bit = drawn.randrange(8 * len(rotten))
         rotten[bit // 8] ^= 1 << bit % 8
         try:
-            self._put(image(contents | {name: bytes(rotten)}), drawn)
+            self._reopen_from_image(make_disk_image(contents | {name: bytes(rotten)}), drawn)
         except Damaged:
-            self.is_lost()
+            self.replace_with_empty()
             return True
         return False
 
-    def is_lost(self) -> None:
+    def replace_with_empty(self) -> None:
         """Another disk takes its place, with nothing on it."""
         self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=self.family)
-        self.kept = self._made()
+        self.kept = self._create_store()
         self.failed, self.refused = False, []
 
 
-def later(faults: dict[int, Fault], done: int) -> dict[int, Fault]:
+def shift_pending_faults(faults: dict[int, Fault], done: int) -> dict[int, Fault]:
     """The faults that are still to come after so many operations, counted from there."""
     return {number - done: fault for number, fault in faults.items() if number > done}

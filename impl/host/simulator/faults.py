@@ -12,11 +12,11 @@ from typing import Any
 from msgspec import Struct
 
 from ...core import NodeId
-from ..storage.families import Family
+from ..storage.file_systems import Family
 from ..storage.modelled import Fault
 
 __all__ = [
-    "Ask", "Call", "Crash", "Cut", "DiskFails", "Dose", "Item", "Pause", "Plan", "Skew",
+    "Ask", "Call", "Crash", "Cut", "DiskFails", "FaultProfile", "Item", "Pause", "Plan", "Skew",
     "SyncFails", "Volume",
 ]  # fmt: skip
 
@@ -128,7 +128,7 @@ Item = Crash | Cut | Pause | Skew | SyncFails | DiskFails | Volume | Call | Ask
 Plan = tuple[Item, ...]
 
 
-class Dose(Struct, frozen=True):
+class FaultProfile(Struct, frozen=True):
     """How much goes wrong. Numbers of things in a run, unless said otherwise.
 
     ``loss`` and ``copies`` are in thousandths of the messages, ``spread`` in ticks: a message takes
@@ -155,37 +155,39 @@ class Dose(Struct, frozen=True):
     spread: int = 10
     sync: int = 2
 
-    def plan(self, nodes: tuple[NodeId, ...], random: Random, words: tuple[str, ...] = ()) -> Plan:
+    def generate_plan(
+        self, nodes: tuple[NodeId, ...], random: Random, words: tuple[str, ...] = ()
+    ) -> Plan:
         """One such run, drawn."""
         items: list[Item] = []
         last = self.ticks * 2 // 3
 
-        def span() -> tuple[int, int]:
+        def choose_interval() -> tuple[int, int]:
             at = random.randrange(last)
             return at, at + random.randint(5, self.longest)
 
         for _ in range(self.crashes):
-            at, until = span()
+            at, until = choose_interval()
             effects = random.choice((None, 0, 1, 2, 3))
             items.append(Crash(at, random.choice(nodes), until - at, effects))
         for _ in range(self.lost_disks):
-            at, until = span()
+            at, until = choose_interval()
             items.append(Crash(at, random.choice(nodes), until - at, None, lost=True))
         for _ in range(self.rots):
-            at, until = span()
+            at, until = choose_interval()
             items.append(Crash(at, random.choice(nodes), until - at, None, rot=True))
         for _ in range(self.disks):
-            at, until = span()
+            at, until = choose_interval()
             items.append(SyncFails(at, random.choice(nodes), until - at))
         for _ in range(self.cuts):
-            at, until = span()
+            at, until = choose_interval()
             some = tuple(n for n in nodes if random.random() < 0.4)
             rest = tuple(n for n in nodes if n not in some)
             items.append(Cut(at, until, some, rest))
             if random.random() < 0.7:
                 items.append(Cut(at, until, rest, some))
         for _ in range(self.pauses):
-            at, until = span()
+            at, until = choose_interval()
             items.append(Pause(at, until, random.choice(nodes)))
         if self.skew:
             items += [
@@ -208,7 +210,7 @@ class Dose(Struct, frozen=True):
         for _ in range(self.asks if words else 0):
             items.append(Ask(random.randrange(last), random.choice(words), random.choice(nodes)))
         for _ in range(self.errors):
-            at, until = span()
+            at, until = choose_interval()
             node, operation = random.choice(nodes), random.randint(1, MOST_OPERATIONS)
             reading = random.random() < 0.3
             fault = Fault.IO if reading else random.choice(tuple(Fault))
@@ -216,3 +218,7 @@ class Dose(Struct, frozen=True):
         if self.errors:
             items += [Volume(n, random.choice(tuple(Family))) for n in nodes]
         return tuple(items)
+
+
+Dose = FaultProfile
+"""The earlier name, which programs pass to :class:`~.simulator.Simulator`."""

@@ -16,7 +16,7 @@ from ...paxos.single_decree import (
     step,
 )
 from ..storage.kept import Format
-from .application import meaning
+from .application import decode_command
 from .simulator import Host, Violation
 
 __all__ = ["PaxosProgram"]
@@ -65,7 +65,7 @@ class PaxosProgram:
         if value != self.chosen:
             raise Violation(f"both {self.chosen!r} and {value!r} are chosen")
         host.app.applied = 1
-        answer = meaning(value)
+        answer = decode_command(value)
         for client, number in sorted(host.waiting):
             host.answer(client, number, (answer[0], answer[1]))
 

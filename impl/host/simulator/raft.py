@@ -32,7 +32,7 @@ from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
 from ..storage.kept import Format
-from .application import meaning
+from .application import decode_command
 from .simulator import GIVEN, Host, Violation
 
 __all__ = ["RaftProgram"]
@@ -87,10 +87,10 @@ class RaftProgram:
         after, effects = step(core, given)
         for effect in effects:
             if isinstance(effect, Send):
-                self.watch_size(core.me, effect.message)
+                self.check_message_size(core.me, effect.message)
         return after, effects
 
-    def watch_size(self, node: NodeId, m: Message) -> None:
+    def check_message_size(self, node: NodeId, m: Message) -> None:
         """A message keeps to its limits, whatever waits to be sent."""
         config = self.config
         if isinstance(m, AppendEntries):
@@ -134,7 +134,7 @@ class RaftProgram:
         app = host.app
         match value:
             case Applied(index, entry):
-                self.agree(index, entry)
+                self.check_entry_agreement(index, entry)
                 if index != app.applied + 1:
                     raise Violation(
                         f"server {host.node} applies entry {index} behind entry {app.applied}"
@@ -147,7 +147,7 @@ class RaftProgram:
                 if every and index >= host.compacted + every:
                     host.compacted = index
                     data = app.snapshot()
-                    self.same_state(host.node, index, data)
+                    self.check_state_agreement(host.node, index, data)
                     simulator = host.simulator
                     given = Compact(index, data)
                     simulator.push(simulator.time, GIVEN, host.node, host.life, given)
@@ -164,7 +164,7 @@ class RaftProgram:
                 client, number, key = host.reads.pop(name)
                 host.answer(client, number, app.values.get(key))
             case Rejected(Propose(data), _, leader):
-                client, number, *_ = meaning(data)
+                client, number, *_ = decode_command(data)
                 host.refuse(client, number, leader)
             case Rejected(Read(name), _, leader):
                 client, number, _ = host.reads.pop(name)
@@ -172,7 +172,7 @@ class RaftProgram:
             case Restored(snapshot):
                 app.restore(snapshot.data)
                 host.compacted = snapshot.index
-                self.same_state(host.node, snapshot.index, snapshot.data)
+                self.check_state_agreement(host.node, snapshot.index, snapshot.data)
             case Accepted() | Rejected():
                 pass
             case _:
@@ -197,7 +197,7 @@ class RaftProgram:
             if after.configurations[0].configuration != snapshot.configuration:
                 raise Violation(f"server {node} goes by another configuration than its snapshot's")
         if after.configurations is not before.configurations:
-            self.watch_configurations(node, before, after)
+            self.check_configurations(node, before, after)
         if (
             after.progress is not before.progress
             and before.role is after.role is Role.LEADER
@@ -211,7 +211,7 @@ class RaftProgram:
                 if p.next <= p.match:
                     raise Violation(f"server {node} would send server {n} what it has")
 
-    def watch_configurations(self, node: NodeId, before: Server, after: Server) -> None:
+    def check_configurations(self, node: NodeId, before: Server, after: Server) -> None:
         """The rules of chapter 4 of the thesis, as they show in one server."""
         latest = after.configurations[-1]
         if latest.index > after.log.last_index:
@@ -232,17 +232,17 @@ class RaftProgram:
         if after.commit < after.reads.first:
             raise Violation(f"server {node} changes the membership before its term has a commit")
 
-    def agree(self, index: Index, entry: Entry) -> None:
+    def check_entry_agreement(self, index: Index, entry: Entry) -> None:
         self.highest = max(self.highest, index)
         other = self.applied.setdefault(index, entry)
         if other != entry:
             raise Violation(f"entry {index} is applied as {other} and as {entry}")
 
-    def same_state(self, node: NodeId, index: Index, data: bytes) -> None:
+    def check_state_agreement(self, node: NodeId, index: Index, data: bytes) -> None:
         if self.states.setdefault(index, data) != data:
             raise Violation(f"server {node} is in another state after entry {index} than others")
 
 
-def committed(program: RaftProgram) -> Sequence[Entry]:
+def list_applied_entries(program: RaftProgram) -> Sequence[Entry]:
     """All that was applied anywhere, in order."""
     return [program.applied[n] for n in sorted(program.applied)]

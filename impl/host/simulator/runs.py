@@ -12,9 +12,9 @@ from msgspec import Struct, structs
 
 from ...paxos.multi.server import Options
 from ...raft.config import FIGURE_2, Config
-from .decisions import Chance, Decision, Noted, Recalled
-from .faults import Call, Crash, Cut, DiskFails, Dose, Item, Pause, Plan, SyncFails
-from .multi import MultiProgram
+from .decisions import Decision, RandomDecisions, RecordedDecisions, ReplayedDecisions
+from .faults import Call, Crash, Cut, DiskFails, FaultProfile, Item, Pause, Plan, SyncFails
+from .multi_paxos import MultiPaxosProgram
 from .paxos import PaxosProgram
 from .raft import RaftProgram
 from .simulator import Observed, Program, Result, Simulator
@@ -27,7 +27,7 @@ class Kind(Struct, frozen=True):
 
     name: str
     program: Callable[[], Program]
-    dose: Dose
+    dose: FaultProfile
 
 
 SMALL = Config(keep_entries=3, chunk_bytes=32, most_entries=4, most_bytes=48, window=3)
@@ -39,59 +39,63 @@ LEASE = Config(lease_ticks=90)
 LONG_LEASE = Config(election_ticks=400, lease_ticks=390)
 
 KINDS: Sequence[Kind] = (
-    Kind("raft, 3 servers", lambda: RaftProgram(3, Config()), Dose()),
-    Kind("raft, 5 servers", lambda: RaftProgram(5, Config()), Dose(crashes=4, cuts=5)),
+    Kind("raft, 3 servers", lambda: RaftProgram(3, Config()), FaultProfile()),
+    Kind("raft, 5 servers", lambda: RaftProgram(5, Config()), FaultProfile(crashes=4, cuts=5)),
     Kind(
         "raft as in Figure 2, crashes between effects",
         lambda: RaftProgram(3, FIGURE_2),
-        Dose(sync=0, crashes=4, disks=0),
+        FaultProfile(sync=0, crashes=4, disks=0),
     ),
     Kind(
         "raft, snapshots in small pieces",
         lambda: RaftProgram(3, SMALL, compact_every=5, stored=True),
-        Dose(calls=16, crashes=3, errors=3),
+        FaultProfile(calls=16, crashes=3, errors=3),
     ),
     Kind(
         "raft, members come and go",
         lambda: RaftProgram(3, SMALL, spares=2, compact_every=7),
-        Dose(asks=14, crashes=1, cuts=2),
+        FaultProfile(asks=14, crashes=1, cuts=2),
     ),
     Kind(
         "raft, leases and clocks of different rates",
         lambda: RaftProgram(3, LEASE, compact_every=20),
-        Dose(skew=30, pauses=3, asks=3),
+        FaultProfile(skew=30, pauses=3, asks=3),
     ),
     Kind(
         "raft, a disk is lost, and one rots",
         lambda: RaftProgram(5, SMALL, compact_every=9, stored=True),
-        Dose(lost_disks=1, rots=1, disks=2, crashes=2, errors=2),
+        FaultProfile(lost_disks=1, rots=1, disks=2, crashes=2, errors=2),
     ),
     Kind(
         "raft, a bad network",
         lambda: RaftProgram(3, Config(), compact_every=20),
-        Dose(loss=200, copies=150, spread=60, sync=10),
+        FaultProfile(loss=200, copies=150, spread=60, sync=10),
     ),
     Kind(
         "raft as in Figure 2, in a storm",
         lambda: RaftProgram(5, HASTY),
-        Dose(longest=100, calls=16, sync=0, disks=0, crashes=25, cuts=20, loss=200, spread=6),
+        FaultProfile(
+            longest=100, calls=16, sync=0, disks=0, crashes=25, cuts=20, loss=200, spread=6
+        ),
     ),
-    Kind("paxos, 3 servers", PaxosProgram, Dose(calls=2, clients=4, sync=0, ticks=1500)),
-    Kind("multi-paxos, 3 servers", MultiProgram, Dose()),
+    Kind("paxos, 3 servers", PaxosProgram, FaultProfile(calls=2, clients=4, sync=0, ticks=1500)),
+    Kind("multi-paxos, 3 servers", MultiPaxosProgram, FaultProfile()),
     Kind(
         "multi-paxos, groups change and entries are compacted",
-        lambda: MultiProgram(3, TIGHT, spares=2, compact_every=7, stored=True),
-        Dose(asks=14, crashes=2, cuts=2, errors=3),
+        lambda: MultiPaxosProgram(3, TIGHT, spares=2, compact_every=7, stored=True),
+        FaultProfile(asks=14, crashes=2, cuts=2, errors=3),
     ),
     Kind(
         "multi-paxos, where much goes wrong",
-        lambda: MultiProgram(5, HURRIED, compact_every=9),
-        Dose(longest=100, calls=16, sync=0, disks=0, crashes=25, cuts=20, loss=200, spread=6),
+        lambda: MultiPaxosProgram(5, HURRIED, compact_every=9),
+        FaultProfile(
+            longest=100, calls=16, sync=0, disks=0, crashes=25, cuts=20, loss=200, spread=6
+        ),
     ),
     Kind(
         "raft, long leases and leaders that hand over",
         lambda: RaftProgram(3, LONG_LEASE, words=("transfer",)),
-        Dose(
+        FaultProfile(
             ticks=5000,
             longest=350,
             clients=4,
@@ -108,7 +112,7 @@ KINDS: Sequence[Kind] = (
     Kind(
         "paxos, 5 servers",
         lambda: PaxosProgram(5, stored=True),
-        Dose(calls=2, crashes=5, loss=150, errors=3),
+        FaultProfile(calls=2, crashes=5, loss=150, errors=3),
     ),
 )
 
@@ -133,7 +137,7 @@ class Run(Struct, frozen=True):
 
     def noted(self) -> Run:
         """The same run, with all its decisions written down."""
-        chance = Noted(self.seed, self.kind.dose)
+        chance = RecordedDecisions(self.seed, self.kind.dose)
         Simulator(self.kind.program(), self.plan, chance, self.kind.dose).run()
         return structs.replace(self, decisions=tuple(chance.decisions))
 
@@ -141,11 +145,11 @@ class Run(Struct, frozen=True):
         self, observe: Callable[[Observed], None] | None = None, journal: bool = False
     ) -> Simulator:
         dose = self.kind.dose
-        chance: Chance
+        chance: RandomDecisions
         if self.decisions is None:
-            chance = Chance(self.seed, dose)
+            chance = RandomDecisions(self.seed, dose)
         else:
-            chance = Recalled(self.decisions)
+            chance = ReplayedDecisions(self.decisions)
         return Simulator(self.kind.program(), self.plan, chance, dose, observe, journal)
 
     def run(
@@ -158,18 +162,18 @@ def run_of(seed: int, kind: Kind | None = None) -> Run:
     """The run of this number."""
     kind = kind or KINDS[seed % len(KINDS)]
     program = kind.program()
-    return Run(seed, kind, kind.dose.plan(program.nodes, Random(seed), program.words))
+    return Run(seed, kind, kind.dose.generate_plan(program.nodes, Random(seed), program.words))
 
 
 CALM = Kind(
     "raft, faults that end",
     lambda: RaftProgram(3, SMALL, compact_every=5),
-    Dose(ticks=5000, longest=300, calls=10),
+    FaultProfile(ticks=5000, longest=300, calls=10),
 )
 CHANGING = Kind(
     "raft, faults that end, and servers that take the places of others",
     lambda: RaftProgram(3, RESTLESS, spares=2, compact_every=7, words=("swap",)),
-    Dose(ticks=5000, longest=120, calls=10, cuts=12, crashes=8, asks=40),
+    FaultProfile(ticks=5000, longest=120, calls=10, cuts=12, crashes=8, asks=40),
 )
 LAST_FAULT = 2500
 """By then everything in a calm run works again, and goes on doing so."""
@@ -178,14 +182,16 @@ LAST_FAULT = 2500
 def calm(seed: int, kind: Kind = CALM) -> Run:
     """A run whose faults end, and in which a client calls after that."""
     run = run_of(seed, kind)
-    kept = tuple(x for x in run.plan if not isinstance(x, Call) and _ends(x) <= LAST_FAULT)
+    kept = tuple(
+        x for x in run.plan if not isinstance(x, Call) and _fault_end_time(x) <= LAST_FAULT
+    )
     calls = tuple(x for x in run.plan if isinstance(x, Call))
     late = tuple(Call(LAST_FAULT + 500 + 20 * n, 99, "write", "z", n) for n in range(10))
     quiet = structs.replace(kind.dose, loss=20, copies=5)
     return Run(seed, structs.replace(kind, dose=quiet), (*kept, *calls, *late))
 
 
-def _ends(x: Item) -> int:
+def _fault_end_time(x: Item) -> int:
     match x:
         case Crash() | SyncFails():
             return x.at + x.down

@@ -30,12 +30,24 @@ from msgspec import Struct
 from ...core import Deliver, NodeId, Persist, ProtocolError, Receive, Send, SetTimer, TimerExpired
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.kept import Format
-from .application import KeyValue, command
-from .decisions import Chance
-from .disks import Disk
-from .faults import Ask, Call, Crash, Cut, DiskFails, Dose, Pause, Plan, Skew, SyncFails, Volume
+from .application import KeyValueStore, encode_command
+from .decisions import RandomDecisions
+from .disks import SimulatedDisk
+from .faults import (
+    Ask,
+    Call,
+    Crash,
+    Cut,
+    DiskFails,
+    FaultProfile,
+    Pause,
+    Plan,
+    Skew,
+    SyncFails,
+    Volume,
+)
 
-__all__ = ["Loss", "Observed", "Operation", "Program", "Result", "Simulator", "Violation"]
+__all__ = ["DataLoss", "Observed", "Operation", "Program", "Result", "Simulator", "Violation"]
 
 MESSAGE, TIMER, SYNCED, GIVEN, FAULT, RESTART, CLIENT, REQUEST, REPLY, PATIENCE = range(10)
 
@@ -50,7 +62,7 @@ class Violation(Exception):
     """The cluster did what it must never do."""
 
 
-class Loss(Violation):
+class DataLoss(Violation):
     """A disk is not as its store had said that it is."""
 
 
@@ -145,7 +157,7 @@ class Host:
         self.simulator, self.node = simulator, node
         self.disk = simulator.program.blank()
         form = simulator.program.form
-        self.store = None if form is None else Disk(form, node)
+        self.store = None if form is None else SimulatedDisk(form, node)
         self.counts, self.out_of, self.begin = 1, 1, 0
         self.paused = 0
         self.fails: SyncFails | DiskFails | None = None
@@ -155,7 +167,7 @@ class Host:
         self.down = True
         self.lost = False
         self.core: Any = None
-        self.app = KeyValue()
+        self.app = KeyValueStore()
         self.compacted = 0
         self.waiting: set[tuple[int, int]] = set()
         self.reads: dict[int, tuple[int, int, str]] = {}
@@ -183,13 +195,15 @@ class Host:
         crash = self.crash
         if crash is not None and any(e.__class__ is Persist for e in effects):
             self.crash = None
-            self.carry_out(effects[: crash.effects])
+            self.execute_effects(effects[: crash.effects])
             if not self.down:
                 if simulator.observe is not None:
-                    self.queue_step((given, before, after, tuple(effects)), crash.effects or 0)
+                    self.queue_interrupted_step(
+                        (given, before, after, tuple(effects)), crash.effects or 0
+                    )
                 simulator.stop(self, crash.down, crash.lost)
             return
-        self.carry_out(effects)
+        self.execute_effects(effects)
         if simulator.observe is not None and not self.down:
             step = (given, before, after, tuple(effects))
             if self.queue:
@@ -198,11 +212,11 @@ class Host:
                 self.visible = after
                 simulator.tell(self, step, None)
 
-    def queue_step(self, step: tuple[Any, ...], done: int) -> None:
+    def queue_interrupted_step(self, step: tuple[Any, ...], done: int) -> None:
         """Remember the step that a crash cuts short."""
         self.queue.append((*step, done))
 
-    def carry_out(self, effects: Sequence[Any]) -> None:
+    def execute_effects(self, effects: Sequence[Any]) -> None:
         queue = self.queue
         for effect in effects:
             kind = effect.__class__
@@ -215,16 +229,16 @@ class Host:
                 else:
                     self.disk = self.simulator.program.written(self.disk, effect.record)
                     if self.store is not None:
-                        self.store.keep((effect.record,))
+                        self.store.persist((effect.record,))
             else:
-                self.do(effect, kind)
+                self.execute_effect(effect, kind)
 
-    def do(self, effect: Any, kind: type) -> None:
+    def execute_effect(self, effect: Any, kind: type) -> None:
         simulator = self.simulator
         if kind is Send:
             simulator.send(self.node, effect.to, effect.message)
         elif kind is SetTimer:
-            ticks = simulator.chance.timer(self.node, effect.least, effect.most)
+            ticks = simulator.chance.choose_timeout(self.node, effect.least, effect.most)
             if self.counts != self.out_of:
                 ticks = -(-ticks * self.out_of // self.counts)
             stamp = simulator.push(simulator.time + ticks, TIMER, self.node, effect.timer, None)
@@ -244,7 +258,7 @@ class Host:
         due = simulator.time + simulator.sync_ticks
         simulator.push(due, SYNCED, self.node, self.life, None)
 
-    def synced(self) -> None:
+    def on_sync_complete(self) -> None:
         """What was waiting for the sync is done, and the next one begins if it is needed."""
         simulator = self.simulator
         if self.fails is not None:
@@ -257,7 +271,7 @@ class Host:
         ready = self.queue[:whole]
         if self.store is not None:
             try:
-                self.store.keep([e.record for e in ready if e.__class__ is Persist])
+                self.store.persist([e.record for e in ready if e.__class__ is Persist])
             except StorageFailure as error:
                 simulator.note("server %d: the disk fails: %s", self.node, error)
                 simulator.stop(self, self.mending, lost=False)
@@ -269,20 +283,20 @@ class Host:
                 self.disk = written(self.disk, effect.record)
         ready.reverse()
         while ready:
-            self.finish(ready.pop())
+            self.execute_queued(ready.pop())
         queue = self.queue
         while queue and queue[0].__class__ is not Persist:
-            self.finish(queue.pop(0))
+            self.execute_queued(queue.pop(0))
         if queue and not self.down:
             self.begin_sync()
 
-    def finish(self, effect: Any) -> None:
+    def execute_queued(self, effect: Any) -> None:
         kind = effect.__class__
         if kind is tuple:
             self.visible = effect[2]
             self.simulator.tell(self, effect, None)
         elif kind is not Persist:
-            self.do(effect, kind)
+            self.execute_effect(effect, kind)
 
     # ------------------------------------------------------------------------------ clients
     def answer(self, client: int, number: int, result: Any) -> None:
@@ -321,8 +335,8 @@ class Simulator:
         self,
         program: Program,
         plan: Plan,
-        chance: Chance,
-        dose: Dose,
+        chance: RandomDecisions,
+        dose: FaultProfile,
         observe: Callable[[Observed], None] | None = None,
         journal: bool = False,
     ) -> None:
@@ -357,7 +371,7 @@ class Simulator:
         if self.cuts and self.cuts.get((sender, to)):
             return
         time = self.time
-        for ticks in (1,) if sender == to else self.chance.message(sender, to):
+        for ticks in (1,) if sender == to else self.chance.choose_message_delays(sender, to):
             self.stamps = stamp = self.stamps + 1
             heappush(self.heap, (time + ticks, stamp, MESSAGE, to, sender, message))
 
@@ -372,7 +386,11 @@ class Simulator:
         queue, host.queue = host.queue, []
         records = sum(x.__class__ is Persist for x in queue)
         if host.store is None:
-            survive = 0 if lost or not records else self.chance.survivors(host.node, records)
+            survive = (
+                0
+                if lost or not records
+                else self.chance.choose_surviving_records(host.node, records)
+            )
         else:
             writing = [x.record for x in queue[: host.syncing] if x.__class__ is Persist]
             survive, lost = self.left(host, host.store, writing, lost, rot)
@@ -400,7 +418,7 @@ class Simulator:
                 done = i + 1
         host.disk = disk
         if host.store is not None and host.store.kept.state != disk:
-            raise Loss(f"server {host.node} finds what it has not stored")
+            raise DataLoss(f"server {host.node} finds what it has not stored")
         if told:
             for i, x in enumerate(queue):
                 if x.__class__ is tuple:
@@ -416,31 +434,31 @@ class Simulator:
         if told:
             self.tell_crash(host, steps, cut, core)
         host.core = host.visible = core
-        host.app = KeyValue()
+        host.app = KeyValueStore()
         host.compacted = 0
         self.push(self.time + down, RESTART, host.node, host.life, tuple(effects))
 
     def left(
-        self, host: Host, disk: Disk, writing: list[Any], lost: bool, rot: bool
+        self, host: Host, disk: SimulatedDisk, writing: list[Any], lost: bool, rot: bool
     ) -> tuple[int, bool]:
         """How many records that were being written survive on a disk, and whether the store
         refuses it, if it is not lost anyway."""
         if lost:
-            disk.is_lost()
+            disk.replace_with_empty()
             return 0, True
-        number = self.chance.disk(host.node)
+        number = self.chance.choose_crash_seed(host.node)
         if rot:
-            refused = disk.rots(number)
+            refused = disk.flip_bit(number)
             self.note(
                 "server %d: a bit flips, and is %s", host.node, ("harmless", "noticed")[refused]
             )
             return 0, refused
         try:
-            survive, how = disk.stops(writing, number)
+            survive, how = disk.crash(writing, number)
         except Damaged as error:
-            raise Loss(f"server {host.node} takes a torn write for damage: {error}") from error
+            raise DataLoss(f"server {host.node} takes a torn write for damage: {error}") from error
         if not 0 <= survive <= len(writing):
-            raise Loss(f"server {host.node} finds {survive} of {len(writing)} records")
+            raise DataLoss(f"server {host.node} finds {survive} of {len(writing)} records")
         self.note("server %d: %s; %d of %d records are left", host.node, how, survive, len(writing))
         return survive, False
 
@@ -463,11 +481,11 @@ class Simulator:
     def restart(self, host: Host, effects: Sequence[Any]) -> None:
         self.note("server %d starts", host.node)
         host.down = False
-        host.carry_out(effects)
+        host.execute_effects(effects)
 
     # ------------------------------------------------------------------------------- clients
     def reply(self, node: NodeId, client: int, number: int, ok: bool, what: Any) -> None:
-        for ticks in self.chance.message(node, -1 - client % 1000):
+        for ticks in self.chance.choose_message_delays(node, -1 - client % 1000):
             self.push(self.time + ticks, REPLY, client, number, (ok, what))
 
     def next_call(self, client: Client) -> None:
@@ -496,7 +514,7 @@ class Simulator:
         client.attempts += 1
         nodes = self.program.nodes
         node = nodes[client.target % len(nodes)]
-        for ticks in self.chance.message(-1 - client.name % 1000, node):
+        for ticks in self.chance.choose_message_delays(-1 - client.name % 1000, node):
             self.push(self.time + ticks, REQUEST, node, (client.name, client.number), call)
         due = self.time + PATIENCE_TICKS
         client.stamp = self.push(due, PATIENCE, client.name, None, None)
@@ -538,7 +556,9 @@ class Simulator:
                 host.give(given)
                 return
         host.waiting.add(caller)
-        host.give(self.program.propose(command(client, number, call.name, call.key, call.argument)))
+        host.give(
+            self.program.propose(encode_command(client, number, call.name, call.key, call.argument))
+        )
 
     # -------------------------------------------------------------------------------- faults
     def fault(self, item: Any) -> None:
@@ -567,7 +587,7 @@ class Simulator:
                 host = self.hosts[node]
                 if host.store is not None:
                     host.mending = down
-                    host.store.will_fail(fault, operation, reading)
+                    host.store.schedule_fault(fault, operation, reading)
                 elif not host.down:
                     host.fails = item
             case Ask(_, word, node):
@@ -599,7 +619,7 @@ class Simulator:
             host.core, effects = self.program.recovered(node, host.disk, False)
             host.visible = host.core
             host.down = False
-            host.carry_out(effects)
+            host.execute_effects(effects)
         self.callers = dict(self.clients)
         for client in self.clients.values():
             client.calls.sort(key=lambda c: -c.at)
@@ -612,7 +632,7 @@ class Simulator:
             self.begin()
             self.loop()
         except Violation as found:
-            violation, lost = f"at tick {self.time}: {found}", isinstance(found, Loss)
+            violation, lost = f"at tick {self.time}: {found}", isinstance(found, DataLoss)
         applied = max(host.app.applied for host in self.hosts.values())
         faults: Counter[str] = Counter()
         for host in self.hosts.values():
@@ -661,7 +681,7 @@ class Simulator:
                 elif code == SYNCED:
                     if a == host.life:
                         self.events += 1
-                        host.synced()
+                        host.on_sync_complete()
                 elif not host.down and a == host.life:
                     self.events += 1
                     host.give(b)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-__all__ = ["Damaged", "DiskFull", "NoStore", "StorageFailure"]
+__all__ = ["Damaged", "DiskFull", "StorageFailure", "StoreMissing"]
 
 
 class StorageFailure(Exception):
@@ -13,7 +13,7 @@ class StorageFailure(Exception):
     Above all, a failed ``fsync`` is not tried again: the system may have marked the pages that it
     could not write as clean, and the second call then succeeds without having stored anything. For
     the same reason who starts again does not rely on what is read then: it may be in memory alone,
-    and is written anew (:mod:`.families` has what each file system does, and the sources).
+    and is written anew (:mod:`.file_systems` has what each file system does, and the sources).
     """
 
 
@@ -31,7 +31,7 @@ class Damaged(Exception):
         self.file, self.offset, self.what = file, offset, what
 
 
-class NoStore(Damaged):
+class StoreMissing(Damaged):
     """There is none in this directory, or it has lost the file that says whose it is."""
 
     def __init__(self, place: str) -> None:

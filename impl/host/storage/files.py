@@ -14,8 +14,14 @@ from pathlib import Path
 from typing import Protocol
 
 from .failures import DiskFull, StorageFailure
-from .promises import unpromised
-from .system import lacking, lock, make_directory, sync_directory, to_medium
+from .mount_warnings import list_durability_warnings
+from .system import (
+    explain_unsupported_platform,
+    lock_file,
+    make_directory,
+    sync_directory,
+    sync_to_disk,
+)
 
 __all__ = ["Files", "RealFiles"]
 
@@ -78,7 +84,7 @@ class RealFiles:
     """
 
     def __init__(self, directory: Path) -> None:
-        why = lacking()
+        why = explain_unsupported_platform()
         if why is not None:
             raise StorageFailure(why)
         self.directory = directory
@@ -88,15 +94,15 @@ class RealFiles:
         self._directories: list[Path] = []
         try:
             self._directories = make_directory(directory)
-            self._lock, self._lock_made = lock(directory / "lock")
+            self._lock, self._lock_made = lock_file(directory / "lock")
         except StorageFailure:
             self._remove_directories()
             raise
         except OSError as error:
             self._remove_directories()
             raise StorageFailure(f"{error.filename or directory}: {error.strerror}") from error
-        for what in unpromised(directory):
-            self._tell(what)
+        for what in list_durability_warnings(directory):
+            self._warn_once(what)
 
     @property
     def place(self) -> str:
@@ -106,7 +112,7 @@ class RealFiles:
         try:
             return sorted(x for x in os.listdir(self.directory) if x != "lock")
         except OSError as error:
-            raise self._failure("", error) from error
+            raise self._wrap_os_error("", error) from error
 
     def read(self, name: str) -> bytes:
         try:
@@ -114,7 +120,7 @@ class RealFiles:
         except FileNotFoundError:
             raise
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
 
     def create(self, name: str) -> None:
         try:
@@ -123,49 +129,49 @@ class RealFiles:
         except FileExistsError:
             raise
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
         self._made.add(name)
 
     def append(self, name: str, data: bytes) -> None:
         try:
-            size = os.fstat(self._file(name)).st_size
+            size = os.fstat(self._get_descriptor(name)).st_size
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
         self.overwrite(name, size, data)
 
     def overwrite(self, name: str, offset: int, data: bytes) -> None:
         try:
             rest = memoryview(data)
             while rest:  # write(2): a system may write less than it was given
-                written = os.pwrite(self._file(name), rest, offset)
+                written = os.pwrite(self._get_descriptor(name), rest, offset)
                 if written == 0:
                     raise StorageFailure(f"{self.directory / name}: nothing could be written")
                 rest, offset = rest[written:], offset + written
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
 
     def truncate(self, name: str, size: int) -> None:
         try:
-            os.ftruncate(self._file(name), size)
+            os.ftruncate(self._get_descriptor(name), size)
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
 
     def sync(self, name: str) -> None:
         try:
-            if not to_medium(self._file(name), times=False):
-                self._tell(
+            if not sync_to_disk(self._get_descriptor(name), times=False):
+                self._warn_once(
                     "this volume does not know F_FULLFSYNC: what is synced may still be lost with "
                     "power, from the cache of the drive"
                 )
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
 
     def rename(self, old: str, new: str) -> None:
         try:  # rename(2): what had the new name "will be atomically replaced"
             os.rename(self.directory / old, self.directory / new)
         except OSError as error:
-            raise self._failure(old, error) from error
-        self._forget(new)
+            raise self._wrap_os_error(old, error) from error
+        self._close_descriptor(new)
         if old in self._open:
             self._open[new] = self._open.pop(old)
         if old in self._made:
@@ -173,26 +179,26 @@ class RealFiles:
             self._made.add(new)
 
     def remove(self, name: str) -> None:
-        self._forget(name)
+        self._close_descriptor(name)
         try:
             os.remove(self.directory / name)
         except OSError as error:
-            raise self._failure(name, error) from error
+            raise self._wrap_os_error(name, error) from error
         self._made.discard(name)
 
     def sync_names(self) -> None:
         try:
             if not sync_directory(self.directory):
-                self._tell(
+                self._warn_once(
                     "this file system cannot sync the names of files: they may be lost with power"
                 )
         except OSError as error:
-            raise self._failure("", error) from error
+            raise self._wrap_os_error("", error) from error
 
     def close(self) -> None:
         """Give the directory back."""
         for name in list(self._open):
-            self._forget(name)
+            self._close_descriptor(name)
         if self._lock_made and not self._made:
             (self.directory / "lock").unlink(missing_ok=True)
             self._remove_directories()
@@ -205,21 +211,21 @@ class RealFiles:
         except OSError:  # there is something in it now
             self._directories = []
 
-    def _file(self, name: str) -> int:
+    def _get_descriptor(self, name: str) -> int:
         if name not in self._open:
             self._open[name] = os.open(self.directory / name, os.O_RDWR)
         return self._open[name]
 
-    def _forget(self, name: str) -> None:
+    def _close_descriptor(self, name: str) -> None:
         if name in self._open:
             with suppress(OSError):  # close(2): errors of writing, and all that counts was synced
                 os.close(self._open.pop(name))
 
-    def _failure(self, name: str, error: OSError) -> StorageFailure:
+    def _wrap_os_error(self, name: str, error: OSError) -> StorageFailure:
         kind = DiskFull if error.errno in (errno.ENOSPC, errno.EDQUOT) else StorageFailure
         return kind(f"{self.directory / name}: {error.strerror}")
 
-    def _tell(self, what: str) -> None:
+    def _warn_once(self, what: str) -> None:
         """Once, and at the start: a store syncs when it is made, and when it is opened."""
         if what not in self._told:
             self._told.add(what)

@@ -17,8 +17,15 @@ from msgspec import Struct
 from .failures import StorageFailure
 
 __all__ = [
-    "Frame", "HEADER_BYTES", "begins", "frame_at", "frames_behind", "in_pieces", "packed",
-    "records_of", "torn",
+    "HEADER_BYTES",
+    "Frame",
+    "decode_frame_at",
+    "decode_records",
+    "encode_frame",
+    "encode_frame_in_pieces",
+    "find_frames_after",
+    "has_header_prefix",
+    "is_torn_write_of",
 ]  # fmt: skip
 
 HEADER = struct.Struct(">4sQIIII")
@@ -39,7 +46,7 @@ class Frame(Struct, frozen=True):
     end: int
 
 
-def packed(
+def encode_frame(
     kind: bytes, number: int, records: Sequence[bytes], before: int = 0
 ) -> tuple[bytes, int]:
     """A frame with these records, as bytes, and its checksum.
@@ -48,24 +55,26 @@ def packed(
     """
     parts: list[bytes] = []
     for record in records:
-        parts += _length(record), record
-    head, checksum = _head(kind, number, before, parts)
+        parts += _encode_length(record), record
+    head, checksum = _encode_header(kind, number, before, parts)
     return b"".join([head, *parts]), checksum
 
 
-def in_pieces(kind: bytes, number: int, record: bytes, piece_bytes: int) -> Iterator[bytes]:
+def encode_frame_in_pieces(
+    kind: bytes, number: int, record: bytes, piece_bytes: int
+) -> Iterator[bytes]:
     """The frame of one record, without a copy of the whole. **Errors** Likewise."""
-    length = _length(record)
-    yield _head(kind, number, 0, [length, record])[0] + length + record[:piece_bytes]
+    length = _encode_length(record)
+    yield _encode_header(kind, number, 0, [length, record])[0] + length + record[:piece_bytes]
     for at in range(piece_bytes, len(record), piece_bytes):
         yield record[at : at + piece_bytes]
 
 
-def _length(record: bytes) -> bytes:
+def _encode_length(record: bytes) -> bytes:
     return LENGTH.pack(min(len(record), MOST_BYTES))  # a longer one is refused with its frame
 
 
-def _head(kind: bytes, number: int, before: int, parts: list[bytes]) -> tuple[bytes, int]:
+def _encode_header(kind: bytes, number: int, before: int, parts: list[bytes]) -> tuple[bytes, int]:
     """``parts`` are lengths and records by turns."""
     size, count = sum(map(len, parts)), len(parts) // 2
     if size > MOST_BYTES:
@@ -78,7 +87,7 @@ def _head(kind: bytes, number: int, before: int, parts: list[bytes]) -> tuple[by
     return HEADER.pack(kind, number, count, before, size, checksum), checksum
 
 
-def frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:
+def decode_frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:
     """The whole, undamaged frame of this kind that begins here, if there is one."""
     if offset + HEADER_BYTES > len(data):
         return None
@@ -93,28 +102,29 @@ def frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:
     return Frame(kind, number, count, before, checksum, payload, end)
 
 
-def torn(data: bytes, whole: bytes) -> bool:
+def is_torn_write_of(data: bytes, whole: bytes) -> bool:
     """Whether this may be left of a file in which ``whole`` was being written when power failed:
     each byte is there, or is a zero, or the file ends before it."""
     return len(data) <= len(whole) and all(a in (0, b) for a, b in zip(data, whole, strict=False))
 
 
-def begins(data: bytes, kind: bytes, number: int, count: int) -> bool:
-    """Whether this begins as a frame with this head does, or is what :func:`torn` leaves of one.
+def has_header_prefix(data: bytes, kind: bytes, number: int, count: int) -> bool:
+    """Whether this begins as a frame with this head does, or is what :func:`is_torn_write_of`
+    leaves of one.
     What the head cannot say beforehand (lengths and checksums) is not looked at."""
     known = HEADER.pack(kind, number, count, 0, 0, 0)[: struct.calcsize(">4sQI")]
-    return torn(data[: len(known)], known)
+    return is_torn_write_of(data[: len(known)], known)
 
 
-def frames_behind(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
+def find_frames_after(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
     """Every undamaged frame of this kind that begins anywhere behind an offset."""
     while (offset := data.find(kind, offset + 1)) >= 0:
-        frame = frame_at(data, offset, kind)
+        frame = decode_frame_at(data, offset, kind)
         if frame is not None:
             yield frame
 
 
-def records_of(frame: Frame) -> list[bytes]:
+def decode_records(frame: Frame) -> list[bytes]:
     """The records in a frame, in order."""
     found, offset = [], 0
     while offset < len(frame.payload):

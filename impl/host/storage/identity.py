@@ -3,13 +3,20 @@ and always as a whole: under another name, synced, and renamed."""
 
 from __future__ import annotations
 
-from .failures import Damaged, NoStore, StorageFailure
+from .failures import Damaged, StorageFailure, StoreMissing
 from .files import Files
-from .frames import frame_at, packed, records_of, torn
-from .names import DRAFT_IDENTITY, IDENTITY, SEGMENT, left_of, own, segment_name
+from .frames import decode_frame_at, decode_records, encode_frame, is_torn_write_of
+from .names import (
+    DRAFT_IDENTITY,
+    IDENTITY,
+    SEGMENT,
+    filter_store_names,
+    may_be_store_file,
+    segment_name,
+)
 from .owner import Owner
 
-__all__ = ["agreed", "make_room", "read_identity", "write_identity"]
+__all__ = ["read_identity", "remove_unfinished_store", "verify_owner", "write_identity"]
 
 BLANK_SYNCED = bytes(128)
 """What is in ``synced`` before anything was."""
@@ -22,7 +29,7 @@ def write_identity(files: Files, identity: bytes, owner: Owner | None) -> None:
     if DRAFT_IDENTITY in files.names():  # of an attempt that was cut short
         files.remove(DRAFT_IDENTITY)
     files.create(DRAFT_IDENTITY)
-    files.append(DRAFT_IDENTITY, packed(IDENTITY, 0, records)[0])
+    files.append(DRAFT_IDENTITY, encode_frame(IDENTITY, 0, records)[0])
     files.sync(DRAFT_IDENTITY)
     files.sync_names()  # whoever sees the identity sees the rest
     files.rename(DRAFT_IDENTITY, "identity")
@@ -32,15 +39,15 @@ def write_identity(files: Files, identity: bytes, owner: Owner | None) -> None:
 def read_identity(files: Files) -> tuple[bytes, Owner | None]:
     """**Errors** Damaged if there is none."""
     if "identity" not in files.names():
-        raise NoStore(files.place)
-    frame = frame_at(files.read("identity"), 0, IDENTITY)
+        raise StoreMissing(files.place)
+    frame = decode_frame_at(files.read("identity"), 0, IDENTITY)
     if frame is None:
         raise Damaged("identity", 0, "the checksum is wrong")
-    identity, *named = records_of(frame)
+    identity, *named = decode_records(frame)
     return identity, Owner(*(text.decode() for text in named)) if named else None
 
 
-def agreed(
+def verify_owner(
     files: Files, found: tuple[bytes, Owner | None], identity: bytes, owner: Owner | None
 ) -> Owner | None:
     """Whose the store is, if that is who opens it.
@@ -53,12 +60,13 @@ def agreed(
             raise StorageFailure(f"{files.place} belongs to {named}, not to {owner}")
     if stored != identity:
         raise StorageFailure(
-            f"{files.place} belongs to {text_of(stored)}, not to {text_of(identity)}"
+            f"{files.place} belongs to {format_identity(stored)}, not to "
+            f"{format_identity(identity)}"
         )
     return named or owner
 
 
-def text_of(identity: bytes) -> str:
+def format_identity(identity: bytes) -> str:
     """As a person would write it, if it is text."""
     try:
         return f"“{identity.decode()}”"
@@ -66,7 +74,7 @@ def text_of(identity: bytes) -> str:
         return repr(identity)
 
 
-def make_room(files: Files) -> None:
+def remove_unfinished_store(files: Files) -> None:
     """Remove what is left of a store that was being made when power failed, and nothing else.
 
     Its first segment had its name and all its bytes before there was any other file. So whatever
@@ -74,28 +82,28 @@ def make_room(files: Files) -> None:
 
     **Errors** StorageFailure if there is anything else under such a name.
     """
-    names = own(files.names())
+    names = filter_store_names(files.names())
     if "identity" not in names:
-        other_case(files)
-    first, head = segment_name(1), packed(SEGMENT, 1, [], 0)[0]
+        check_case_collision(files)
+    first, head = segment_name(1), encode_frame(SEGMENT, 1, [], 0)[0]
     found = {name: files.read(name) for name in names}
     if "identity" in found:
-        if frame_at(found["identity"], 0, IDENTITY) is None:
-            raise StorageFailure(taken(files, "identity", b""))
+        if decode_frame_at(found["identity"], 0, IDENTITY) is None:
+            raise StorageFailure(describe_name_conflict(files, "identity", b""))
         raise StorageFailure(f"there is a store already in {files.place}; open it (without --new)")
     whole = found.get(first) == head
     for name, data in found.items():
         if not (
-            (name == first and torn(data, head))
-            or (name == "synced" and whole and torn(data, BLANK_SYNCED))
-            or (name == DRAFT_IDENTITY and whole and left_of(name, data))
+            (name == first and is_torn_write_of(data, head))
+            or (name == "synced" and whole and is_torn_write_of(data, BLANK_SYNCED))
+            or (name == DRAFT_IDENTITY and whole and may_be_store_file(name, data))
         ):
-            raise StorageFailure(taken(files, name, data))
+            raise StorageFailure(describe_name_conflict(files, name, data))
     if names:
-        remove_new(files)
+        remove_empty_store(files)
 
 
-def other_case(files: Files) -> None:
+def check_case_collision(files: Files) -> None:
     """Where ``Identity`` is the same name as ``identity``, as on most disks of macOS and Windows,
     the store's file would take its place."""
     try:
@@ -103,13 +111,13 @@ def other_case(files: Files) -> None:
     except FileNotFoundError:
         return
     name = next((x for x in files.names() if x.lower() == "identity"), "identity")
-    raise StorageFailure(taken(files, name, b""))
+    raise StorageFailure(describe_name_conflict(files, name, b""))
 
 
-def remove_new(files: Files) -> None:
+def remove_empty_store(files: Files) -> None:
     """Remove the files of a store in which there is nothing. The first segment goes last: it says
     whose the others are."""
-    names = own(files.names())
+    names = filter_store_names(files.names())
     if "identity" in names:
         files.remove("identity")
         files.sync_names()  # from now on there is no store
@@ -123,8 +131,8 @@ def remove_new(files: Files) -> None:
     files.sync_names()
 
 
-def taken(files: Files, name: str, data: bytes) -> str:
-    if data and left_of(name, data):
+def describe_name_conflict(files: Files, name: str, data: bytes) -> str:
+    if data and may_be_store_file(name, data):
         return (
             f"{name} in {files.place} is part of a store whose identity is missing, and nothing of "
             "it is removed. Choose another directory for a new store"

@@ -52,13 +52,13 @@ class Format(Generic[Durable, Record]):
 
     def record(self, data: bytes) -> Record:
         """**Errors** ValueError if this is no such record, or one with something else in it."""
-        return self._same(self._record.decode(data), data)
+        return self._verify_round_trip(self._record.decode(data), data)
 
     def durable(self, data: bytes) -> Durable:
         """**Errors** ValueError, likewise."""
-        return self._same(self._durable.decode(data), data)
+        return self._verify_round_trip(self._durable.decode(data), data)
 
-    def _same(self, found: T, data: bytes) -> T:
+    def _verify_round_trip(self, found: T, data: bytes) -> T:
         """A decoder skips what it does not know, and a vote that is skipped is forgotten."""
         if self._encode(found) != data:
             raise ValueError("there is more in it than is read, or less")
@@ -138,7 +138,7 @@ class Kept(Generic[Durable, Record]):
         """Make everything durable that was persisted."""
         self.store.sync()
         if self._bytes >= max(self.snapshot_bytes, self._state_bytes):
-            self._snapshot()
+            self._take_snapshot()
 
     def rewrite(self, record: Record, meanwhile: Record) -> None:
         """Persist a record that is most of the state, by writing the state alone, and not both.
@@ -148,7 +148,7 @@ class Kept(Generic[Durable, Record]):
         state = self.form.written(self.state, record)
         self.persist(meanwhile)
         self.state = state
-        self._snapshot()
+        self._take_snapshot()
 
     def wait(self) -> None:
         """Until no snapshot is being written."""
@@ -156,7 +156,7 @@ class Kept(Generic[Durable, Record]):
         if writing is not None:
             writing.result()
 
-    def _snapshot(self) -> None:
+    def _take_snapshot(self) -> None:
         self.wait()
         state = self.form.packed(self.state)
         if self.aside is None:

@@ -12,11 +12,11 @@ What POSIX promises is little, and this model promises no more. When power fails
 
 When a process is killed nothing is lost; and nothing is more durable than before. The system may
 have tried to write some of it meanwhile, and failed, and whoever comes next is not told
-(:meth:`ModelledFiles.fails_unheard`).
+(:meth:`ModelledFiles.fail_writeback_silently`).
 
 Operations can be made to fail, by number, as a full disk, a short write or a broken medium would;
 what only reads is counted apart. What a failed sync leaves depends on the family of the file system
-(:mod:`.families`): with some, what is read afterwards is on no disk.
+(:mod:`.file_systems`): with some, what is read afterwards is on no disk.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ from itertools import combinations, pairwise, product
 from random import Random
 
 from .failures import DiskFull, StorageFailure
-from .families import Family, Pages
+from .file_systems import Family, PagesAfterFailedSync
 
-__all__ = ["Family", "Fault", "Image", "ModelledFiles", "image"]
+__all__ = ["Family", "Fault", "Image", "ModelledFiles", "make_disk_image"]
 
 Image = tuple[tuple[str, bytes], ...]
 """What is on a disk: names with what is in the files, in order of the names."""
@@ -45,7 +45,7 @@ class Fault(Enum):
     GONE = "input/output error, and the device does not answer"
 
 
-class _State(Enum):
+class _WriteState(Enum):
     """Of something that was written: whether the system still has to write it, has failed to and
     forgotten it, or has stored it."""
 
@@ -54,7 +54,7 @@ class _State(Enum):
     STORED = 2
 
 
-_Write = tuple[int, bytes | None, _State]
+_Write = tuple[int, bytes | None, _WriteState]
 """An offset, and what was written there; None: the file was cut there."""
 
 
@@ -67,34 +67,37 @@ class _File:
     durable: bytes = b""
     written: list[_Write] = field(default_factory=list)
 
-    def stored(self) -> None:
+    def mark_synced(self) -> None:
         """All that is dirty is on the disk now. What was lost before is not."""
-        self.written = [(at, new, _stored(state)) for at, new, state in self.written]
-        if all(state is _State.STORED for _, _, state in self.written):
+        self.written = [(at, new, _state_after_sync(state)) for at, new, state in self.written]
+        if all(state is _WriteState.STORED for _, _, state in self.written):
             self.durable, self.written = bytes(self.data), []
 
-    def not_stored(self, pages: Pages) -> None:
+    def mark_sync_failed(self, pages: PagesAfterFailedSync) -> None:
         """The system has failed to write what is dirty."""
         match pages:
-            case Pages.CLEAN:
-                self.written = [(at, new, _lost(new, state)) for at, new, state in self.written]
-            case Pages.DROPPED:
+            case PagesAfterFailedSync.CLEAN:
+                self.written = [
+                    (at, new, _state_after_failed_sync(new, state))
+                    for at, new, state in self.written
+                ]
+            case PagesAfterFailedSync.DROPPED:
                 self.data, self.written = bytearray(self.durable), []
-            case Pages.DIRTY:
+            case PagesAfterFailedSync.DIRTY:
                 pass
 
 
-def _lost(new: bytes | None, state: _State) -> _State:
+def _state_after_failed_sync(new: bytes | None, state: _WriteState) -> _WriteState:
     """A cut is a change of the file system's own records, which it does not forget."""
-    return _State.LOST if state is _State.DIRTY and new is not None else state
+    return _WriteState.LOST if state is _WriteState.DIRTY and new is not None else state
 
 
-def _stored(state: _State) -> _State:
-    return _State.STORED if state is _State.DIRTY else state
+def _state_after_sync(state: _WriteState) -> _WriteState:
+    return _WriteState.STORED if state is _WriteState.DIRTY else state
 
 
 @dataclass(frozen=True, slots=True)
-class _Renamed:
+class _DirectoryChange:
     """Something that happened to names: ``old`` None is a creation, ``new`` None a removal."""
 
     file: _File
@@ -124,7 +127,7 @@ class ModelledFiles:
         self.read_faults: dict[int, Fault] = {}
         self.files = {name: _File(bytearray(content), content, []) for name, content in image}
         self.durable_names = dict(self.files)
-        self.renamed: list[_Renamed] = []
+        self.renamed: list[_DirectoryChange] = []
         self.stopped = False
 
     @property
@@ -132,7 +135,7 @@ class ModelledFiles:
         return "a modelled disk"
 
     @property
-    def faulted(self) -> bool:
+    def has_faulted(self) -> bool:
         """Whether an operation has failed."""
         return any(n <= self.operations for n in self.faults) or any(
             n <= self.reads for n in self.read_faults
@@ -143,8 +146,8 @@ class ModelledFiles:
         return sorted(self.files)
 
     def read(self, name: str) -> bytes:
-        file = self._file(name)
-        if self.stopped and not self.family.readable:
+        file = self._get_file(name)
+        if self.stopped and not self.family.is_readable_after_abort:
             raise StorageFailure("input/output error: the file system has stopped")
         self.reads += 1
         fault = self.read_faults.get(self.reads)
@@ -153,51 +156,51 @@ class ModelledFiles:
         return bytes(file.data)
 
     def create(self, name: str) -> None:
-        self._operation("create")
+        self._begin_operation("create")
         if name in self.files:
             raise FileExistsError(name)
         file = self.files[name] = _File()
-        self.renamed.append(_Renamed(file, None, name))
+        self.renamed.append(_DirectoryChange(file, None, name))
 
     def append(self, name: str, data: bytes) -> None:
-        self._write(name, len(self._file(name).data), data)
+        self._write(name, len(self._get_file(name).data), data)
 
     def overwrite(self, name: str, offset: int, data: bytes) -> None:
         self._write(name, offset, data)
 
     def truncate(self, name: str, size: int) -> None:
-        file = self._file(name)
+        file = self._get_file(name)
         if size != len(file.data):
-            self._operation("truncate")
+            self._begin_operation("truncate")
             del file.data[size:]
-            file.written.append((size, None, _State.DIRTY))
+            file.written.append((size, None, _WriteState.DIRTY))
 
     def sync(self, name: str) -> None:
-        file = self._file(name)
+        file = self._get_file(name)
         try:
-            self._operation("sync")
+            self._begin_operation("sync")
         except StorageFailure:
             if not self.stopped:
                 gone = self.faults.get(self.operations) is Fault.GONE
-                file.not_stored(self.family.pages(gone))
+                file.mark_sync_failed(self.family.pages_after_failed_sync(gone))
                 self.stopped = self.family is Family.ZFS
             raise
-        file.stored()
+        file.mark_synced()
 
     def rename(self, old: str, new: str) -> None:
-        self._operation("rename")
+        self._begin_operation("rename")
         file = self.files.pop(old)
         self.files[new] = file
-        self.renamed.append(_Renamed(file, old, new))
+        self.renamed.append(_DirectoryChange(file, old, new))
 
     def remove(self, name: str) -> None:
-        self._operation("remove")
+        self._begin_operation("remove")
         file = self.files.pop(name)
-        self.renamed.append(_Renamed(file, name, None))
+        self.renamed.append(_DirectoryChange(file, name, None))
 
     def sync_names(self) -> None:
         try:
-            self._operation("sync_names")
+            self._begin_operation("sync_names")
         except StorageFailure:
             self.stopped = True
             raise
@@ -207,25 +210,25 @@ class ModelledFiles:
     def close(self) -> None:
         """Nothing to give back."""
 
-    def fails_unheard(self) -> None:
+    def fail_writeback_silently(self) -> None:
         """The system tries to write what was not synced, and fails. Linux tells whoever syncs the
         file next, unless somebody else has heard it (fsync(2); ``errseq_t`` in the kernel's
         documentation); here that has happened."""
-        for file in {id(f): f for f in self._known()}.values():
-            file.not_stored(self.family.pages(gone=False))
+        for file in {id(f): f for f in self._iter_all_files()}.values():
+            file.mark_sync_failed(self.family.pages_after_failed_sync(gone=False))
 
-    def cleared(self) -> None:
+    def clear_zfs_suspension(self) -> None:
         """A pool of ZFS that waited has its device back, and goes on with what is in memory."""
         if self.family is not Family.ZFS:
             raise ValueError("other file systems are mounted anew")
         self.stopped = False
 
-    def _file(self, name: str) -> _File:
+    def _get_file(self, name: str) -> _File:
         if name not in self.files:
             raise FileNotFoundError(name)
         return self.files[name]
 
-    def _operation(self, name: str) -> None:
+    def _begin_operation(self, name: str) -> None:
         if self.stopped:
             raise StorageFailure("read-only file system, until it is mounted again")
         if self.before_change is not None:
@@ -238,70 +241,75 @@ class ModelledFiles:
             raise StorageFailure(fault.value)
 
     def _write(self, name: str, offset: int, data: bytes) -> None:
-        file = self._file(name)
+        file = self._get_file(name)
         try:
-            self._operation("write")
+            self._begin_operation("write")
         except StorageFailure:
             if self.faults.get(self.operations) is Fault.SHORT:
-                self._put(file, offset, data[: len(data) // 2])
+                self._write_to_cache(file, offset, data[: len(data) // 2])
             raise
-        self._put(file, offset, data)
+        self._write_to_cache(file, offset, data)
 
-    def _put(self, file: _File, offset: int, data: bytes) -> None:
+    def _write_to_cache(self, file: _File, offset: int, data: bytes) -> None:
         file.data[len(file.data) :] = bytes(max(0, offset - len(file.data)))
         file.data[offset : offset + len(data)] = data
-        file.written.append((offset, data, _State.DIRTY))
+        file.written.append((offset, data, _WriteState.DIRTY))
 
     # -------------------------------------------------------------------------------- crashes
     def after_power_failure(self, random: Random) -> Image:
         """One of the disks that may be left, drawn."""
-        if self.family.names_in_order:
+        if self.family.preserves_directory_order:
             some = self.renamed[: random.randint(0, len(self.renamed))]
         else:
             some = [x for x in self.renamed if random.random() < 0.5]
         cache: dict[int, bytes] = {}
         found = {}
-        for name, file in self._names_after(some).items():
+        for name, file in self._apply_directory_changes(some).items():
             if id(file) not in cache:
-                cache[id(file)] = self._drawn(file, random)
+                cache[id(file)] = self._sample_contents_after_crash(file, random)
             found[name] = cache[id(file)]
-        return image(found)
+        return make_disk_image(found)
 
-    def _drawn(self, file: _File, random: Random) -> bytes:
+    def _sample_contents_after_crash(self, file: _File, random: Random) -> bytes:
         data = file.durable
         for offset, new, state in file.written:
-            if state is _State.STORED:
-                data = _after(data, offset, new)
+            if state is _WriteState.STORED:
+                data = _apply_write(data, offset, new)
                 continue
             if new is None:
                 data = data[:offset] if random.random() < 0.5 else data
                 continue
-            pieces = self._pieces(offset, new)
+            pieces = self._split_into_sectors(offset, new)
             whole = random.random() < 0.25  # else seldom, if it is long
-            data = _left(data, pieces, [2 if whole else random.randrange(3) for _ in pieces])
+            data = _apply_partial_write(
+                data, pieces, [2 if whole else random.randrange(3) for _ in pieces]
+            )
             if random.random() < 0.5:
                 data += bytes(max(0, offset + len(new) - len(data)))
         return data
 
     def after_every_power_failure(self) -> Iterator[Image]:
         """All the disks that may be left, some of them more than once."""
-        kept = {id(f): sorted(set(self._written(f.durable, f.written))) for f in self._known()}
+        kept = {
+            id(f): sorted(set(self._enumerate_contents_after_crash(f.durable, f.written)))
+            for f in self._iter_all_files()
+        }
         for size in range(len(self.renamed) + 1):
-            in_order = self.family.names_in_order
+            in_order = self.family.preserves_directory_order
             chosen = [self.renamed[:size]] if in_order else combinations(self.renamed, size)
             for some in chosen:
-                names = self._names_after(list(some))
+                names = self._apply_directory_changes(list(some))
                 files = list({id(f): f for f in names.values()}.values())
                 for contents in product(*(kept[id(f)] for f in files)):
                     content = dict(zip(map(id, files), contents, strict=True))
-                    yield image({name: content[id(f)] for name, f in names.items()})
+                    yield make_disk_image({name: content[id(f)] for name, f in names.items()})
 
-    def _known(self) -> Iterator[_File]:
+    def _iter_all_files(self) -> Iterator[_File]:
         yield from self.files.values()
         yield from self.durable_names.values()
         yield from (x.file for x in self.renamed)
 
-    def _names_after(self, some: list[_Renamed]) -> dict[str, _File]:
+    def _apply_directory_changes(self, some: list[_DirectoryChange]) -> dict[str, _File]:
         names = dict(self.durable_names)
         for x in some:
             if x.old is not None and names.get(x.old) is x.file:
@@ -310,41 +318,43 @@ class ModelledFiles:
                 names[x.new] = x.file
         return names
 
-    def _written(self, data: bytes, writes: list[_Write]) -> Iterator[bytes]:
+    def _enumerate_contents_after_crash(self, data: bytes, writes: list[_Write]) -> Iterator[bytes]:
         """What may be left of writes to a file that had this data."""
         if not writes:
             yield data
             return
         (offset, new, state), *rest = writes
-        if state is _State.STORED:
-            yield from self._written(_after(data, offset, new), rest)
+        if state is _WriteState.STORED:
+            yield from self._enumerate_contents_after_crash(_apply_write(data, offset, new), rest)
             return
         if new is None:
-            yield from self._written(data, rest)
-            yield from self._written(data[:offset], rest)
+            yield from self._enumerate_contents_after_crash(data, rest)
+            yield from self._enumerate_contents_after_crash(data[:offset], rest)
             return
-        pieces, end = self._pieces(offset, new), offset + len(new)
+        pieces, end = self._split_into_sectors(offset, new), offset + len(new)
         for amounts in product((0, 1, 2), repeat=len(pieces)):
-            left = _left(data, pieces, amounts)
-            yield from self._written(left, rest)
+            left = _apply_partial_write(data, pieces, amounts)
+            yield from self._enumerate_contents_after_crash(left, rest)
             if len(left) < end:
-                yield from self._written(left + bytes(end - len(left)), rest)
+                yield from self._enumerate_contents_after_crash(left + bytes(end - len(left)), rest)
 
-    def _pieces(self, offset: int, new: bytes) -> list[tuple[int, bytes]]:
+    def _split_into_sectors(self, offset: int, new: bytes) -> list[tuple[int, bytes]]:
         """What of a write goes to each sector, with where it begins."""
         size, end = self.sector_bytes, offset + len(new)
         cuts = [offset, *range(offset // size * size + size, end, size), end]
         return [(begin, new[begin - offset : stop - offset]) for begin, stop in pairwise(cuts)]
 
 
-def _after(data: bytes, offset: int, new: bytes | None) -> bytes:
+def _apply_write(data: bytes, offset: int, new: bytes | None) -> bytes:
     """What a file holds after the whole of a write, or a cut."""
     if new is None:
         return data[:offset]
     return data[:offset].ljust(offset, b"\0") + new + data[offset + len(new) :]
 
 
-def _left(data: bytes, pieces: Sequence[tuple[int, bytes]], amounts: Sequence[int]) -> bytes:
+def _apply_partial_write(
+    data: bytes, pieces: Sequence[tuple[int, bytes]], amounts: Sequence[int]
+) -> bytes:
     """What a file holds after so many halves of each piece were written."""
     left = bytearray(data)
     for (begin, piece), amount in zip(pieces, amounts, strict=True):
@@ -355,6 +365,6 @@ def _left(data: bytes, pieces: Sequence[tuple[int, bytes]], amounts: Sequence[in
     return bytes(left)
 
 
-def image(content: Mapping[str, bytes]) -> Image:
+def make_disk_image(content: Mapping[str, bytes]) -> Image:
     """A disk with these files."""
     return tuple(sorted(content.items()))

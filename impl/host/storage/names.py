@@ -10,12 +10,24 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from .frames import begins
+from .frames import has_header_prefix
 
 __all__ = [
-    "DRAFT_IDENTITY", "GROUP", "IDENTITY", "SEGMENT", "SNAPSHOT", "SYNCED", "copy_name",
-    "draft_name", "left_of", "number_of", "own", "segment_name", "segments", "snapshot_name",
-    "snapshots",
+    "DRAFT_IDENTITY",
+    "GROUP",
+    "IDENTITY",
+    "SEGMENT",
+    "SNAPSHOT",
+    "SYNCED",
+    "copy_name",
+    "draft_name",
+    "filter_segment_names",
+    "filter_snapshot_names",
+    "filter_store_names",
+    "may_be_store_file",
+    "parse_record_number",
+    "segment_name",
+    "snapshot_name",
 ]  # fmt: skip
 
 SEGMENT, GROUP, SNAPSHOT, SYNCED, IDENTITY = b"BPS1", b"BPG1", b"BPN1", b"BPY1", b"BPI1"
@@ -42,33 +54,33 @@ def copy_name(first: int) -> str:
     return f"{first:016}.copy"
 
 
-def number_of(name: str) -> int:
+def parse_record_number(name: str) -> int:
     """The number in such a name."""
     return int(name[:16])
 
 
-def own(names: Iterable[str]) -> list[str]:
+def filter_store_names(names: Iterable[str]) -> list[str]:
     """Those that have the form of a store's names, in order."""
     fixed = ("synced", "identity", DRAFT_IDENTITY)
     return sorted([x for x in names if x in fixed or NUMBERED.fullmatch(x)])
 
 
-def segments(names: Iterable[str]) -> list[str]:
-    return own([x for x in names if x.endswith(".log")])
+def filter_segment_names(names: Iterable[str]) -> list[str]:
+    return filter_store_names([x for x in names if x.endswith(".log")])
 
 
-def snapshots(names: Iterable[str]) -> list[str]:
-    return own([x for x in names if x.endswith(".snapshot")])
+def filter_snapshot_names(names: Iterable[str]) -> list[str]:
+    return filter_store_names([x for x in names if x.endswith(".snapshot")])
 
 
-def left_of(name: str, data: bytes) -> bool:
+def may_be_store_file(name: str, data: bytes) -> bool:
     """Whether this may be left of a file that a store wrote under this name: power may have failed
     before any sector of it was written, which reads as zeros, or as no file that is so long."""
     if name == DRAFT_IDENTITY:
-        return any(begins(data, IDENTITY, 0, count) for count in (1, 3))
+        return any(has_header_prefix(data, IDENTITY, 0, count) for count in (1, 3))
     if NUMBERED.fullmatch(name):
-        number = number_of(name)
+        number = parse_record_number(name)
         if name.endswith((".log", ".copy")):
-            return begins(data, SEGMENT, number, 0)
-        return begins(data, SNAPSHOT, number, 1)
+            return has_header_prefix(data, SEGMENT, number, 0)
+        return has_header_prefix(data, SNAPSHOT, number, 1)
     return False

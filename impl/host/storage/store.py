@@ -47,7 +47,8 @@ seconds (R. Alagappan and others, "Protocol-Aware Recovery for Consensus-Based S
 
 **What is read in recovery may be on no disk**: a sync may have failed before, or the system may
 have failed to write what was never synced; then it is in memory only, and counts as stored, so that
-another sync does nothing (:mod:`.families`). Only the last segment can hold such bytes, for a next
+another sync does nothing (:mod:`.file_systems`). Only the last segment can hold such bytes, for a
+next
 one is not begun unless all syncs before it succeeded. So that segment is written anew, into another
 file that is synced and takes its name, before anybody relies on what is in it.
 """
@@ -63,19 +64,19 @@ from .files import Files
 from .frames import (
     HEADER_BYTES,
     Frame,
-    frame_at,
-    frames_behind,
-    in_pieces,
-    packed,
-    records_of,
-    torn,
+    decode_frame_at,
+    decode_records,
+    encode_frame,
+    encode_frame_in_pieces,
+    find_frames_after,
+    is_torn_write_of,
 )
 from .identity import (
     BLANK_SYNCED,
-    agreed,
-    make_room,
     read_identity,
-    remove_new,
+    remove_empty_store,
+    remove_unfinished_store,
+    verify_owner,
     write_identity,
 )
 from .names import (
@@ -85,13 +86,13 @@ from .names import (
     SYNCED,
     copy_name,
     draft_name,
-    left_of,
-    number_of,
-    own,
+    filter_segment_names,
+    filter_snapshot_names,
+    filter_store_names,
+    may_be_store_file,
+    parse_record_number,
     segment_name,
-    segments,
     snapshot_name,
-    snapshots,
 )
 from .owner import Owner
 
@@ -172,7 +173,7 @@ class Store:
         **Errors** StorageFailure if there is a store already, or a part of one, or if somebody
         else's file has a name that the store needs. Then nothing is changed.
         """
-        make_room(files)
+        remove_unfinished_store(files)
         store = cls(files, segment_bytes, identity=identity, owner=owner)
         store._new = True
         try:
@@ -183,7 +184,7 @@ class Store:
             write_identity(files, identity, owner)
         except (StorageFailure, OSError):
             with suppress(StorageFailure, OSError):  # the disk may be full, and take this
-                remove_new(files)
+                remove_empty_store(files)
             raise
         return store
 
@@ -201,7 +202,7 @@ class Store:
         another's.
         """
         whose = read_identity(files)
-        store = cls(files, segment_bytes, identity, agreed(files, whose, identity, owner))
+        store = cls(files, segment_bytes, identity, verify_owner(files, whose, identity, owner))
         found = store._recover()
         if store.owner != whose[1]:
             write_identity(files, identity, store.owner)
@@ -212,7 +213,7 @@ class Store:
 
         **Errors** StorageFailure if it is in another.
         """
-        self._check()
+        self._raise_if_failed()
         if self.owner is None:
             raise ValueError("a store without an owner cannot be in a cluster")
         named = Owner(self.owner.server, cluster)
@@ -222,7 +223,7 @@ class Store:
             try:
                 write_identity(self.files, self.identity, named)
             except (StorageFailure, OSError) as error:
-                raise self._fail(error) from error
+                raise self._mark_failed(error) from error
             self.owner = named
 
     # ------------------------------------------------------------------------------ storing
@@ -233,13 +234,13 @@ class Store:
 
     def append(self, record: bytes) -> int:
         """Have a record stored with the next sync; its number."""
-        self._check()
+        self._raise_if_failed()
         self._waiting.append(record)
         return self.last + len(self._waiting)
 
     def sync(self) -> None:
         """Make everything durable that was appended."""
-        self._check()
+        self._raise_if_failed()
         if not self._waiting:
             return
         try:
@@ -247,16 +248,16 @@ class Store:
             if segment.end >= self.segment_bytes and segment.last >= segment.first:
                 self._begin_segment(segment.last + 1, segment.checksum)
                 segment = self._segment
-            data, checksum = packed(GROUP, segment.last + 1, self._waiting, segment.checksum)
+            data, checksum = encode_frame(GROUP, segment.last + 1, self._waiting, segment.checksum)
             self._write(segment, data)
             self.files.sync(segment.name)
             segment.last += len(self._waiting)
             segment.end += len(data)
             segment.checksum = checksum
             self._waiting = []
-            self._mark()
+            self._write_sync_marker()
         except (StorageFailure, OSError) as error:
-            raise self._fail(error) from error
+            raise self._mark_failed(error) from error
 
     def snapshot(self, state: bytes) -> None:
         """Store the state after the last record that was appended, and forget the records up to
@@ -270,7 +271,7 @@ class Store:
             if self._segment.last >= self._segment.first:
                 self._begin_segment(self.last + 1, self._segment.checksum)
         except (StorageFailure, OSError) as error:
-            raise self._fail(error) from error
+            raise self._mark_failed(error) from error
         return self.last
 
     def write_snapshot(self, number: int, state: bytes) -> None:
@@ -281,14 +282,14 @@ class Store:
             if name in self.files.names():
                 return  # a state after the same records is the same state
             self.files.create(draft)
-            for piece in in_pieces(SNAPSHOT, number, state, PIECE_BYTES):
+            for piece in encode_frame_in_pieces(SNAPSHOT, number, state, PIECE_BYTES):
                 self.files.append(draft, piece)
                 self.files.sync(draft)
             self.files.rename(draft, name)
             self.files.sync_names()
-            self._tidy(number, self.files.names())
+            self._remove_obsolete_files(number, self.files.names())
         except (StorageFailure, OSError) as error:
-            raise self._fail(error) from error
+            raise self._mark_failed(error) from error
 
     def close(self) -> None:
         """Sync what is waiting, and close the files."""
@@ -301,15 +302,15 @@ class Store:
         was there before stays as it was. A store that was opened, or in which there is a record, is
         only closed."""
         if self._new and not self.last and not self._waiting and self._failed is None:
-            remove_new(self.files)
+            remove_empty_store(self.files)
         self.files.close()
 
     # ------------------------------------------------------------------------------ details
-    def _check(self) -> None:
+    def _raise_if_failed(self) -> None:
         if self._failed is not None:
             raise StorageFailure(f"the store has failed before: {self._failed}")
 
-    def _fail(self, error: Exception) -> StorageFailure:
+    def _mark_failed(self, error: Exception) -> StorageFailure:
         self._failed = str(error)
         return error if isinstance(error, StorageFailure) else StorageFailure(str(error))
 
@@ -329,7 +330,7 @@ class Store:
         if old.reserved > old.end:
             self.files.truncate(old.name, old.end)
             self.files.sync(old.name)
-        data, checksum = packed(SEGMENT, first, [], before)
+        data, checksum = encode_frame(SEGMENT, first, [], before)
         name = segment_name(first)
         self.files.create(name)
         self.files.append(name, data)
@@ -337,31 +338,33 @@ class Store:
         self.files.sync_names()
         self._segment = _Segment(first, first - 1, len(data), checksum)
 
-    def _mark(self) -> None:
+    def _write_sync_marker(self) -> None:
         self._marks += 1
-        data, _ = packed(SYNCED, self.last, [], self._marks & 0xFFFFFFFF)
+        data, _ = encode_frame(SYNCED, self.last, [], self._marks & 0xFFFFFFFF)
         self.files.overwrite("synced", self._marks % 2 * SLOT_BYTES, data)
 
-    def _tidy(self, number: int, names: Collection[str]) -> None:
+    def _remove_obsolete_files(self, number: int, names: Collection[str]) -> None:
         """Remove what a snapshot has made superfluous, and drafts."""
-        needed = max(x for x in segments(names) if number_of(x) <= number + 1)
-        superfluous = [x for x in segments(names) if x < needed]
-        superfluous += [x for x in snapshots(names) if number_of(x) < number]
-        superfluous += own([x for x in names if x.endswith((".draft", ".copy", ".new"))])
+        needed = max(x for x in filter_segment_names(names) if parse_record_number(x) <= number + 1)
+        superfluous = [x for x in filter_segment_names(names) if x < needed]
+        superfluous += [x for x in filter_snapshot_names(names) if parse_record_number(x) < number]
+        superfluous += filter_store_names(
+            [x for x in names if x.endswith((".draft", ".copy", ".new"))]
+        )
         for name in superfluous:
-            self._remove_own(name)
+            self._remove_if_store_file(name)
 
-    def _remove_own(self, name: str) -> None:
-        if left_of(name, self.files.read(name)):
+    def _remove_if_store_file(self, name: str) -> None:
+        if may_be_store_file(name, self.files.read(name)):
             self.files.remove(name)
 
     # ----------------------------------------------------------------------------- recovery
     def _recover(self) -> Recovered:
         names = self.files.names()
-        synced = self._synced(names)
-        number, state = self._snapshot(names)
-        log = segments(names)
-        begin = [x for x in log if number_of(x) <= number + 1]
+        synced = self._read_sync_marker(names)
+        number, state = self._read_snapshot(names)
+        log = filter_segment_names(names)
+        begin = [x for x in log if parse_record_number(x) <= number + 1]
         if not begin:
             raise Damaged(segment_name(number + 1), 0, "the segment is missing")
         log = log[log.index(begin[-1]) :]
@@ -379,28 +382,28 @@ class Store:
         if before.last < max(synced, number):
             raise Damaged(before.name, before.end, f"records up to {synced} are missing")
         self._segment = before
-        self._settle(number, log, content[: before.end])
+        self._make_recovery_durable(number, log, content[: before.end])
         first = before.last - len(records) + 1
         return Recovered(number, state, tuple(records[number + 1 - first :]))
 
-    def _synced(self, names: list[str]) -> int:
+    def _read_sync_marker(self, names: list[str]) -> int:
         """Up to which record everything was synced for certain."""
         if "synced" not in names:
             raise Damaged("synced", 0, "the file is missing")
         data = self.files.read("synced")
-        slots = [frame_at(data, slot * SLOT_BYTES, SYNCED) for slot in (0, 1)]
+        slots = [decode_frame_at(data, slot * SLOT_BYTES, SYNCED) for slot in (0, 1)]
         found = [slot for slot in slots if slot is not None]
         self._marks = max((slot.before for slot in found), default=0)
         return max((slot.number for slot in found), default=0)
 
-    def _snapshot(self, names: list[str]) -> tuple[int, bytes | None]:
-        found = snapshots(names)
+    def _read_snapshot(self, names: list[str]) -> tuple[int, bytes | None]:
+        found = filter_snapshot_names(names)
         if not found:
             return 0, None
-        frame = frame_at(self.files.read(found[-1]), 0, SNAPSHOT)
+        frame = decode_frame_at(self.files.read(found[-1]), 0, SNAPSHOT)
         if frame is None or snapshot_name(frame.number) != found[-1]:
             raise Damaged(found[-1], 0, "the checksum of the snapshot is wrong")
-        return frame.number, records_of(frame)[0]
+        return frame.number, decode_records(frame)[0]
 
     def _read_segment(
         self, name: str, before: _Segment | None, synced: int, *, known_later: bool
@@ -408,8 +411,8 @@ class Store:
         """The records of a segment, and all that was read; None if it is one that holds nothing
         yet, not even its head."""
         data = self.files.read(name)
-        head = frame_at(data, 0, SEGMENT)
-        first = number_of(name)
+        head = decode_frame_at(data, 0, SEGMENT)
+        first = parse_record_number(name)
         if before is not None and first != before.last + 1:
             raise Damaged(before.name, before.end, f"records up to {first - 1} are missing")
         fits = before is None or (head is not None and head.before == before.checksum)
@@ -418,43 +421,43 @@ class Store:
                 before is None
                 or known_later
                 or synced >= first
-                or not torn(data, packed(SEGMENT, first, [], before.checksum)[0])
+                or not is_torn_write_of(data, encode_frame(SEGMENT, first, [], before.checksum)[0])
             ):
                 raise Damaged(name, 0, "the checksum of the segment's head is wrong")
             return None
         segment = _Segment(first, first - 1, head.end, head.checksum)
         records: list[bytes] = []
         while segment.end < len(data):
-            group = frame_at(data, segment.end, GROUP)
-            if group is None or not follows(group, segment):
-                later = known_later or synced > segment.last or any_later(data, segment)
+            group = decode_frame_at(data, segment.end, GROUP)
+            if group is None or not is_next_group(group, segment):
+                later = known_later or synced > segment.last or has_later_group(data, segment)
                 if later or group is not None:
                     raise Damaged(name, segment.end, "the checksum of a group is wrong")
                 break  # torn
-            records += records_of(group)
+            records += decode_records(group)
             segment.last += group.count
             segment.end, segment.checksum = group.end, group.checksum
         return segment, records, data
 
-    def _settle(self, number: int, log: list[str], content: bytes) -> None:
+    def _make_recovery_durable(self, number: int, log: list[str], content: bytes) -> None:
         """Make durable what was found, and nothing else: what is torn is left out."""
         last = self._segment.name
         self.files.sync_names()  # before anything is removed that a new name makes superfluous
-        self._write_anew(last, content)
+        self._rewrite_segment(last, content)
         for name in log[log.index(last) + 1 :]:
             self.files.remove(name)
             self.files.sync_names()  # before records are written that belong in front of it
-        self._tidy(number, self.files.names())
-        self._mark()
+        self._remove_obsolete_files(number, self.files.names())
+        self._write_sync_marker()
 
-    def _write_anew(self, name: str, content: bytes) -> None:
+    def _rewrite_segment(self, name: str, content: bytes) -> None:
         """Another file with this takes the place of one. If there is no room for both, the bytes
         are written once more where they are, which makes the system store them, too; but then they
         are at stake, should the disk fail again."""
-        copy = copy_name(number_of(name))
+        copy = copy_name(parse_record_number(name))
         try:
             if copy in self.files.names():
-                self._remove_own(copy)
+                self._remove_if_store_file(copy)
             self.files.create(copy)
             self.files.append(copy, content)
             self.files.sync(copy)
@@ -469,11 +472,11 @@ class Store:
             self.files.sync_names()
 
 
-def follows(group: Frame, segment: _Segment) -> bool:
+def is_next_group(group: Frame, segment: _Segment) -> bool:
     return group.number == segment.last + 1 and group.before == segment.checksum
 
 
-def any_later(data: bytes, segment: _Segment) -> bool:
+def has_later_group(data: bytes, segment: _Segment) -> bool:
     """Whether there is a whole group of later records than those of the one that should come next.
 
     Blocks of a file that were not written when power failed may hold what was there before, as the
@@ -481,7 +484,7 @@ def any_later(data: bytes, segment: _Segment) -> bool:
     Those are of earlier records, or of the same ones.
     """
     next_one = segment.last + 1
-    return any(x.number > next_one for x in frames_behind(data, segment.end, GROUP))
+    return any(x.number > next_one for x in find_frames_after(data, segment.end, GROUP))
 
 
 assert SLOT_BYTES >= HEADER_BYTES

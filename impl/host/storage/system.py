@@ -20,7 +20,13 @@ UNIX = find_spec("fcntl") is not None and hasattr(os, "pwrite")
 if TYPE_CHECKING or UNIX:
     import fcntl
 
-__all__ = ["lacking", "lock", "make_directory", "sync_directory", "to_medium"]
+__all__ = [
+    "explain_unsupported_platform",
+    "lock_file",
+    "make_directory",
+    "sync_directory",
+    "sync_to_disk",
+]
 
 NOT_KNOWN = {errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL}
 """How a volume answers a command that it does not know. Volumes behind SMB say ENOTSUP to
@@ -28,7 +34,7 @@ F_FULLFSYNC (https://github.com/golang/go/issues/64215), some external drives EN
 (https://github.com/bitcoin/bitcoin/pull/26534)."""
 
 
-def lacking() -> str | None:
+def explain_unsupported_platform() -> str | None:
     """Why nothing can be stored on this system, if that is so: to be told before anything else."""
     if not UNIX:
         return (
@@ -38,7 +44,7 @@ def lacking() -> str | None:
     return None
 
 
-def lock(path: Path) -> tuple[int, bool]:
+def lock_file(path: Path) -> tuple[int, bool]:
     """Lock this file, which is made if need be; a descriptor that holds the lock until it is
     closed, and whether the file was made.
 
@@ -77,7 +83,7 @@ def lock(path: Path) -> tuple[int, bool]:
         os.close(file)
 
 
-def to_medium(file: int, *, times: bool = True) -> bool:
+def sync_to_disk(file: int, *, times: bool = True) -> bool:
     """Sync a file; whether the drive was told to empty its own cache, too.
 
     On Linux fsync(2) "includes writing through or flushing a disk cache if present". On macOS it
@@ -106,7 +112,7 @@ def sync_directory(path: Path) -> bool:
     EINVAL, and has nothing better to offer (PostgreSQL goes on then, too: ``fsync_fname_ext``)."""
     directory = os.open(path, os.O_RDONLY)
     try:
-        to_medium(directory)
+        sync_to_disk(directory)
     except OSError as error:
         if error.errno not in NOT_KNOWN:
             raise

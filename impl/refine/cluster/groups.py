@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ...cluster.trace import Asked, Event, Fed, Known, Loaded, Ran, Step, Told
 from ...core import NodeId
-from ...host.live.address import name_of
+from ...host.transport.address import format_server_name
 from ...raft import messages as said
 from ...raft.configuration import Configuration
 from ...raft.log import Entry
@@ -127,7 +127,11 @@ class Writer:
         return {"term": f"t{entry.term}", "value": f"v{number}"}
 
     def message(self, sender: NodeId, to: NodeId, m: said.Message) -> Line:
-        found: Line = {"is": type(m).__name__, "source": name_of(sender), "dest": name_of(to)}
+        found: Line = {
+            "is": type(m).__name__,
+            "source": format_server_name(sender),
+            "dest": format_server_name(to),
+        }
         found["term"] = f"t{m.term}"
         match m:
             case said.RequestVote() | said.InstallSnapshot():
@@ -151,7 +155,7 @@ class Writer:
                 return found
 
     def lines(self, node: NodeId, x: Event) -> Iterator[Line]:
-        s = name_of(node)
+        s = format_server_name(node)
         match x:
             case Step():
                 if x.founders is not None:
@@ -170,11 +174,11 @@ class Writer:
                 yield from self.reads.noted(node, x)
 
     def stepped(self, node: NodeId, x: Step) -> list[Line]:
-        s, old, new = name_of(node), self.known.get(node, Known()), x.after
+        s, old, new = format_server_name(node), self.known.get(node, Known()), x.after
         self.known[node] = new
         state: Line = {
             "term": f"t{new.term}",
-            "voted_for": None if new.voted_for is None else name_of(new.voted_for),
+            "voted_for": None if new.voted_for is None else format_server_name(new.voted_for),
             "role": "FOLLOWER" if new.role is Role.PRE_CANDIDATE else new.role.name,
             "commit": new.commit,
             "snapshot": new.snapshot,
@@ -199,7 +203,7 @@ class Writer:
 
     def given(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
         """Yield the lines for a step's input. An ignored request counts as lost."""
-        s, new = name_of(node), x.after
+        s, new = format_server_name(node), x.after
         if x.received is not None:
             sender, m = x.received
             heard = self.message(sender, node, m)
@@ -222,7 +226,7 @@ class Writer:
         elif new.snapshot > old.snapshot:
             yield line("take_snapshot", s=s, n=new.snapshot)
         elif new.transfer is not None and old.transfer is None:
-            yield line("transfer_leadership", s=s, r=name_of(new.transfer))
+            yield line("transfer_leadership", s=s, r=format_server_name(new.transfer))
         elif new.transfer != old.transfer:
             yield line("abandon_transfer", s=s)
         if new.term > old.term and new.voted_for == node:
@@ -231,7 +235,7 @@ class Writer:
     def following(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
         """Yield the lines for what the server does next in the same step, in the only valid
         order."""
-        s, new = name_of(node), x.after
+        s, new = format_server_name(node), x.after
         led = old.role is Role.LEADER and old.term == new.term
         if new.role is Role.LEADER and not led:
             yield line("become_leader", s=s)
@@ -245,10 +249,10 @@ class Writer:
                 yield line("client_request", s=s, v=self.entry(index, entry)["value"])
             if new.commit > old.commit:
                 have = [r for r in new.voters if r == node or self.match[r, new.term] >= new.commit]
-                q = "{" + ", ".join(map(name_of, sorted(have))) + "}"
+                q = "{" + ", ".join(map(format_server_name, sorted(have))) + "}"
                 yield line("advance_commit", s=s, q=q, n=new.commit)
         for to, m in x.sent:
-            r = name_of(to)
+            r = format_server_name(to)
             match m:
                 case said.PreVote():
                     yield line("request_pre_vote", s=s, r=r)

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 
 from ...cluster.trace import Asked, Known, Served, Step, Told
 from ...core import NodeId
-from ...host.live.address import name_of
+from ...host.transport.address import format_server_name
 from ...raft.messages import AppendReply, SnapshotReply
 from ...raft.server import Role
 from .lines import Line, line
@@ -42,14 +42,14 @@ class Reads:
     def tick(self, node: NodeId, now: int) -> Iterator[Line]:
         if (now := now + self.offset[node]) != self.clock[node]:
             self.clock[node] = now
-            yield line("tick", s=name_of(node), now=now)
+            yield line("tick", s=format_server_name(node), now=now)
 
     def round(self, term: int, number: int) -> Line:
         return {"term": f"t{term}", "number": number, "began": self.began.get((term, number), 0)}
 
     def stepped(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
         """Yield a step's lines. Many messages echo a round, but only the first changes anything."""
-        s, new = name_of(node), x.after
+        s, new = format_server_name(node), x.after
         for _, m in x.sent:
             if isinstance(m, AppendReply | SnapshotReply) and m.round:
                 if (node, m.term, m.round) not in self.echoes:
@@ -61,17 +61,17 @@ class Reads:
             yield line("grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index})
 
     def leading(self, node: NodeId, old: Known, x: Step) -> Iterator[Line]:
-        s, new, term = name_of(node), x.after, f"t{x.after.term}"
+        s, new, term = format_server_name(node), x.after, f"t{x.after.term}"
         if x.received is not None:
             sender, m = x.received
             if isinstance(m, AppendReply | SnapshotReply) and m.term == new.term:
                 if m.round > self.echoed[sender, m.term]:
                     self.echoed[sender, m.term] = m.round
-                    echo = {"source": name_of(sender), "term": term, "number": m.round}
+                    echo = {"source": format_server_name(sender), "term": term, "number": m.round}
                     yield line("handle_echo", s=s, m=echo)
         if x.took is not None:
             name, asker, question = x.took
-            r, n = name_of(asker), self.numbers.get((asker, question), 0)
+            r, n = format_server_name(asker), self.numbers.get((asker, question), 0)
             leased = new.round == old.round and name in dict(x.ready)
             self.pending[node, name] = {
                 "question": {"server": r, "number": n},
@@ -86,7 +86,7 @@ class Reads:
             yield line("confirm", s=s, m=self.round(new.term, new.confirmed))
 
     def noted(self, node: NodeId, x: Asked | Told | Served) -> Iterator[Line]:
-        s, told, moments = name_of(node), self.told[node], self.moments[node]
+        s, told, moments = format_server_name(node), self.told[node], self.moments[node]
         match x:
             case Asked():
                 self.numbers[node, x.name] = self.asked[node] = self.asked[node] + 1

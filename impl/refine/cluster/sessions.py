@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 
 from ...cluster.trace import Event, Loaded, Ran, Step
 from ...core import NodeId
-from ...host.live.address import name_of
+from ...host.transport.address import format_server_name
 from .lines import Line, line
 
 __all__ = ["session_log"]
@@ -34,7 +34,7 @@ def session_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
             lines += [line("end", c=clients[name]) for name in ran.ended]
             lines.append(line("open", c=clients[ran.session]))
     for node, some in events.items():
-        s = name_of(node)
+        s = format_server_name(node)
         for x in some:
             if isinstance(x, Step) and x.founders is not None:
                 lines.append(line("restore", s=s, n=0))

@@ -20,7 +20,7 @@ from random import Random
 import click
 
 from ...cluster.settings import Limits, Tuning
-from ...host.simulator.cluster import Reply, Stuck, World
+from ...host.simulator.cluster import Reply, SimulatedCluster, WaitTimedOut
 from .nearby import Nearby
 from .traces import Nonconforming, explained, logs_of
 from .workload import EVERYTHING, REGISTERS, Asked, Workload, Wrong
@@ -46,7 +46,7 @@ class Run:
             split_requests=chance.choice((0, 30)),
         )
         limits = Limits(request_ms=PATIENCE_MS - 100, keep_revisions=chance.choice((0, 20)))
-        self.world = world = World(
+        self.world = world = SimulatedCluster(
             chance.choice((1, 3, 3, 3, 3, 5)), seed, tuning, limits, traced=traced
         )
         world.delay, world.sync = (1, chance.choice((1, 8))), (1, chance.choice((3, 15)))
@@ -61,9 +61,9 @@ class Run:
         recover."""
         world = self.world
         for event in (*[self.client] * CLIENTS, self.fault, self.operate):
-            world.after(200, event)
+            world.schedule_after(200, event)
         for n in range(3):
-            world.after(200, partial(self.visitor, n))
+            world.schedule_after(200, partial(self.visitor, n))
         world.run(DURATION_MS)
         self.counts["splits by traffic"] = len(world.up[world.leader()].node.directory.automatic)
         world.loss = 0.0
@@ -104,7 +104,7 @@ class Run:
                     self.counts["moves"] = directory.epoch
                     self.counts["removals"] = directory.named - len(directory.members)
                     return everything
-        raise Stuck("the servers do not converge to one state")
+        raise WaitTimedOut("the servers do not converge to one state")
 
     def anybody(self) -> int:
         return self.chance.choice(list(self.world.up) or [0])
@@ -128,16 +128,16 @@ class Run:
             if reply.then is not None:
                 reply.then = None
                 of.answered(asked, reply.status, reply.parts and reply.parts[0])
-                world.after(self.chance.randint(0, 40), then)
+                world.schedule_after(self.chance.randint(0, 40), then)
 
         reply.then = over
-        world.after(self.chance.choice((100, 100, PATIENCE_MS)), over)
+        world.schedule_after(self.chance.choice((100, 100, PATIENCE_MS)), over)
 
     def fault(self) -> None:
         world, chance = self.world, self.chance
         if world.now >= DURATION_MS:
             return
-        world.after(chance.randint(50, 700), self.fault)
+        world.schedule_after(chance.randint(50, 700), self.fault)
         leaders = [n for n, p in world.up.items() for r in p.node.replicas.values() if r.leads]
         n, lasts = chance.choice([*leaders, self.anybody()]), chance.randint(10, 600)
         kind = chance.choices(("crashes", "outages", "pauses", "cuts", "jumps"), (6, 1, 3, 6, 2))[0]
@@ -147,7 +147,7 @@ class Run:
         if kind in ("crashes", "outages"):
             for k in [n] if kind == "crashes" else list(world.up):
                 world.crash(k)
-                world.after(lasts, partial(world.start, k, chance.uniform(0.92, 1.08)))
+                world.schedule_after(lasts, partial(world.start, k, chance.uniform(0.92, 1.08)))
         elif kind == "pauses":
             world.up[n].resumes = world.now + lasts
         elif kind == "jumps":
@@ -156,13 +156,13 @@ class Run:
             share = chance.choice((0.5, 1.0, 1.0))
             cuts = {x for k in world.disks for x in ((n, k), (k, n)) if chance.random() < share}
             world.cuts |= cuts
-            world.after(lasts, partial(world.cuts.difference_update, cuts))
+            world.schedule_after(lasts, partial(world.cuts.difference_update, cuts))
 
     def operate(self) -> None:
         world, chance, n = self.world, self.chance, self.anybody()
         if world.now >= DURATION_MS:
             return
-        world.after(chance.randint(20, 300), self.operate)
+        world.schedule_after(chance.randint(20, 300), self.operate)
         key, new = chance.choice(REGISTERS).encode(), len(world.disks)
         if any(new in p.node.directory.members for p in world.up.values()):
             self.counts["joins"] += 1
@@ -203,7 +203,7 @@ def main(runs: int, first: int, conform: int) -> None:
         try:
             counts += Run(seed, traced=traced).judged()
             counts["runs that conform"] += traced
-        except (Wrong, Nonconforming, Stuck) as error:
+        except (Wrong, Nonconforming, WaitTimedOut) as error:
             wrong += 1
             click.echo(f"run {seed}: {error}")
     click.echo(", ".join(f"{n:,} {name}" for name, n in sorted(counts.items())))

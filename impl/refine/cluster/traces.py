@@ -17,7 +17,7 @@ from ....model_check.observed.logs.trace_validation import TraceRejected, valida
 from ....spec.lang.errors import UsageError
 from ...cluster.trace import Asked, Event, Page, Step
 from ...core import NodeId
-from ...host.live.address import name_of
+from ...host.transport.address import format_server_name
 from .groups import group_log
 from .lines import Line
 from .moves import move_logs
@@ -60,7 +60,7 @@ def happened(pages: Sequence[Page]) -> Iterator[Page]:
             continue
         if following.stored != page.stored:
             raise UsageError(
-                f"the trace of {name_of(page.node)} has a gap, or its disk was changed"
+                f"the trace of {format_server_name(page.node)} has a gap, or its disk was changed"
             )
         steps = list(enumerate(page.steps))
         last = {x.group: n for n, x in steps if starts(x) or (isinstance(x, Step) and x.early)}
@@ -85,10 +85,12 @@ def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
             steps = groups.setdefault(step.group, {}).setdefault(page.node, [])
             if not steps and (not isinstance(step, Step) or not starts(step) or step.after.term):
                 raise UsageError(
-                    f"the trace of {name_of(page.node)} does not begin with a new store"
+                    f"the trace of {format_server_name(page.node)} does not begin with a new store"
                 )
             if isinstance(step, Step) and step.received and step.received[0] not in traced:
-                raise UsageError(f"the trace of {name_of(step.received[0])} is needed too")
+                raise UsageError(
+                    f"the trace of {format_server_name(step.received[0])} is needed too"
+                )
             steps.append(step)
     if not groups:
         raise UsageError("there is no step in these traces")

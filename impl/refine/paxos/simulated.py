@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from ...host.simulator.multi import MultiProgram
+from ...host.simulator.multi_paxos import MultiPaxosProgram
 from ...host.simulator.paxos import PaxosProgram
 from ...host.simulator.runs import KINDS, TIGHT, Kind, run_of
 from ..stepwise import Stepwise
@@ -34,7 +34,7 @@ class Judged:
         match program:
             case PaxosProgram():
                 return Stepwise(SimulatedDecree(len(program.nodes)), whole=True)
-            case MultiProgram():
+            case MultiPaxosProgram():
                 cluster = SimulatedMulti(
                     len(program.nodes), founders=program.founders, window=program.options.window
                 )
@@ -53,11 +53,11 @@ def judged_kinds() -> Iterator[Judged]:
     for kind in KINDS:
         if isinstance(kind.program(), PaxosProgram):
             yield Judged("paxos.single_decree", kind)
-    first, groups, *_ = (k for k in KINDS if isinstance(k.program(), MultiProgram))
+    first, groups, *_ = (k for k in KINDS if isinstance(k.program(), MultiPaxosProgram))
     yield Judged("paxos.reconfiguration", first)
     changing = replace(groups, name="multi-paxos, groups change", program=_changing)
     yield Judged("paxos.reconfiguration", changing)
 
 
-def _changing() -> MultiProgram:
-    return MultiProgram(3, TIGHT, spares=2, stored=True)
+def _changing() -> MultiPaxosProgram:
+    return MultiPaxosProgram(3, TIGHT, spares=2, stored=True)

@@ -32,7 +32,7 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from ...core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
-from ...host.simulator.faults import Dose
+from ...host.simulator.faults import FaultProfile
 from ...host.simulator.raft import RaftProgram
 from ...host.simulator.runs import Kind, run_of
 from ...host.simulator.simulator import Observed
@@ -285,7 +285,7 @@ def projected(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
 ETCD = Kind(
     "raft that a specification of etcd's can judge",
     lambda: StoresCommit(3, Config(pre_vote=False, check_quorum=False)),
-    Dose(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
+    FaultProfile(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
 )
 """Elections, lost messages and crashes, but no duplicates, which the format cannot express."""
 

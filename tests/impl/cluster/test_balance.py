@@ -16,7 +16,7 @@ def loaded(world, tenths, requests):
     for n in range(tenths):
         replies += [world.ask(n % len(world.up), *x) for x in requests]
         world.run(100)
-    world.until(lambda: all(x.closed for x in replies))
+    world.run_until(lambda: all(x.closed for x in replies))
     assert {x.status for x in replies} == {200}
     return world.up[0].node.directory
 
@@ -34,7 +34,7 @@ def test_hot_ranges_split_and_spread_over_all_servers_and_cold_ones_merge():
     world.call(0, "ranges/split", key=b"z")
     directory = loaded(world, 90, puts(KEYS * 3))
     assert set(directory.owners) == {world.leader(g) for g in range(3)} == {0, 1, 2}
-    world.until(lambda: directory.starts == (b"", b"z"))  # the operator's split stays
+    world.run_until(lambda: directory.starts == (b"", b"z"))  # the operator's split stays
     assert {x["version"] for x in world.call(1, "kv/range", key=b"a", range_end=b"z")["kvs"]} == {
         "270"
     }
@@ -74,7 +74,7 @@ def test_a_server_that_lags_in_one_group_does_not_go_back_when_a_range_returns_t
     world.call(n, "ranges/move", group=0)
     world.call(n, "kv/put", key=b"a", value=b"new")
     world.call(n, "ranges/move", group=1)
-    world.after(500, lambda: delattr(lagging, "apply"))
+    world.schedule_after(500, lambda: delattr(lagging, "apply"))
     (kv,) = world.call(n, "kv/range", key=b"a", serializable=True)["kvs"]
     assert b64decode(kv["value"]) == b"new"
 

@@ -10,7 +10,7 @@ import pytest
 
 from ballotproof.impl.cluster.gateway import kv, large
 from ballotproof.impl.cluster.gateway.routes import PATHS
-from ballotproof.impl.host.simulator.cluster import World
+from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from benchmarks.servers import Etcd
 
 from .script import FIXED, Drawn, compared
@@ -20,10 +20,10 @@ RECORDED = Path(__file__).parents[2] / "data" / "etcd_gateway" / "answers.ndjson
 
 def differences(exchanges):
     """Each request goes to the next of three servers."""
-    world, tokens, found = World(), {}, []
+    world, tokens, found = SimulatedCluster(), {}, []
     for n, (user, path, request, theirs) in enumerate(exchanges):
         reply = world.ask(n % 3, path, request, tokens.get(user, user))
-        world.until(lambda reply=reply: reply.status)
+        world.run_until(lambda reply=reply: reply.status)
         reply.closed = True
         if "token" in reply.parts[0]:
             tokens[request["name"]] = reply.parts[0]["token"]
@@ -35,7 +35,7 @@ def differences(exchanges):
 
 def asked_of_etcd(folder, seed, count):
     drawn, tokens = Drawn(seed), {}
-    with Etcd(folder, 1) as etcd, closing(etcd.client(0).connection()) as connection:
+    with Etcd(folder, 1) as etcd, closing(etcd.client(0).connect()) as connection:
         for n in range(count + len(FIXED)):
             user, path, request = drawn.request() if n < count else FIXED[n - count]
             headers = {"Authorization": tokens.get(user, user)} if user else {}
@@ -83,7 +83,7 @@ ODD = [None, True, -1, -(2**63), 2**63 - 1, 2**70, 1.5, "", "?", "\ud800", "A" *
 
 
 def test_no_request_is_answered_with_an_internal_error():
-    drawn, world = Drawn(3), World(1)
+    drawn, world = Drawn(3), SimulatedCluster(1)
     paths = sorted(x[4:] for x in PATHS if x.startswith("/v3/") and "auth/user" not in x)
 
     def spoilt(x):
@@ -101,7 +101,7 @@ def test_no_request_is_answered_with_an_internal_error():
         if drawn.random() < 0.1:
             body = body[: drawn.randint(0, len(body))] + drawn.choice([b"", b'\xff"}', b"[" * 5000])
         reply = world.ask(0, path, body)
-        world.until(lambda reply=reply: reply.status)
+        world.run_until(lambda reply=reply: reply.status)
         assert reply.status not in (500, 503), (path, body[:300], reply.parts)
         reply.closed = True
         statuses.add(reply.status)

@@ -14,15 +14,17 @@ from ballotproof.impl.cluster.keys import Keys, SavedKeys
 from ballotproof.impl.cluster.machine import Held, Machine
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
-from ballotproof.impl.host.simulator.cluster import World
+from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft.messages import InstallSnapshot
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 
 
 def started(servers=3, seed=0, **options):
-    world = World(servers, seed, **options)
-    world.until(lambda: all(len(p.node.directory.voters()) == servers for p in world.up.values()))
+    world = SimulatedCluster(servers, seed, **options)
+    world.run_until(
+        lambda: all(len(p.node.directory.voters()) == servers for p in world.up.values())
+    )
     return world
 
 
@@ -37,7 +39,7 @@ def isolate(world, n):
 
 def watching(world, n, token="", **request):
     reply = world.ask(n, "watch", {"create_request": request}, token)
-    world.until(lambda: reply.status)
+    world.run_until(lambda: reply.status)
     return reply
 
 
@@ -124,7 +126,7 @@ def test_servers_take_large_snapshots_in_turns_and_not_as_leaders(monkeypatch):
     for n in range(20):
         world.call(0, "kv/put", key=b"%d" % n)
     for process in world.up.values():
-        world.until(lambda first=process.node.first: first.core.snapshot)
+        world.run_until(lambda first=process.node.first: first.core.snapshot)
         assert not process.node.first.leads
         times.append(world.now)
     assert min(times[1] - times[0], times[2] - times[1]) > 4000

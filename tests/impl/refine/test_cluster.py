@@ -16,7 +16,7 @@ from ballotproof.impl.cluster.settings import Tuning
 from ballotproof.impl.cluster.tasks import parked
 from ballotproof.impl.cluster.watches import Watch
 from ballotproof.impl.detector import Detector
-from ballotproof.impl.host.simulator.cluster import World
+from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.refine.cluster.nearby import Nearby
@@ -70,7 +70,7 @@ def test_clients_see_a_mistake(monkeypatch, where, name, mistake, said):
 
 def short_run():
     """A move; a write during whose sync all lose power; a leader that is cut off."""
-    world = World(traced=True)
+    world = SimulatedCluster(traced=True)
     world.call(0, "kv/put", key=b"a")
     world.call(0, "ranges/move", group=1)
     world.sync = (50, 50)
@@ -114,11 +114,11 @@ def reading_run(leases):
     """A write that reaches the leader twice, with a snapshot and a restart in between; reads that
     overlap; and one at a leader whose lease is over. No client could tell a mistake from it."""
     tuning = Tuning(heartbeat_ms=1000, election_ms=3000, lease_reads=leases)
-    world, frames = World(2, tuning=tuning, traced=True), []
+    world, frames = SimulatedCluster(2, tuning=tuning, traced=True), []
     leader = world.leader()
     other = 1 - leader
     world.call(other, "kv/range", key=b"a")
-    world.until(lambda: len(world.up[other].node.directory.voters()) == 2)
+    world.run_until(lambda: len(world.up[other].node.directory.voters()) == 2)
     world.run(1000)
     world.tap = lambda _, __, letters: frames.extend(letters)
     world.call(other, "kv/put", key=b"b")
@@ -194,7 +194,7 @@ def test_a_trace_shows_a_mistake_of_reads_or_sessions(monkeypatch, what):
 def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
     """A follower that stands after a third of the time could be elected while the lease lasts."""
     monkeypatch.setattr(Node, "drawn", lambda node, _, timer: timer.least // 3 + 10 * node.me)
-    world = World(tuning=Tuning(heartbeat_ms=300, lease_reads=True), traced=True)
+    world = SimulatedCluster(tuning=Tuning(heartbeat_ms=300, lease_reads=True), traced=True)
     world.call(0, "kv/put", key=b"a")
     world.crash(world.leader())
     world.leader()
@@ -243,9 +243,9 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
     monkeypatch.setattr(shared_sequences, "SHORT", 0)
     monkeypatch.setattr(shared_sequences.SharedSequence, "__iter__", copied)
     monkeypatch.setattr(Reconfigurable, "is_configuration", asked)
-    world, totals = World(traced=True), []
+    world, totals = SimulatedCluster(traced=True), []
     leader = world.leader()
-    world.until(lambda: len(world.up[leader].node.directory.voters()) == 3)
+    world.run_until(lambda: len(world.up[leader].node.directory.voters()) == 3)
     world.call(leader, "cluster/member/remove", ID=(leader + 1) % 3 + 1)
     for writes in (3, 27):
         for _ in range(writes):

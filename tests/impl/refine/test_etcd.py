@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
 
-from ballotproof.impl.host.simulator.faults import Dose
+from ballotproof.impl.host.simulator.faults import FaultProfile
 from ballotproof.impl.host.simulator.raft import RaftProgram
 from ballotproof.impl.host.simulator.runs import KINDS, Kind, run_of
 from ballotproof.impl.raft.config import Config
@@ -22,7 +22,7 @@ from ballotproof.impl.refine.raft.etcd import ETCD, EtcdTrace, StoresCommit, tra
 from ballotproof.impl.refine.raft.etcd_rules import Broken, check
 
 Line = dict[str, Any]
-SHORT = replace(ETCD, dose=Dose(ticks=700, longest=100, crashes=3, cuts=2, copies=0))
+SHORT = replace(ETCD, dose=FaultProfile(ticks=700, longest=100, crashes=3, cuts=2, copies=0))
 SEED = 3
 ALIKE = Config(pre_vote=False, check_quorum=False)
 

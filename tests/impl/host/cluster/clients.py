@@ -10,7 +10,7 @@ from random import Random
 
 import msgspec
 
-from ballotproof.impl.host.cluster.client import Refusal
+from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.refine.cluster.nearby import Nearby
 from ballotproof.impl.refine.cluster.traces import explained, logs_of, pages_of
 from ballotproof.impl.refine.cluster.workload import EVERYTHING, Workload
@@ -40,8 +40,8 @@ class Clients:
             if self.over.wait(0.05):
                 break
             try:
-                connection = connection or client.connection()
-            except Refusal:
+                connection = connection or client.connect()
+            except RequestFailed:
                 continue
             connection.auto_open = False  # a client has one connection, and so one process
             with self.lock:

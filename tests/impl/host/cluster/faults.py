@@ -28,11 +28,11 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from random import Random
 
-from ballotproof.cluster_commands import read
+from ballotproof.cluster_commands import read_config
 from ballotproof.impl.host.cluster import server, serving
-from ballotproof.impl.host.cluster.client import Refusal
-from ballotproof.impl.host.live.address import Address
+from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.storage.failures import DiskFull
+from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.refine.cluster.traces import Nonconforming
 from ballotproof.impl.refine.cluster.workload import REGISTERS, Wrong
 from benchmarks.servers import Ours
@@ -74,7 +74,7 @@ def serve(namespace, file, log, new, crowd):
     server.CROWD = crowd
     quick_handshakes(setattr)
     try:
-        serving.run(read(file), new=new)
+        serving.run(read_config(file), new=new)
     except DiskFull:
         sys.exit(FULL)
 
@@ -107,7 +107,7 @@ class Run(Ours):
     def operate(self, chance):
         key = chance.choice(REGISTERS).encode()
         for verb in ("split", "move", "merge"):
-            with suppress(Refusal):
+            with suppress(RequestFailed):
                 self.client(chance.randrange(3), 1.5).ask(f"ranges/{verb}", key=key, group=1)
             self.clients.over.wait(chance.random())
 

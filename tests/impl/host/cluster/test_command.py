@@ -14,10 +14,10 @@ import msgspec
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.cluster_commands import read
-from ballotproof.impl.host.cluster.config import TABLES, Misconfigured, Written
-from ballotproof.impl.host.cluster.serving import Serving
-from ballotproof.impl.host.storage.failures import NoStore
+from ballotproof.cluster_commands import read_config
+from ballotproof.impl.host.cluster.config import TABLES, ConfigFile, Misconfigured
+from ballotproof.impl.host.cluster.serving import ServerLifecycle
+from ballotproof.impl.host.storage.failures import StoreMissing
 from ballotproof.model_check.cli import main
 from benchmarks.servers import Ours, free_addresses
 from tests.docs.pages import DOCS, blocks
@@ -87,7 +87,7 @@ def test_the_commands_of_the_pages_with_one_server_killed(tmp_path):
 def test_the_configuration_of_the_page_as_editors_save_it(tmp_path, encoding):
     file = tmp_path / "node1.toml"
     file.write_text(code_of("toml", "operate"), encoding, newline="\r\n")
-    config = read(file)
+    config = read_config(file)
     assert (config.url, config.credentials.key) == (
         "https://one.example.com:2379",
         tmp_path / "s1.key",
@@ -96,7 +96,7 @@ def test_the_configuration_of_the_page_as_editors_save_it(tmp_path, encoding):
 
 def test_the_reference_has_each_setting_with_its_default():
     page = (DOCS / "reference" / "cluster.md").read_text()
-    for table, kind in {"": Written, **TABLES}.items():
+    for table, kind in {"": ConfigFile, **TABLES}.items():
         for field in msgspec.structs.fields(kind):
             row = "`" + f"{table}.{field.name}`".lstrip(".")
             row += f" | {str(field.default).lower()} |" if isinstance(field.default, int) else ""
@@ -124,7 +124,7 @@ def test_a_wrong_configuration_is_told_and_makes_nothing(tmp_path, old, new, sai
     file = Ours(tmp_path, 2).files[0]
     file.write_text(re.sub(old, new, file.read_text()))
     with pytest.raises(Misconfigured, match=re.escape(said)):
-        asyncio.run(Serving(read(file)).run(new=True))
+        asyncio.run(ServerLifecycle(read_config(file)).run(new=True))
     assert not (tmp_path / "s1").exists()
 
 
@@ -135,9 +135,9 @@ def test_a_host_name_with_an_empty_label_is_told():
 
 
 def test_a_server_without_a_store_does_not_start_and_leaves_no_trace(tmp_path):
-    config = read(Ours(tmp_path, 1, trace=True).files[0])
-    with pytest.raises(NoStore, match="is started with --new"):
-        asyncio.run(Serving(config).run(new=False))
+    config = read_config(Ours(tmp_path, 1, trace=True).files[0])
+    with pytest.raises(StoreMissing, match="is started with --new"):
+        asyncio.run(ServerLifecycle(config).run(new=False))
     assert sorted(os.listdir(tmp_path)) == ["certs", "node1.toml"]
 
 

@@ -76,7 +76,7 @@ def test_a_value_travels_as_often_as_the_specification_says(tmp_path):
     size, writes = 100_000, 20
     body = msgspec.json.encode({"key": b"a", "value": bytes(size)})
     with Ours(tmp_path, tables="[raft]\nheartbeat_ms = 1000\nelection_ms = 3000\n") as cluster:
-        with closing(cluster.client(cluster.leader()).connection()) as connection:
+        with closing(cluster.client(cluster.leader()).connect()) as connection:
             before = counted(cluster)
             for _ in range(writes):
                 connection.request("POST", "/v3/kv/put", body)

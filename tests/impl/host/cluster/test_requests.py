@@ -4,7 +4,7 @@ from collections import Counter
 from random import Random
 
 from ballotproof.impl.cluster.errors import Failure
-from ballotproof.impl.host.cluster.requests import Requests
+from ballotproof.impl.host.cluster.requests import RequestParser
 
 HEADERS = [
     *[b""] * 4,
@@ -44,7 +44,7 @@ def drawn(chance):
 
 def read(known, parts):
     found = []
-    requests = Requests(known, 100, lambda: found.append("continue"))
+    requests = RequestParser(known, 100, lambda: found.append("continue"))
     try:
         for part in parts:
             found += requests.feed(part)
@@ -54,13 +54,13 @@ def read(known, parts):
 
 
 def test_known_heads_change_nothing(monkeypatch):
-    chance, known, parsings, parse = Random(0), {}, Counter(), Requests._parsed
+    chance, known, parsings, parse = Random(0), {}, Counter(), RequestParser._parse
 
     def counted(self, data):
         parsings[type(self.known)] += 1
         return parse(self, data)
 
-    monkeypatch.setattr(Requests, "_parsed", counted)
+    monkeypatch.setattr(RequestParser, "_parse", counted)
     for _ in range(2000):
         parts = drawn(chance)
         assert read(known, parts) == read(Forgetful(), parts), parts

@@ -20,18 +20,18 @@ from etcd3gw.examples import etcd as example
 from prometheus_client.parser import text_string_to_metric_families
 
 from ballotproof import cluster_commands
-from ballotproof.cluster_commands import read
+from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.api import Put
 from ballotproof.impl.cluster.backup import backup_of
 from ballotproof.impl.cluster.machine import Machine
 from ballotproof.impl.host.cluster import disk, server
-from ballotproof.impl.host.cluster.client import Client, Refusal
-from ballotproof.impl.host.cluster.serving import Structured
+from ballotproof.impl.host.cluster.client import Client, RequestFailed
+from ballotproof.impl.host.cluster.serving import JsonLogFormatter
 from ballotproof.impl.host.live import wire
-from ballotproof.impl.host.live.certificates import make
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.storage.modelled import ModelledFiles
+from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.messages import TimeoutNow
@@ -60,7 +60,7 @@ def typed(cluster, *words, code=0):
 
 
 def got(cluster, path):
-    with closing(cluster.client(0).connection()) as connection:
+    with closing(cluster.client(0).connect()) as connection:
         connection.request("GET", path)
         return connection.getresponse().read().decode()
 
@@ -128,7 +128,7 @@ READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
 )
 def test_http(cluster, sent, statuses, text):
     with (
-        closing(cluster.client(0).connection()) as connection,
+        closing(cluster.client(0).connect()) as connection,
         connection.sock.makefile("rb") as file,
     ):
         connection.sock.sendall(sent)
@@ -165,8 +165,8 @@ def test_only_a_server_of_this_cluster_is_heard(cluster, certificate, hello, why
     with context.wrap_socket(
         socket.create_connection((at.host, at.port)), server_hostname="s1"
     ) as sock:
-        sock.sendall(wire.packed(hello))
-        assert why in wire.unpacked(sock.recv(4096)[4:]).why
+        sock.sendall(wire.encode_frame(hello))
+        assert why in wire.decode_frame(sock.recv(4096)[4:]).why
 
 
 def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_path, caplog):
@@ -181,13 +181,13 @@ def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_pa
             stranger.ask("auth/user/grant", user=name, role="root")
         stranger.ask("auth/enable")
         typed(one, "put", "hush", "hush")
-        with pytest.raises(Refusal, match="user name is empty"):
+        with pytest.raises(RequestFailed, match="user name is empty"):
             stranger.ask("kv/range", key=b"hush")
-        with pytest.raises(Refusal, match="authentication failed"):
+        with pytest.raises(RequestFailed, match="authentication failed"):
             stranger.ask("auth/authenticate", name="client", password="")
-        make(tmp_path / "certs", ["s1", "client"], None, ["127.0.0.1"])
+        generate_certificates(tmp_path / "certs", ["s1", "client"], None, ["127.0.0.1"])
         assert typed(one, "get", "hush") == "hush\n"
-        with pytest.raises(Refusal, match="certificate verify failed"):
+        with pytest.raises(RequestFailed, match="certificate verify failed"):
             stranger.ask("/health")
         shown = got(one, "/") + got(one, "/metrics")
         one.kill(0)
@@ -198,9 +198,9 @@ def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_pa
         certs = tmp_path / "certs"
         known = Client(stranger.urls, one.authority, certs / "client.pem", certs / "client.key")
         eventually(lambda: known.ask("/health"))
-        with pytest.raises(Refusal):
+        with pytest.raises(RequestFailed):
             one.client(0).ask("/health")
-    lines = [json.loads(Structured("s1").format(x)) for x in caplog.records]
+    lines = [json.loads(JsonLogFormatter("s1").format(x)) for x in caplog.records]
     assert any(x["message"] == "leader" and x["group"] == 0 for x in lines)
     assert not re.search("hush|aHVza", f"{lines} {shown}")
 
@@ -226,7 +226,7 @@ def test_a_lost_disk_is_turned_away_and_its_server_replaced(tmp_path):
         eventually(lambda: "isLearner" not in members(1)[-1])
         eventually(lambda: c.client(1).ask("cluster/member/remove", ID=1))
         c.ended(0)
-        assert c.files[0] not in cluster_commands.members(tmp_path)
+        assert c.files[0] not in cluster_commands.find_local_members(tmp_path)
         assert c.client(3).ask("kv/range", key=b"a")["count"] == "1"
 
 
@@ -253,7 +253,7 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         machine = Machine(0)
         machine.perform(Put(b"a", value))
         (tmp_path / "backup").write_bytes(backup_of("old", [machine]))
-        disk.restore(config, tmp_path / "backup")
+        disk.restore_backup(config, tmp_path / "backup")
 
     c = Threaded(tmp_path / "new")
     with ExitStack() as stack:
@@ -263,7 +263,7 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         if mistake == "another backup":
             restore(odd, b"2")
         elif mistake == "no backup":
-            disk.create(odd, [])
+            disk.create_store(odd, [])
         else:
             restore(replace(odd, founders={n: odd.founders[n] for n in (0, 1)}), b"1")
         c.start(0)
@@ -358,12 +358,12 @@ def test_a_store_of_version_1_is_converted(tmp_path, name):
     me, count = map(
         int, re.search(rb"raft, s(\d) of (\d)", (data / "identity").read_bytes()).groups()
     )
-    config = replace(read(Ours(tmp_path, count).files[me - 1]), data=data)
-    with pytest.raises(disk.Earlier) as found:
-        disk.opened(config)
+    config = replace(read_config(Ours(tmp_path, count).files[me - 1]), data=data)
+    with pytest.raises(disk.LegacyStoreFound) as found:
+        disk.open_store(config)
     durable = found.value.disk.state.durable
-    disk.convert(config, found.value.disk)
-    with closing(disk.opened(config)) as converted:
+    disk.convert_legacy_store(config, found.value.disk)
+    with closing(disk.open_store(config)) as converted:
         assert converted.state.groups == {0: durable}
 
 
@@ -371,12 +371,14 @@ def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(mon
     monkeypatch.setattr(disk, "LARGE_BYTES", 10)
     files, images, chance = ModelledFiles(), [], Random(0)
     kept = Kept.create(disk.FORM, files, b"")
-    disk.store(kept, [(0, Record(1, 0))])
+    disk.persist_records(kept, [(0, Record(1, 0))])
     before = kept.state
     files.before_change = lambda _: images.extend(
         files.after_power_failure(chance) for _ in range(5)
     )
-    disk.store(kept, [(0, Record(2, 1, snapshot=Snapshot(5, 1, Configuration((0,)), bytes(2000))))])
+    disk.persist_records(
+        kept, [(0, Record(2, 1, snapshot=Snapshot(5, 1, Configuration((0,)), bytes(2000))))]
+    )
     images.append(files.after_power_failure(chance))
     found = [Kept.open(disk.FORM, ModelledFiles(x), b"").state for x in images]
     assert all(x in (before, kept.state) for x in found)
@@ -393,10 +395,12 @@ def test_only_a_snapshot_of_what_the_log_has_is_stored_later(monkeypatch, index,
     files, entry = ModelledFiles(), Entry(1, b"x")
     kept = Kept.create(disk.FORM, files, b"")
     kept.aside = SimpleNamespace(submit=lambda *work: SimpleNamespace(result=partial(*work)))
-    disk.store(kept, [(0, Record(1, 0, 0, (entry,)))])
+    disk.persist_records(kept, [(0, Record(1, 0, 0, (entry,)))])
     snapshot = Snapshot(index, 1, Configuration((0,)), bytes(2000))
-    disk.store(kept, [(0, Record(2, 1, snapshot=snapshot, base=index)), (1, Record(7, 2))])
-    disk.store(kept, [(0, Record(2, 1, index, (entry,)))])
+    disk.persist_records(
+        kept, [(0, Record(2, 1, snapshot=snapshot, base=index)), (1, Record(7, 2))]
+    )
+    disk.persist_records(kept, [(0, Record(2, 1, index, (entry,)))])
     first, second = after_power_failure().groups.values()
     assert (first.log.last_index, first.snapshot is not None, second.term) == (index + 1, waits, 7)
     kept.wait()
@@ -412,8 +416,8 @@ def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_p
         one.client(0).ask("/health")
         one.client(0).ask("kv/put", key=b"a", value=b"1")
         eventually(lambda: "clientURLs" in one.client(0).ask("cluster/member/list")["members"][0])
-        monkeypatch.setattr(server, "store", fails)
-        with pytest.raises(Refusal, match="server stopped"):
+        monkeypatch.setattr(server, "persist_records", fails)
+        with pytest.raises(RequestFailed, match="server stopped"):
             one.client(0).ask("kv/put", key=b"a", value=b"2")
         with pytest.raises(StorageFailure, match="ThreadPoolExecutor"):
             one.ended(0)
@@ -430,7 +434,7 @@ def test_a_full_store_gets_room_and_clients_that_hold_too_much_are_let_go(tmp_pa
         for _ in range(2):
             assert typed(one, "compact") == "group 0: nothing is kept from before revision 4\n"
         typed(one, "put", "a", "x" * 400_000)
-        old, *slow = (stack.enter_context(closing(one.client(0).connection())) for _ in range(3))
+        old, *slow = (stack.enter_context(closing(one.client(0).connect())) for _ in range(3))
         old.sock.sendall(POST.replace(b"1.1", b"1.0") + READ)  # it knows no chunks
         said = b"".join(iter(partial(old.sock.recv, 1 << 16), b""))
         assert json.loads(said.partition(b"\r\n\r\n")[2])["count"] == "1"

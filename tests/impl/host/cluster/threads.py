@@ -5,8 +5,8 @@ import threading
 
 import uvloop
 
-from ballotproof.impl.host.cluster.config import config_of
-from ballotproof.impl.host.cluster.serving import Serving
+from ballotproof.impl.host.cluster.config import parse_config
+from ballotproof.impl.host.cluster.serving import ServerLifecycle
 from benchmarks.servers import Ours
 
 PATIENT = "[raft]\nheartbeat_ms = 50\nelection_ms = 300\n[limits]\nrequest_ms = 100000\n"
@@ -34,10 +34,10 @@ class Threaded(Ours):
         return asyncio.run_coroutine_threadsafe(steps, self.loop)
 
     def config(self, n):
-        return config_of(self.files[n].read_text(), self.files[n])
+        return parse_config(self.files[n].read_text(), self.files[n])
 
     def start(self, n, *options):
-        serving = Serving(self.config(n))
+        serving = ServerLifecycle(self.config(n))
         self.processes[n] = serving, self.run(serving.run(new="--new" in options))
 
     def kill(self, n):

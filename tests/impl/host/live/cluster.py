@@ -7,13 +7,13 @@ import socket
 from contextlib import ExitStack
 from pathlib import Path
 
-from ballotproof.impl.host.live.address import Address
 from ballotproof.impl.host.live.client import Client
-from ballotproof.impl.host.live.disk import disk
+from ballotproof.impl.host.live.disk import open_disk
 from ballotproof.impl.host.live.journal import Journal
-from ballotproof.impl.host.live.security import Credentials, Security
 from ballotproof.impl.host.live.server import Server
 from ballotproof.impl.host.storage.owner import Owner
+from ballotproof.impl.host.transport.address import Address
+from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 from ballotproof.impl.refine.raft.live import LiveLog
 
 TICK_S = 0.002
@@ -41,12 +41,12 @@ class Cluster:
         self.addresses = [Address("127.0.0.1", port) for port in free(count)]
         self.running: dict[int, tuple[Server, asyncio.Task[None]]] = {}
 
-    def security(self, name: str) -> Security:
+    def security(self, name: str) -> TlsContexts:
         if self.certs is None:
-            return Security(None)
+            return TlsContexts(None)
         certs = self.certs
         files = certs / f"{name}.pem", certs / f"{name}.key", certs / "ca.pem"
-        return Security(Credentials(*files), None if name == "client" else name)
+        return TlsContexts(Credentials(*files), None if name == "client" else name)
 
     def log(self, n: int) -> Path:
         return self.folder / f"s{n + 1}.ndjson"
@@ -54,7 +54,7 @@ class Cluster:
     async def start(self, n: int, *, new: bool = False) -> Server:
         name = f"s{n + 1}"
         identity = f"raft, {name} of {len(self.addresses)}"
-        stored = disk(self.folder / name, identity, new=new, owner=Owner(name, self.name))
+        stored = open_disk(self.folder / name, identity, new=new, owner=Owner(name, self.name))
         lines = LiveLog(len(self.addresses)) if self.logs else None
         journal = Journal(self.log(n) if self.logs else None, lines, stored.state.stamp)
         security = self.security(f"s{n + 1}")

@@ -10,11 +10,11 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.impl.host.live.__main__ import main
-from ballotproof.impl.host.live.belonging import Belonging
-from ballotproof.impl.host.live.certificates import make
 from ballotproof.impl.host.live.client import NoAnswer
 from ballotproof.impl.host.live.server import Server
-from ballotproof.impl.host.live.sockets import Way
+from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
+from ballotproof.impl.host.transport.demo_certificates import generate_certificates
+from ballotproof.impl.host.transport.sockets import Dialer
 
 from .cluster import Cluster, free
 
@@ -135,7 +135,7 @@ def test_a_server_of_another_cluster_is_refused_by_name(
         assert await client.read("x") == "of blue"
         await client.close()
         stranger = blue.client()
-        stranger.belonging = Belonging("red")
+        stranger.belonging = ClusterIdentity("red")
         with pytest.raises(NoAnswer, match="this client is of cluster red, not blue"):
             await stranger.read("x")
         for cluster in clusters:
@@ -148,7 +148,7 @@ def test_who_learns_of_its_cluster_later_notices_too(
     tmp_path: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Each beat says the name, so that a connection of before ends."""
-    monkeypatch.setattr("ballotproof.impl.host.live.watch.BEAT_S", 0.05)
+    monkeypatch.setattr("ballotproof.impl.host.transport.watchdog.BEAT_S", 0.05)
 
     async def run() -> None:
         cluster = Cluster(tmp_path, count=2)
@@ -166,7 +166,7 @@ def test_certificates_of_another_cluster(tmp_path: Path, caplog: pytest.LogCaptu
     certs = {}
     for name in ("blue", "red"):
         certs[name] = tmp_path / f"{name} certificates"
-        make(certs[name], ["s1", "s2", "client"], name)
+        generate_certificates(certs[name], ["s1", "s2", "client"], name)
     both = b"".join((certs[name] / "ca.pem").read_bytes() for name in certs)
     for folder in certs.values():
         (folder / "ca.pem").write_bytes(both)
@@ -178,7 +178,7 @@ def test_certificates_of_another_cluster(tmp_path: Path, caplog: pytest.LogCaptu
         await blue.start(1, new=True)
         await until(caplog, "s2 is of cluster red, not blue", "s1 to s2: s2 is of cluster red")
         stranger = blue.client()
-        stranger.ways = [Way(blue.addresses[0])]
+        stranger.ways = [Dialer(blue.addresses[0])]
         with pytest.raises(NoAnswer, match="this client is of cluster red, not blue"):
             await stranger.read("x")
         await blue.stop_all()

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.live.disk import Disk, Step, disk
-from ballotproof.impl.host.live.journal import Incomplete, Journal
+from ballotproof.impl.host.live.disk import Disk, StepRecord, open_disk
+from ballotproof.impl.host.live.journal import IncompleteLog, Journal
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
 from ballotproof.impl.refine.raft.live import TERMS, Beyond, LiveLog
@@ -36,14 +36,14 @@ def ats(path: Path) -> list[int]:
 
 
 def started(folder: Path, *, new: bool = False) -> tuple[Disk, Journal]:
-    stored = disk(folder / "disk", "s1", new=new)
+    stored = open_disk(folder / "disk", "s1", new=new)
     return stored, Journal(folder / "log", Plain(), stored.state.stamp)
 
 
 def take(stored: Disk, journal: Journal, lines: int, *, stores: bool) -> None:
-    stamp = journal.stamp(step(lines))
+    stamp = journal.timestamp_step(step(lines))
     if stores:
-        stored.persist(Step(Record(1, None), stamp))
+        stored.persist(StepRecord(Record(1, None), stamp))
         stored.sync()
     journal.write(stamp)
 
@@ -51,9 +51,9 @@ def take(stored: Disk, journal: Journal, lines: int, *, stores: bool) -> None:
 def test_lines_follow_the_clock(tmp_path: Path) -> None:
     stored, journal = started(tmp_path, new=True)
     take(stored, journal, 2, stores=False)
-    journal.heard(10)
+    journal.advance_clock(10)
     take(stored, journal, 1, stores=True)
-    journal.heard(3)
+    journal.advance_clock(3)
     take(stored, journal, 1, stores=False)
     assert ats(tmp_path / "log") == [0, 1, 2, 11, 12]
     assert stored.state.stamp.at == 11
@@ -77,7 +77,7 @@ def test_killed_anywhere(tmp_path: Path) -> None:
         log.write_bytes(whole[:size])
         stored, journal = started(tmp_path)
         assert log.read_bytes() == whole
-        assert journal.stamp(step(1)).at == 7
+        assert journal.timestamp_step(step(1)).at == 7
         journal.close()
         stored.close()
 
@@ -109,8 +109,8 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
     whole = log.read_bytes()
     for altered in (b"", whole[: whole.index(b"\n") + 1]):
         log.write_bytes(altered)
-        stored = disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(Incomplete, match="lacks what this server did up to 1"):
+        stored = open_disk(tmp_path / "disk", "s1", new=False)
+        with pytest.raises(IncompleteLog, match="lacks what this server did up to 1"):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
     for altered, said in (
@@ -118,17 +118,17 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
         (whole + b"{\n", "4: this is no line"),
     ):
         log.write_bytes(altered)
-        stored = disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(Incomplete, match=said):
+        stored = open_disk(tmp_path / "disk", "s1", new=False)
+        with pytest.raises(IncompleteLog, match=said):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
 
 
 def test_what_was_done_without_a_log_is_missing_in_it(tmp_path: Path) -> None:
-    stored = disk(tmp_path / "disk", "s1", new=True)
+    stored = open_disk(tmp_path / "disk", "s1", new=True)
     journal = Journal(None, None, stored.state.stamp)
     take(stored, journal, 1, stores=True)
-    with pytest.raises(Incomplete, match="lacks what this server did"):
+    with pytest.raises(IncompleteLog, match="lacks what this server did"):
         Journal(tmp_path / "log", Plain(), stored.state.stamp)
     stored.close()
 
@@ -148,6 +148,6 @@ def test_a_file_that_is_no_log_stays_as_it_is(tmp_path: Path, notes: bytes) -> N
     journal.close()
     stored.close()
     (tmp_path / "log").write_bytes(notes)
-    with pytest.raises(Incomplete):
+    with pytest.raises(IncompleteLog):
         started(tmp_path)
     assert (tmp_path / "log").read_bytes() == notes

@@ -21,10 +21,10 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.live.address import Address, cluster_of
-from ballotproof.impl.host.live.certificates import make
 from ballotproof.impl.host.live.client import Client
-from ballotproof.impl.host.live.security import Credentials, Security
+from ballotproof.impl.host.transport.address import Address, parse_peers
+from ballotproof.impl.host.transport.demo_certificates import generate_certificates
+from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 from ballotproof.model_check.commands.group import main
 
 from .cluster import free
@@ -40,12 +40,12 @@ class Cluster:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        make(folder / "certs", [*NAMES, "client"])
+        generate_certificates(folder / "certs", [*NAMES, "client"])
         self.peers = [f"{name}=127.0.0.1:{port}" for name, port in zip(NAMES, free(3), strict=True)]
 
     @property
     def addresses(self) -> tuple[Address, ...]:
-        return cluster_of(self.peers)
+        return parse_peers(self.peers)
 
     def credentials(self, name: str) -> Credentials:
         certs = self.folder / "certs"
@@ -70,7 +70,7 @@ class Cluster:
         process.wait(DEADLINE_S)
 
     def client(self) -> Client:
-        return Client(self.addresses, Security(self.credentials("client")), DEADLINE_S)
+        return Client(self.addresses, TlsContexts(self.credentials("client")), DEADLINE_S)
 
     def said(self) -> str:
         return "".join(f.read_text() for f in sorted(self.folder.glob("*.err")))

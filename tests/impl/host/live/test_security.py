@@ -10,11 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.impl.host.live.certificate import Unfit, loaded
 from ballotproof.impl.host.live.client import NoAnswer
-from ballotproof.impl.host.live.reasons import reason
-from ballotproof.impl.host.live.security import Credentials, Security
-from ballotproof.impl.host.live.wire import Malformed
+from ballotproof.impl.host.live.wire import MalformedFrame
+from ballotproof.impl.host.transport.certificate_validation import (
+    InvalidCredentials,
+    load_ssl_context,
+)
+from ballotproof.impl.host.transport.error_messages import describe_error
+from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 
 from .authority import CLIENT, SERVER, Authority
 from .cluster import Cluster
@@ -28,8 +31,8 @@ def files(folder: Path, who: str) -> tuple[Path, Path, Path]:
 
 def refused(folder: Path, who: str, name: str | None) -> str:
     """Why this certificate will not do for this server; for a client's, None."""
-    with pytest.raises(Unfit) as told:
-        Security(Credentials(*files(folder, who)), name)
+    with pytest.raises(InvalidCredentials) as told:
+        TlsContexts(Credentials(*files(folder, who)), name)
     assert str(told.value).startswith(str(folder)), "the file is named"
     return str(told.value)
 
@@ -39,9 +42,9 @@ def test_what_a_certificate_must_contain(tmp_path: Path) -> None:
     folder = authority.folder
     for uses in ((), (SERVER, CLIENT)):
         authority.issue("s1", uses=uses)
-        assert Security(Credentials(*files(folder, "s1")), "s1").on
+        assert TlsContexts(Credentials(*files(folder, "s1")), "s1").is_enabled
     authority.issue("client", [], [CLIENT])
-    assert Security(Credentials(*files(folder, "client"))).on
+    assert TlsContexts(Credentials(*files(folder, "client"))).is_enabled
 
     authority.issue("s1", uses=[SERVER])
     assert "lacks clientAuth; have it issued with clientAuth and serverAuth" in refused(
@@ -77,8 +80,8 @@ def test_files_that_do_not_belong_together(tmp_path: Path) -> None:
         (Credentials(key, key, ca), "there must be a certificate and its key, both in PEM"),
         (Credentials(pem, key, other.folder / "ca.pem"), "does not vouch for it"),
     ):
-        with pytest.raises(Unfit, match=said):
-            Security(credentials, "s1")
+        with pytest.raises(InvalidCredentials, match=said):
+            TlsContexts(credentials, "s1")
 
 
 def test_a_key_with_a_passphrase(tmp_path: Path) -> None:
@@ -86,12 +89,12 @@ def test_a_key_with_a_passphrase(tmp_path: Path) -> None:
     authority = Authority(tmp_path / "ours")
     authority.issue("s1", passphrase=b"open sesame")
     credentials = Credentials(*files(authority.folder, "s1"))
-    with pytest.raises(Unfit, match="there is nobody to ask for it"):
-        Security(credentials, "s1")
-    with pytest.raises(Unfit, match="the passphrase is wrong"):
-        Security(credentials, "s1", lambda: "sesame")
+    with pytest.raises(InvalidCredentials, match="there is nobody to ask for it"):
+        TlsContexts(credentials, "s1")
+    with pytest.raises(InvalidCredentials, match="the passphrase is wrong"):
+        TlsContexts(credentials, "s1", lambda: "sesame")
     answers = ["open sesame"]
-    assert Security(credentials, "s1", answers.pop).on
+    assert TlsContexts(credentials, "s1", answers.pop).is_enabled
 
 
 def test_each_refusal_is_told_on_both_sides(
@@ -106,10 +109,10 @@ def test_each_refusal_is_told_on_both_sides(
     authority.issue("expired", ["s2"], days=(-9, -1))
     authority.issue("serves", ["s2"], [SERVER])
 
-    def unchecked(certificate: tuple[Path, Path, Path], ca: Path) -> Security:
-        made = Security(None)
+    def unchecked(certificate: tuple[Path, Path, Path], ca: Path) -> TlsContexts:
+        made = TlsContexts(None)
         made.contexts = tuple(  # type: ignore[assignment]  # both
-            loaded(x, *certificate[:2], ca)
+            load_ssl_context(x, *certificate[:2], ca)
             for x in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)
         )
         return made
@@ -117,7 +120,7 @@ def test_each_refusal_is_told_on_both_sides(
     def said() -> str:
         return "\n".join(record.getMessage() for record in caplog.records)
 
-    async def run(stranger: Security, mine: str, theirs: str) -> None:
+    async def run(stranger: TlsContexts, mine: str, theirs: str) -> None:
         """Server s2 is the stranger: what s1 says of it, and what it says."""
         caplog.clear()
         folder = tmp_path / str(time.monotonic_ns())
@@ -157,7 +160,7 @@ def test_each_refusal_is_told_on_both_sides(
             "s2 to s1: its certificate is refused: ",
         ),
         (
-            Security(None),
+            TlsContexts(None),
             "s1 closes the connection from 127.0.0.1: the other side speaks no TLS",
             "s2 closes the connection from 127.0.0.1: this is TLS, and there is none here",
         ),
@@ -166,7 +169,7 @@ def test_each_refusal_is_told_on_both_sides(
 
 
 def test_what_others_say_stays_in_its_line() -> None:
-    said = reason(Malformed("no\x1b[31m\ns1 is well" + "." * 10_000))
+    said = describe_error(MalformedFrame("no\x1b[31m\ns1 is well" + "." * 10_000))
     assert said.startswith("no?[31m?s1 is well...")
     assert len(said) == 500
 

@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.live.certificate import loaded
-from ballotproof.impl.host.live.certificates import make
-from ballotproof.impl.host.live.security import Security
-from ballotproof.impl.host.live.streams import closed
-from ballotproof.impl.host.live.wire import Call, Hello, Welcome, packed
+from ballotproof.impl.host.live.wire import Call, Hello, Welcome, encode_frame
 from ballotproof.impl.host.storage.failures import StorageFailure
+from ballotproof.impl.host.transport.certificate_validation import load_ssl_context
+from ballotproof.impl.host.transport.demo_certificates import generate_certificates
+from ballotproof.impl.host.transport.security import TlsContexts
+from ballotproof.impl.host.transport.streams import close_stream
 from ballotproof.model_check.commands.group import main
 
 from .cluster import Cluster
@@ -26,7 +26,7 @@ DEADLINE_S = 60.0
 @pytest.fixture(scope="session")
 def certs(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("certs")
-    make(folder, ["s1", "s2", "s3", "client"])
+    generate_certificates(folder, ["s1", "s2", "s3", "client"])
     return folder
 
 
@@ -47,9 +47,9 @@ def test_servers_stop_whenever_they_are_told_to(tmp_path: Path, certs: Path) -> 
     asyncio.run(run())
 
 
-async def closed_by_the_other(cluster: Cluster, security: Security, data: bytes) -> bytes:
+async def closed_by_the_other(cluster: Cluster, security: TlsContexts, data: bytes) -> bytes:
     """Connect to server s1 and say this; what it says until it closes the connection."""
-    at, context = cluster.addresses[0], security.connecting
+    at, context = cluster.addresses[0], security.client_context
     name = None if context is None else "s1"
     reader, writer = await asyncio.open_connection(
         at.host, at.port, ssl=context, server_hostname=name
@@ -59,17 +59,17 @@ async def closed_by_the_other(cluster: Cluster, security: Security, data: bytes)
         async with asyncio.timeout(DEADLINE_S):
             return await reader.read()
     finally:
-        await closed(writer)
+        await close_stream(writer)
 
 
 MALFORMED = [
     (b"\xff" * 4, "a frame of 4294967295 bytes"),
     (b"\x00\x00\x00\x02\xc1\xc1", "this is no frame"),
-    (packed(Welcome()), "Welcome is no beginning"),
-    (packed(Hello(0)), "there is no other server s1"),
-    (packed(Hello(7)), "there is no other server s8"),
-    (packed(Hello(1)), "s2, it says; its certificate names client"),
-    (packed(Call(1, 1, "read", "x")) + packed(Welcome()), "Welcome among calls"),
+    (encode_frame(Welcome()), "Welcome is no beginning"),
+    (encode_frame(Hello(0)), "there is no other server s1"),
+    (encode_frame(Hello(7)), "there is no other server s8"),
+    (encode_frame(Hello(1)), "s2, it says; its certificate names client"),
+    (encode_frame(Call(1, 1, "read", "x")) + encode_frame(Welcome()), "Welcome among calls"),
 ]
 
 
@@ -88,8 +88,10 @@ def test_what_is_malformed_closes_the_connection_alone(
             assert any(said in record.getMessage() for record in caplog.records), said
         s2 = cluster.security("s2")
         caplog.clear()
-        heard = await closed_by_the_other(cluster, s2, packed(Hello(1)) + packed(Hello(1)))
-        assert heard == packed(Welcome())
+        heard = await closed_by_the_other(
+            cluster, s2, encode_frame(Hello(1)) + encode_frame(Hello(1))
+        )
+        assert heard == encode_frame(Welcome())
         assert any("Hello among packets" in r.getMessage() for r in caplog.records)
         assert await client.read("x") == "before"
         await client.write("x", "after")
@@ -105,7 +107,7 @@ def test_who_is_not_of_the_cluster_is_not_heard(tmp_path: Path, certs: Path) -> 
     """Other authorities' certificates with the right names, plain TCP, and a server in the place of
     another."""
     others = tmp_path / "others"
-    make(others, ["s1", "s2", "client"])
+    generate_certificates(others, ["s1", "s2", "client"])
     mixed = tmp_path / "mixed"  # trusts the cluster, and shows a certificate that it does not trust
     mixed.mkdir()
     for name in ("s2.pem", "s2.key"):
@@ -115,34 +117,35 @@ def test_who_is_not_of_the_cluster_is_not_heard(tmp_path: Path, certs: Path) -> 
     async def run() -> None:
         cluster = Cluster(tmp_path, certs)
         await cluster.start(0, new=True)
-        hello = packed(Hello(1))
+        hello = encode_frame(Hello(1))
 
-        def security(folder: Path, name: str) -> Security:
+        def security(folder: Path, name: str) -> TlsContexts:
             """Without a look at whether the certificate will do."""
             pems = folder / f"{name}.pem", folder / f"{name}.key", folder / "ca.pem"
-            made = Security(None)
+            made = TlsContexts(None)
             made.contexts = tuple(  # type: ignore[assignment]  # both
-                loaded(x, *pems) for x in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)
+                load_ssl_context(x, *pems)
+                for x in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)
             )
             return made
 
         with pytest.raises(ssl.SSLCertVerificationError):
             await closed_by_the_other(cluster, security(others, "s2"), hello)
-        for stranger in (security(mixed, "s2"), Security(None)):
+        for stranger in (security(mixed, "s2"), TlsContexts(None)):
             heard = b""
             with contextlib.suppress(OSError):  # that, or the end of the stream, as it comes
                 heard = await closed_by_the_other(cluster, stranger, hello)
-            assert packed(Welcome()) not in heard
+            assert encode_frame(Welcome()) not in heard
         # Whoever wants s2 and reaches s1 does not go on.
         client = cluster.client()
         client.ways = [client.ways[0], client.ways[0]]
         client.target = 1
-        await client.attempt(Call(1, 1, "read", "x"))
+        await client.try_one_server(Call(1, 1, "read", "x"))
         assert "s2: " in client.last
         assert "certificate is not valid for 's2'" in client.last
         await client.close()
         assert await closed_by_the_other(cluster, security(certs, "s2"), hello + b"\xff" * 4) == (
-            packed(Welcome())
+            encode_frame(Welcome())
         )
         await cluster.stop_all()
 

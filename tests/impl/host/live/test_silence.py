@@ -16,13 +16,6 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.live.address import Address
-from ballotproof.impl.host.live.belonging import Belonging
-from ballotproof.impl.host.live.link import Link
-from ballotproof.impl.host.live.listener import Listener
-from ballotproof.impl.host.live.security import Security
-from ballotproof.impl.host.live.sockets import Way
-from ballotproof.impl.host.live.streams import closed
 from ballotproof.impl.host.live.wire import (
     VERSION,
     Answer,
@@ -30,9 +23,16 @@ from ballotproof.impl.host.live.wire import (
     Call,
     Hello,
     Welcome,
-    packed,
+    encode_frame,
     read_frame,
 )
+from ballotproof.impl.host.transport.address import Address
+from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
+from ballotproof.impl.host.transport.link import Link
+from ballotproof.impl.host.transport.listener import Listener
+from ballotproof.impl.host.transport.security import TlsContexts
+from ballotproof.impl.host.transport.sockets import Dialer
+from ballotproof.impl.host.transport.streams import close_stream
 
 from .cluster import Cluster, free
 
@@ -43,7 +43,7 @@ Answering = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[Non
 
 @pytest.fixture(autouse=True)
 def quick_beats(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ballotproof.impl.host.live.watch.BEAT_S", 0.05)
+    monkeypatch.setattr("ballotproof.impl.host.transport.watchdog.BEAT_S", 0.05)
 
 
 async def until(caplog: pytest.LogCaptureFixture, text: str) -> None:
@@ -64,7 +64,7 @@ async def linked(answer: Answering) -> AsyncIterator[Link]:
 
     server = await asyncio.start_server(accept, "127.0.0.1", 0)
     port = server.sockets[0].getsockname()[1]
-    link = Link(0, 1, Address("127.0.0.1", port), Security(None), Belonging())
+    link = Link(0, 1, Address("127.0.0.1", port), TlsContexts(None), ClusterIdentity())
     running = asyncio.ensure_future(link.run())
     try:
         yield link
@@ -79,7 +79,7 @@ def test_a_server_that_is_reached_and_says_nothing(caplog: pytest.LogCaptureFixt
     over = asyncio.Event()
 
     async def silent(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        writer.write(packed(Welcome(VERSION)))
+        writer.write(encode_frame(Welcome(VERSION)))
         await over.wait()
 
     async def run() -> None:
@@ -96,13 +96,13 @@ def test_a_server_that_beats_is_left_alone(caplog: pytest.LogCaptureFixture) -> 
 
     async def alive(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         nonlocal beats
-        writer.write(packed(Welcome(VERSION)))
+        writer.write(encode_frame(Welcome(VERSION)))
         while isinstance(await read_frame(reader), Beat):
             beats += 1
-            writer.write(packed(Beat()))
+            writer.write(encode_frame(Beat()))
 
     async def old(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        writer.write(packed(Welcome()))
+        writer.write(encode_frame(Welcome()))
         await asyncio.Event().wait()
 
     async def run() -> None:
@@ -125,13 +125,13 @@ def test_a_server_that_connects_and_says_nothing_more(
         await cluster.start(0, new=True)
         at = cluster.addresses[0]
         reader, writer = await asyncio.open_connection(at.host, at.port)
-        writer.write(packed(Hello(1, VERSION)))
+        writer.write(encode_frame(Hello(1, VERSION)))
         assert await read_frame(reader) == Welcome(VERSION)
         await until(caplog, "s1 closes the connection from 127.0.0.1: nothing was heard for ")
         async with asyncio.timeout(DEADLINE_S):
             with contextlib.suppress(ConnectionResetError):
                 assert await reader.read() == b""
-        await closed(writer)
+        await close_stream(writer)
         await cluster.stop_all()
 
     asyncio.run(run())
@@ -152,12 +152,12 @@ def test_a_client_that_reads_no_answers(
         _, writer = await asyncio.open_connection(at.host, at.port)
         with contextlib.suppress(OSError):
             for n in range(2_000):
-                writer.write(packed(Call(1, n, "read", "x")))
+                writer.write(encode_frame(Call(1, n, "read", "x")))
                 await writer.drain()
         await until(caplog, "this client does not read its answers")
         assert await client.read("x") == "1" * 16_384
         await client.close()
-        await closed(writer)
+        await close_stream(writer)
         await cluster.stop_all()
 
     asyncio.run(run())
@@ -187,7 +187,7 @@ def test_a_client_that_asks_nothing_for_long(
 
 def test_many_clients(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """One more than there may be is told so and served later; servers find a place all the same."""
-    monkeypatch.setattr("ballotproof.impl.host.live.server.room", lambda: 4)
+    monkeypatch.setattr("ballotproof.impl.host.live.server.compute_connection_limit", lambda: 4)
 
     async def run() -> None:
         cluster = Cluster(tmp_path, count=1)
@@ -196,7 +196,7 @@ def test_many_clients(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         for client in clients[:3]:
             await client.write("x", "1")
         assert server.clients == server.most_clients == 3
-        assert await clients[3].attempt(Call(1, 1, "read", "x")) is None
+        assert await clients[3].try_one_server(Call(1, 1, "read", "x")) is None
         assert clients[3].last == "s1: it has too many clients"
         last = asyncio.ensure_future(clients[3].read("x"))
         await asyncio.sleep(0)
@@ -240,7 +240,7 @@ def test_a_server_that_has_moved(monkeypatch: pytest.MonkeyPatch) -> None:
         with socket.create_server(("127.0.0.2", 0)) as before:
             port = before.getsockname()[1]
             with socket.create_server(("127.0.0.3", port)):
-                way = Way(Address("db.example", port))
+                way = Dialer(Address("db.example", port))
 
                 async def reached() -> str:
                     with await way.connect() as sock:
@@ -251,12 +251,12 @@ def test_a_server_that_has_moved(monkeypatch: pytest.MonkeyPatch) -> None:
                     assert await reached() == address
                 silent = resolver.names["db.example"] = threading.Event()
                 with monkeypatch.context() as shortly:
-                    shortly.setattr("ballotproof.impl.host.live.sockets.LOOK_UP_AGAIN_S", 0.01)
+                    shortly.setattr("ballotproof.impl.host.transport.sockets.LOOK_UP_AGAIN_S", 0.01)
                     for _ in range(3):
                         assert await reached() == "127.0.0.3"
                 assert resolver.asked == 3
                 silent.set()
-                way = Way(Address("db.example", port))
+                way = Dialer(Address("db.example", port))
                 with pytest.raises(OSError, match=f"db.example:{port}: no resolver"):
                     await reached()
 
@@ -281,7 +281,7 @@ def test_a_name_with_several_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(loop, "sock_connect", slow)
         with socket.create_server(("127.0.0.3", 0)) as there:
             at = Address("db.example", there.getsockname()[1])
-            way = Way(at)
+            way = Dialer(at)
             ip = socket.AF_INET
             hosts = ((97, "?"), (ip, "127.0.0.2"), (ip, "127.0.0.3"))
             rows = [(x, socket.SOCK_STREAM, 0, "", (host, at.port)) for x, host in hosts]
@@ -289,7 +289,7 @@ def test_a_name_with_several_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
             async def look_up() -> Any:
                 return rows
 
-            monkeypatch.setattr(way, "look_up", look_up)
+            monkeypatch.setattr(way, "resolve", look_up)
             with pytest.raises(TimeoutError):
                 async with asyncio.timeout(0.05):
                     await way.connect()
@@ -306,9 +306,11 @@ def test_who_reaches_itself_has_reached_nobody(monkeypatch: pytest.MonkeyPatch) 
     def as_the_system_may(sock: socket.socket) -> None:
         sock.bind(("127.0.0.1", port))
 
-    monkeypatch.setattr("ballotproof.impl.host.live.sockets.watched", as_the_system_may)
+    monkeypatch.setattr(
+        "ballotproof.impl.host.transport.sockets.enable_keepalive", as_the_system_may
+    )
     with pytest.raises(ConnectionRefusedError):
-        asyncio.run(Way(Address("127.0.0.1", port)).connect())
+        asyncio.run(Dialer(Address("127.0.0.1", port)).connect())
 
 
 def test_no_file_descriptor_is_left(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
@@ -332,9 +334,9 @@ def test_no_file_descriptor_is_left(tmp_path: Path, caplog: pytest.LogCaptureFix
             finally:
                 resource.setrlimit(resource.RLIMIT_NOFILE, limits)
             loop = asyncio.get_running_loop()
-            await loop.sock_sendall(other, packed(Call(1, 1, "read", "x")))
+            await loop.sock_sendall(other, encode_frame(Call(1, 1, "read", "x")))
             async with asyncio.timeout(DEADLINE_S):
-                assert await loop.sock_recv(other, 100) == packed(Answer(1, "1"))
+                assert await loop.sock_recv(other, 100) == encode_frame(Answer(1, "1"))
         await client.close()
         await cluster.stop_all()
 
@@ -349,7 +351,7 @@ def test_a_connection_that_failed_before_it_was_let_in(caplog: pytest.LogCapture
             raise OSError(errno.EHOSTUNREACH, "No route to host")
 
     async def run() -> None:
-        listener = Listener("s1", Security(None), lambda *_: asyncio.sleep(0), 4)
+        listener = Listener("s1", TlsContexts(None), lambda *_: asyncio.sleep(0), 4)
         listener.accept(Failed())  # type: ignore[arg-type]  # all that is asked of it
 
     asyncio.run(run())

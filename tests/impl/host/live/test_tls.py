@@ -8,14 +8,14 @@ from unittest.mock import Mock
 import pytest
 import trustme
 
-from ballotproof.impl.host.live.tls import Tls
+from ballotproof.impl.host.transport.tls import TlsTransport
 
 
 class End:
     def __init__(self, context, to):
         self.sent, self.got = bytearray(), bytearray()
         self.plain = Mock(write=self.sent.extend, is_closing=bool)
-        self.tls = Tls(Mock(data_received=self.got.extend), context, to)
+        self.tls = TlsTransport(Mock(data_received=self.got.extend), context, to)
         self.tls.connection_made(self.plain)
 
 

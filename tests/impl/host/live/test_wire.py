@@ -17,11 +17,11 @@ from ballotproof.impl.host.live.wire import (
     Call,
     Frame,
     Hello,
-    Malformed,
+    MalformedFrame,
     Packet,
     Refusal,
     Welcome,
-    packed,
+    encode_frame,
     read_frame,
 )
 from ballotproof.impl.raft.configuration import Configuration
@@ -87,18 +87,18 @@ def framed(value: object) -> bytes:
 
 @given(st.lists(FRAME, max_size=5))
 def test_what_is_sent_is_heard(frames: list[Frame]) -> None:
-    assert heard(b"".join(map(packed, frames))) == frames
+    assert heard(b"".join(map(encode_frame, frames))) == frames
 
 
 @given(st.lists(FRAME, min_size=1, max_size=3), st.data())
 def test_a_stream_that_ends_early(frames: list[Frame], data: st.DataObject) -> None:
-    whole = b"".join(map(packed, frames))
-    ends = {len(b"".join(map(packed, frames[:n]))) for n in range(len(frames) + 1)}
+    whole = b"".join(map(encode_frame, frames))
+    ends = {len(b"".join(map(encode_frame, frames[:n]))) for n in range(len(frames) + 1)}
     size = data.draw(st.integers(0, len(whole) - 1))
     if size in ends:
         assert heard(whole[:size]) == frames[: len(heard(whole[:size]))]
     else:
-        with pytest.raises(Malformed):
+        with pytest.raises(MalformedFrame):
             heard(whole[:size])
 
 
@@ -108,21 +108,21 @@ def test_any_bytes(data: bytes) -> None:
     for stream in (data, len(data).to_bytes(4, "big") + data):
         try:
             found = heard(stream)
-        except Malformed:
+        except MalformedFrame:
             continue
-        assert heard(b"".join(map(packed, found))) == found
+        assert heard(b"".join(map(encode_frame, found))) == found
 
 
 @given(FRAME, st.data())
 def test_a_frame_with_a_changed_byte(frame: Frame, data: st.DataObject) -> None:
-    whole = bytearray(packed(frame))
+    whole = bytearray(encode_frame(frame))
     at = data.draw(st.integers(0, len(whole) - 1))
     whole[at] ^= data.draw(st.integers(1, 255))
     try:
         found = heard(bytes(whole))
-    except Malformed:
+    except MalformedFrame:
         return
-    assert heard(b"".join(map(packed, found))) == found
+    assert heard(b"".join(map(encode_frame, found))) == found
 
 
 @pytest.mark.parametrize(
@@ -147,21 +147,21 @@ def test_a_frame_with_a_changed_byte(frame: Frame, data: st.DataObject) -> None:
     ],
 )
 def test_what_no_server_says(frame: object, said: str) -> None:
-    with pytest.raises(Malformed, match=said):
+    with pytest.raises(MalformedFrame, match=said):
         heard(framed(frame))
 
 
 def test_nothing_is_read_of_a_frame_that_is_too_long() -> None:
-    with pytest.raises(Malformed, match="are the most"):
+    with pytest.raises(MalformedFrame, match="are the most"):
         heard((FRAME_BYTES + 1).to_bytes(4, "big"))
     with pytest.raises(ValueError, match="are the most"):
-        packed(Packet(1, AppendEntries(1, 0, 0, (Entry(1, b"x" * FRAME_BYTES),), 0)))
+        encode_frame(Packet(1, AppendEntries(1, 0, 0, (Entry(1, b"x" * FRAME_BYTES),), 0)))
 
 
 def test_the_longest_value_fits() -> None:
     """Four bytes a character, in an entry of a log that was read back."""
     long = Call(2**63 - 1, 2**63 - 1, "write", "\U0001f5f3" * 256, "\U0001f5f3" * 16384)
-    assert heard(packed(long)) == [long]
+    assert heard(encode_frame(long)) == [long]
 
 
 class Hello1(msgspec.Struct, frozen=True, tag="Hello"):
@@ -191,7 +191,7 @@ def test_version_1_and_this_one_understand_each_other() -> None:
         (Call(*write, "blue"), Call1(*write), Call(*write)),  # type: ignore[arg-type]  # a literal
         (Call(*read), Call1(*read), Call(*read)),  # type: ignore[arg-type]  # likewise
     ):
-        assert decoder.decode(packed(ours)[4:]) == theirs
+        assert decoder.decode(encode_frame(ours)[4:]) == theirs
         assert heard(framed(theirs)) == [read_as]
 
 
@@ -204,5 +204,5 @@ def test_version_1_and_this_one_understand_each_other() -> None:
     ],
 )
 def test_other_protocols_are_named(data: bytes, said: str) -> None:
-    with pytest.raises(Malformed, match=said):
+    with pytest.raises(MalformedFrame, match=said):
         heard(data)

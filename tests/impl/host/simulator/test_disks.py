@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.simulator.decisions import Chance
-from ballotproof.impl.host.simulator.disks import Disk
-from ballotproof.impl.host.simulator.faults import Call, DiskFails, Dose
+from ballotproof.impl.host.simulator.decisions import RandomDecisions
+from ballotproof.impl.host.simulator.disks import SimulatedDisk
+from ballotproof.impl.host.simulator.faults import Call, DiskFails, FaultProfile
 from ballotproof.impl.host.simulator.raft import RaftProgram
 from ballotproof.impl.host.simulator.runs import KINDS, Kind, run_of
 from ballotproof.impl.host.simulator.simulator import Simulator
@@ -63,9 +63,13 @@ def test_every_kind_of_end_comes_of_one_write() -> None:
     """A record that is longer than a sector, on a disk that has some already."""
     ends = Counter[int]()
     for number in range(200):
-        disk = Disk(RAFT, 1)
-        disk.keep([Record(1, 1), Record(1, 1, 0, (Entry(1, b"before"),))])
-        ends[disk.power_fails([Record(2, None, 1, (Entry(2, bytes(range(200))),))], number)] += 1
+        disk = SimulatedDisk(RAFT, 1)
+        disk.persist([Record(1, 1), Record(1, 1, 0, (Entry(1, b"before"),))])
+        ends[
+            disk.simulate_power_failure(
+                [Record(2, None, 1, (Entry(2, bytes(range(200))),))], number
+            )
+        ] += 1
         assert disk.kept.state.term == 1 + (disk.kept.store.last == 3)
     assert set(ends) == {0, 1}
     assert min(ends.values()) > 40
@@ -80,29 +84,29 @@ def test_every_operation_of_a_group_may_fail(fault: Fault) -> None:
     """A new segment, the group and its mark, and a snapshot. Afterwards all of the group is there,
     or nothing of it, and the store goes on from there."""
 
-    def disk() -> Disk:
-        made = Disk(RAFT, 1)
-        made.keep([Record(1, 1), Record(1, 1, 0, (Entry(1, bytes(900)),))])
+    def disk() -> SimulatedDisk:
+        made = SimulatedDisk(RAFT, 1)
+        made.persist([Record(1, 1), Record(1, 1, 0, (Entry(1, bytes(900)),))])
         return made
 
     whole = disk()
     begin = whole.files.operations
-    whole.keep(GROUP)
+    whole.persist(GROUP)
     operations = whole.files.operations - begin
     assert operations >= 7
     ends: Counter[int] = Counter()
     for operation in range(1, operations + 1):
         for number in range(20):
             broken = disk()
-            broken.will_fail(fault, operation, reading=False)
+            broken.schedule_fault(fault, operation, reading=False)
             assert broken.may_fail()
             with pytest.raises(StorageFailure, match=re.escape(fault.value)):
-                broken.keep(GROUP)
-            ends[broken.power_fails(GROUP, number)] += 1
+                broken.persist(GROUP)
+            ends[broken.simulate_power_failure(GROUP, number)] += 1
             there = broken.kept.store.last == whole.kept.store.last
             assert broken.kept.state.term == 1 + there
             assert not broken.may_fail()
-            broken.keep([Record(3, 1)])
+            broken.persist([Record(3, 1)])
             assert broken.kept.state.term == 3
     assert set(ends) == {0, 1}
     assert min(ends.values()) >= 15
@@ -112,28 +116,28 @@ def test_a_disk_that_cannot_be_read_is_opened_again() -> None:
     """Each reading operation of opening fails, and then it is as if none had."""
     reads = 3
     for operation in range(1, 2 * reads + 1):
-        disk = Disk(RAFT, 1)
-        disk.keep([Record(1, 1, 0, (Entry(1, b"before"),)), *GROUP])
-        disk.will_fail(Fault.IO, operation, reading=True)
-        assert disk.power_fails((), operation) == 0
+        disk = SimulatedDisk(RAFT, 1)
+        disk.persist([Record(1, 1, 0, (Entry(1, b"before"),)), *GROUP])
+        disk.schedule_fault(Fault.IO, operation, reading=True)
+        assert disk.simulate_power_failure((), operation) == 0
         assert disk.kept.state.term == 2
         assert disk.refused == ["input/output error"] * (operation <= reads)
         assert disk.files.reads == reads
-        assert disk.power_fails((), 1) == 0
+        assert disk.simulate_power_failure((), 1) == 0
         assert disk.refused == ["input/output error"] * (operation > reads)  # it was to come
         assert disk.kept.state.term == 2
 
 
 def test_a_host_whose_disk_fails_stops_until_it_is_mended() -> None:
     """Nothing leaves it meanwhile; and it is down for as long again if its disk cannot be read."""
-    dose = Dose(loss=0, copies=0)
+    dose = FaultProfile(loss=0, copies=0)
     plan = (
         DiskFails(500, 0, 300, Fault.FULL, 2),
         DiskFails(500, 0, 300, Fault.IO, 3, reading=True),
     )
     calls = tuple(Call(600 + 40 * n, 0, "write", "x", n) for n in range(30))
     program = RaftProgram(3, compact_every=5, stored=True)
-    result = Simulator(program, (*plan, *calls), Chance(1, dose), dose, journal=True).run()
+    result = Simulator(program, (*plan, *calls), RandomDecisions(1, dose), dose, journal=True).run()
     told = result.journal or []
     assert result.violation is None
     fails = next(i for i, x in enumerate(told) if "server 0: the disk fails: no space" in x)
@@ -204,13 +208,13 @@ def test_a_store_that_drops_an_error(kind: Kind, monkeypatch: pytest.MonkeyPatch
 @pytest.mark.parametrize("kind", ERRORS, ids=lambda k: k.name)
 def test_a_host_that_goes_on_after_an_error(kind: Kind, monkeypatch: pytest.MonkeyPatch) -> None:
     """It tells others of what was never stored."""
-    right = Disk.keep
+    right = SimulatedDisk.persist
 
-    def keep(self: Disk, records: Sequence[Any]) -> None:
+    def keep(self: SimulatedDisk, records: Sequence[Any]) -> None:
         with suppress(StorageFailure):
             right(self, records)
 
-    monkeypatch.setattr(Disk, "keep", keep)
+    monkeypatch.setattr(SimulatedDisk, "persist", keep)
     found = violations(kind)
     assert found
     assert all("finds" in x for x in found)
@@ -223,7 +227,7 @@ def test_a_store_that_relies_on_what_is_in_memory(monkeypatch: pytest.MonkeyPatc
         self.files.truncate(name, len(content))
         self.files.sync(name)
 
-    monkeypatch.setattr(Store, "_write_anew", synced)
+    monkeypatch.setattr(Store, "_rewrite_segment", synced)
     kind = next(k for k in ERRORS if k.name.startswith("multi-paxos"))
     results = [run_of(seed, kind).run() for seed in range(20)]
     assert any(result.lost for result in results)
@@ -255,7 +259,7 @@ def unchecked(data: bytes, offset: int, kind: bytes) -> Frame | None:
 
 
 def test_a_store_that_does_not_look_at_checksums(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(store, "frame_at", unchecked)
+    monkeypatch.setattr(store, "decode_frame_at", unchecked)
     noticed = 0
     for seed in range(30):
         with suppress(StorageFailure, ValueError, IndexError):  # nonsense for the store too
@@ -263,12 +267,16 @@ def test_a_store_that_does_not_look_at_checksums(monkeypatch: pytest.MonkeyPatch
     assert noticed > 2
 
 
-@pytest.mark.parametrize("rot", [Disk.rots, Disk.power_fails])
+@pytest.mark.parametrize("rot", [SimulatedDisk.flip_bit, SimulatedDisk.simulate_power_failure])
 def test_the_number_draws_what_happens(rot: Callable[..., Any]) -> None:
     def left(number: int) -> tuple[Any, dict[str, bytes]]:
-        disk = Disk(RAFT, 1)
-        disk.keep([Record(1, 1)])
-        writing = [[Record(2, None, 0, (Entry(2, bytes(300)),))]] if rot is Disk.power_fails else []
+        disk = SimulatedDisk(RAFT, 1)
+        disk.persist([Record(1, 1)])
+        writing = (
+            [[Record(2, None, 0, (Entry(2, bytes(300)),))]]
+            if rot is SimulatedDisk.simulate_power_failure
+            else []
+        )
         found = rot(disk, *writing, number)
         return found, {name: disk.files.read(name) for name in disk.files.names()}
 

@@ -15,8 +15,8 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from ballotproof.impl.core import Persist
-from ballotproof.impl.host.simulator.decisions import Chance
-from ballotproof.impl.host.simulator.faults import Call, Crash, Cut, Dose, Pause, SyncFails
+from ballotproof.impl.host.simulator.decisions import RandomDecisions
+from ballotproof.impl.host.simulator.faults import Call, Crash, Cut, FaultProfile, Pause, SyncFails
 from ballotproof.impl.host.simulator.minimise import minimise
 from ballotproof.impl.host.simulator.raft import RaftProgram
 from ballotproof.impl.host.simulator.runs import HASTY, KINDS, Run, run_of
@@ -65,11 +65,11 @@ def test_each_kind_of_fault_happens() -> None:
     assert {"Crash", "Cut", "Pause", "Skew", "SyncFails", "Call", "Ask"} <= set(seen)
 
 
-QUIET = Dose(loss=0, copies=0)
+QUIET = FaultProfile(loss=0, copies=0)
 
 
-def simulated(plan: tuple[Any, ...], dose: Dose = QUIET) -> Simulator:
-    return Simulator(RaftProgram(3), plan, Chance(1, dose), dose, journal=True)
+def simulated(plan: tuple[Any, ...], dose: FaultProfile = QUIET) -> Simulator:
+    return Simulator(RaftProgram(3), plan, RandomDecisions(1, dose), dose, journal=True)
 
 
 def test_a_cut_is_one_way() -> None:
@@ -90,9 +90,9 @@ def test_who_is_paused_does_everything_later() -> None:
 
 def test_what_was_not_synced_is_lost_in_a_crash() -> None:
     """A sync takes for ever, so the only servers that have a term have it in memory."""
-    dose = Dose(sync=10_000)
+    dose = FaultProfile(sync=10_000)
     simulator = simulated((Crash(1000, 0, 10), Crash(1000, 1, 10), Crash(1000, 2, 10)), dose)
-    simulator.chance.survivors = lambda node, records: 0  # type: ignore[method-assign]  # the worst
+    simulator.chance.choose_surviving_records = lambda node, records: 0  # type: ignore[method-assign]  # the worst
     simulator.ticks = 1009
     simulator.run()
     assert [host.core.term for host in simulator.hosts.values()] == [0, 0, 0]

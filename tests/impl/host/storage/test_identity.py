@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from ballotproof.impl.host.live.disk import FORM, Stored
+from ballotproof.impl.host.live.disk import FORM, StoredState
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
 from ballotproof.impl.host.storage.kept import Kept
@@ -84,7 +84,7 @@ def test_stores_of_version_1_open_whole_and_take_on_an_owner(name: str, tmp_path
     """Made by servers of that version: fresh, with entries, killed while a group was being written,
     and with a snapshot."""
     identity = STATES[name]["identity"].encode()
-    state = msgspec.convert(STATES[name]["state"], Stored)
+    state = msgspec.convert(STATES[name]["state"], StoredState)
     folder = tmp_path / name
     shutil.copytree(STORES / name, folder)
     for owner in (None, Owner(identity.decode()[6:8], "blue"), None):

@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.modelled import Image, ModelledFiles, image
+from ballotproof.impl.host.storage.modelled import Image, ModelledFiles, make_disk_image
 from ballotproof.impl.host.storage.store import Store
 
 OTHERS = {
@@ -53,7 +53,7 @@ NEEDED = ["0000000000000001.log", "0000000000000003.snapshot", "synced", "identi
 @pytest.mark.parametrize("name", [*NEEDED, "0000000000000009.draft"])
 @pytest.mark.parametrize("content", [b"mine", b"BPS1 and so on"])
 def test_a_file_that_has_a_name_of_ours_is_told_and_kept(name: str, content: bytes) -> None:
-    files = ModelledFiles(image({name: content, "other": b"x"}))
+    files = ModelledFiles(make_disk_image({name: content, "other": b"x"}))
     with pytest.raises(StorageFailure, match=f"^{name} in a modelled disk is in the way"):
         Store.create(files, b"s1")
     assert (files.operations, files.read(name)) == (0, content)

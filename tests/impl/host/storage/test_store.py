@@ -14,7 +14,13 @@ from collections.abc import Iterable, Sequence
 import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
-from ballotproof.impl.host.storage.modelled import Family, Fault, Image, ModelledFiles, image
+from ballotproof.impl.host.storage.modelled import (
+    Family,
+    Fault,
+    Image,
+    ModelledFiles,
+    make_disk_image,
+)
 from ballotproof.impl.host.storage.store import Recovered, Store
 
 Script = Sequence[str]
@@ -226,7 +232,7 @@ def closed(script: Script) -> tuple[Image, int]:
     files = ModelledFiles((), SECTOR)
     run = Run(script, files)
     run.run()
-    return image({name: files.read(name) for name in files.names()}), run.appended
+    return make_disk_image({name: files.read(name) for name in files.names()}), run.appended
 
 
 @pytest.mark.parametrize("script", SCRIPTS, ids=lambda s: f"{len(s)}")
@@ -276,7 +282,7 @@ def test_an_older_group_does_not_pass_for_a_later_one() -> None:
     disk = {n: files.read(n) for n in files.names()}
     disk[name] = data[:second] + data[third:]
     with pytest.raises(Damaged, match="group"):
-        opened(image(disk))
+        opened(make_disk_image(disk))
 
 
 def test_what_follows_tells_damage_from_torn_writes() -> None:
@@ -295,9 +301,9 @@ def test_what_follows_tells_damage_from_torn_writes() -> None:
         log[place + 40] ^= 1
         if i < 2:
             with pytest.raises(Damaged, match="checksum of a group"):
-                opened(image(disk | {name: bytes(log)}))
+                opened(make_disk_image(disk | {name: bytes(log)}))
         else:
-            assert len(opened(image(disk | {name: bytes(log)}))[2].records) == 2
+            assert len(opened(make_disk_image(disk | {name: bytes(log)}))[2].records) == 2
 
 
 # ---------------------------------------------------------------------------------- faults
@@ -327,7 +333,7 @@ def test_what_cannot_be_read_is_not_taken_for_missing() -> None:
     not emptied and not called damaged, and the next attempt finds everything."""
     files = ModelledFiles((), SECTOR)
     Run(SCRIPTS[1], files).run()
-    left = image({name: files.read(name) for name in files.names()})
+    left = make_disk_image({name: files.read(name) for name in files.names()})
     whole = ModelledFiles(left, SECTOR)
     _, found = Store.open(whole, b"s1", 150)
     assert (whole.reads, whole.operations) >= (4, 2)
@@ -337,7 +343,7 @@ def test_what_cannot_be_read_is_not_taken_for_missing() -> None:
             (broken.read_faults if reading else broken.faults)[number] = Fault.IO
             with pytest.raises(StorageFailure, match="input/output error"):
                 Store.open(broken, b"s1", 150)
-            assert broken.faulted
+            assert broken.has_faulted
             for seed in range(5):
                 again = ModelledFiles(broken.after_power_failure(random.Random(seed)), SECTOR)
                 assert Store.open(again, b"s1", 150)[1] == found
@@ -410,4 +416,4 @@ def test_what_was_in_blocks_before_does_not_pass_for_later_groups() -> None:
     store.sync()
     disk = {name: files.read(name) for name in files.names()}
     disk["0000000000000004.log"] += bytes(60) + before
-    assert right(opened(image(disk))[2], 4, 4) == 4
+    assert right(opened(make_disk_image(disk))[2], 4, 4) == 4

@@ -22,7 +22,7 @@ from ballotproof.impl.host.storage.store import Store
 @pytest.fixture(autouse=True)
 def _some_disk(monkeypatch: pytest.MonkeyPatch) -> None:
     """Not that of the machine that runs this, of which there may be something to say."""
-    monkeypatch.setattr(files, "unpromised", lambda directory: [])
+    monkeypatch.setattr(files, "list_durability_warnings", lambda directory: [])
 
 
 # --------------------------------------------------------------------------------- directories
@@ -208,7 +208,7 @@ def test_where_python_has_no_fcntl_the_store_says_what_does_not_run() -> None:
         "import sys; sys.modules['fcntl'] = None\n"
         "from pathlib import Path\n"
         "from ballotproof.impl.host.storage import files, kept, store, system\n"
-        "print(system.lacking())\n"
+        "print(system.explain_unsupported_platform())\n"
         "try: files.RealFiles(Path('never'))\n"
         "except files.StorageFailure as error: print(error)\n"
     )

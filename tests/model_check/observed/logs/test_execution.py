@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from ballotproof.impl.host.simulator.faults import Dose
+from ballotproof.impl.host.simulator.faults import FaultProfile
 from ballotproof.impl.host.simulator.runs import KINDS, run_of
 from ballotproof.impl.refine.raft.log import RaftLog
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
@@ -57,7 +57,7 @@ def test_the_steps_are_those_of_plain_python() -> None:
 
 def test_no_line_looks_at_all_messages(monkeypatch: pytest.MonkeyPatch) -> None:
     log = RaftLog(ReplicationCluster(3, 20, 20, 20))
-    run_of(1, structs.replace(KINDS[2], dose=Dose(ticks=900, sync=0, disks=0))).run(log)
+    run_of(1, structs.replace(KINDS[2], dose=FaultProfile(ticks=900, sync=0, disks=0))).run(log)
     lines = [
         LogLine(x["step"], x.get("with", {}), x.get("state", {}), at=x["at"]) for x in log.lines[1:]
     ]

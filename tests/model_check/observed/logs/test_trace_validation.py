@@ -9,7 +9,7 @@ import msgspec
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.simulator.faults import Dose
+from ballotproof.impl.host.simulator.faults import FaultProfile
 from ballotproof.impl.host.simulator.runs import KINDS, run_of
 from ballotproof.impl.refine.raft.etcd import traced
 from ballotproof.impl.refine.raft.log import RaftLog
@@ -278,7 +278,7 @@ def test_the_trace_of_the_page_is_what_its_command_writes() -> None:
 
 
 def raft_log(seed: int) -> RaftLog:
-    dose = Dose(ticks=900, longest=100, crashes=1, cuts=1, sync=0, disks=0)
+    dose = FaultProfile(ticks=900, longest=100, crashes=1, cuts=1, sync=0, disks=0)
     kind = msgspec.structs.replace(KINDS[2], dose=dose)
     log = RaftLog(ReplicationCluster(3, 20, 20, 20))
     run_of(seed, kind).run(log)

@@ -2,7 +2,7 @@
 
 The system notices a machine that is gone (:mod:`.sockets`). It does not notice a process that
 stands still, because the system goes on to acknowledge for it, nor a machine on the way that does,
-and not every system can be told to look. So who has connected says :class:`~.wire.Beat` every
+and not every system can be told to look. So who has connected says :class:`~..live.wire.Beat` every
 second, and is answered.
 
 Time is counted in turns of this process, and not by a clock: whoever was stopped itself, by a slow
@@ -15,13 +15,13 @@ import asyncio
 from asyncio import StreamWriter
 from collections.abc import Callable
 
-__all__ = ["BEAT_S", "SILENT_BEATS", "Watch"]
+__all__ = ["BEAT_S", "SILENT_BEATS", "IdleWatchdog"]
 
 BEAT_S = 1.0
 SILENT_BEATS = 5
 
 
-class Watch:
+class IdleWatchdog:
     """Ends a connection on which nothing is ``heard`` for a while; ``over`` says that it has.
     ``beat`` is done every second."""
 
@@ -29,12 +29,12 @@ class Watch:
         self.writer, self.beat = writer, beat
         self.silent = 0
         self.over = False
-        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.turn)
+        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.tick)
 
-    def heard(self) -> None:
+    def reset(self) -> None:
         self.silent = 0
 
-    def turn(self) -> None:
+    def tick(self) -> None:
         self.silent += 1
         if self.silent > SILENT_BEATS:
             self.over = True
@@ -42,9 +42,9 @@ class Watch:
             return
         if self.beat is not None:
             self.beat()
-        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.turn)
+        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.tick)
 
-    def __enter__(self) -> Watch:
+    def __enter__(self) -> IdleWatchdog:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -12,14 +12,14 @@ import ssl
 from asyncio import StreamReader, StreamWriter
 from contextlib import suppress
 
-from .tls import Tls
+from .tls import TlsTransport
 
-__all__ = ["HANDSHAKE_S", "closed", "opened"]
+__all__ = ["HANDSHAKE_S", "close_stream", "open_streams"]
 
 HANDSHAKE_S = 5.0
 
 
-async def opened(
+async def open_streams(
     sock: socket.socket, context: ssl.SSLContext | None, to: str | None = None
 ) -> tuple[StreamReader, StreamWriter]:
     """Streams over a connected socket, which is theirs from now on. ``to``: whose certificate the
@@ -33,7 +33,7 @@ async def opened(
     if context is None:
         transport, _ = await loop.connect_accepted_socket(lambda: protocol, sock)
         return reader, StreamWriter(transport, protocol, reader, loop)
-    tls = Tls(protocol, context, to)
+    tls = TlsTransport(protocol, context, to)
     await loop.connect_accepted_socket(lambda: tls, sock)
     try:
         async with asyncio.timeout(HANDSHAKE_S):
@@ -49,7 +49,7 @@ async def opened(
     return reader, StreamWriter(tls, protocol, reader, loop)
 
 
-async def closed(writer: StreamWriter) -> None:
+async def close_stream(writer: StreamWriter) -> None:
     """Close it, and do not wait for a farewell that does not come."""
     writer.close()
     with suppress(OSError):

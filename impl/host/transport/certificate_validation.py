@@ -16,7 +16,7 @@ from typing import Any
 
 from msgspec import Struct
 
-__all__ = ["Certificate", "Unfit", "examined", "loaded"]
+__all__ = ["Certificate", "InvalidCredentials", "load_ssl_context", "validate_certificate"]
 
 NOT_YET, EXPIRED, PURPOSE = 9, 10, 26
 """What OpenSSL finds wrong: X509_V_ERR_... in openssl/x509_vfy.h, X509_STORE_CTX_get_error(3)."""
@@ -27,7 +27,7 @@ NO_CHECK_TIME = 0x200000
 Passphrase = Callable[[], str] | None
 
 
-class Unfit(OSError):
+class InvalidCredentials(OSError):
     """The files cannot be used, or others would refuse the certificate. Its text names the file and
     says what to do."""
 
@@ -39,34 +39,34 @@ class Certificate(Struct, frozen=True):
     until: datetime
 
     @property
-    def left(self) -> timedelta:
+    def time_to_expiry(self) -> timedelta:
         return self.until - datetime.now(UTC)
 
 
-def loaded(
+def load_ssl_context(
     protocol: int, certificate: Path, key: Path, authority: Path, passphrase: Passphrase = None
 ) -> ssl.SSLContext:
-    """**Errors** Unfit."""
+    """**Errors** InvalidCredentials."""
     for path in (certificate, key, authority):
         try:
             path.open("rb").close()
         except OSError as error:
-            raise Unfit(f"{path}: {error.strerror}") from None
+            raise InvalidCredentials(f"{path}: {error.strerror}") from None
     context = ssl.SSLContext(protocol)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.verify_mode = ssl.CERT_REQUIRED
     try:
         context.load_verify_locations(authority)
     except ssl.SSLError:
-        raise Unfit(f"{authority}: there is no certificate in PEM in it") from None
+        raise InvalidCredentials(f"{authority}: there is no certificate in PEM in it") from None
 
     encrypted = False
 
-    def asked() -> str:
+    def supply_passphrase() -> str:
         nonlocal encrypted
         encrypted = True
         if passphrase is None:
-            raise Unfit(
+            raise InvalidCredentials(
                 f"{key}: it has a passphrase, and there is nobody to ask for it; "
                 "take it off with `openssl pkey -in OLD -out NEW`"
             )
@@ -74,19 +74,21 @@ def loaded(
 
     try:
         # Without a function OpenSSL itself would ask, on the terminal, also where nobody is.
-        context.load_cert_chain(certificate, key, asked)
+        context.load_cert_chain(certificate, key, supply_passphrase)
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
-            raise Unfit(f"{key}: it is the key of another certificate than {certificate}") from None
+            raise InvalidCredentials(
+                f"{key}: it is the key of another certificate than {certificate}"
+            ) from None
         if encrypted:
-            raise Unfit(f"{key}: the passphrase is wrong") from None
-        raise Unfit(
+            raise InvalidCredentials(f"{key}: the passphrase is wrong") from None
+        raise InvalidCredentials(
             f"{certificate}, {key}: there must be a certificate and its key, both in PEM"
         ) from None
     return context
 
 
-def examined(
+def validate_certificate(
     certificate: Path,
     key: Path,
     authority: Path,
@@ -95,46 +97,48 @@ def examined(
 ) -> Certificate:
     """What others will find in this certificate: of server ``name``, or of a client.
 
-    **Errors** Unfit.
+    **Errors** InvalidCredentials.
     """
-    server = loaded(ssl.PROTOCOL_TLS_SERVER, certificate, key, authority, passphrase)
-    client = loaded(ssl.PROTOCOL_TLS_CLIENT, certificate, key, authority, passphrase)
+    server = load_ssl_context(ssl.PROTOCOL_TLS_SERVER, certificate, key, authority, passphrase)
+    client = load_ssl_context(ssl.PROTOCOL_TLS_CLIENT, certificate, key, authority, passphrase)
     client.check_hostname = False  # which names there are is said better below
     client.set_ecdh_curve("prime256v1")  # a quick one: these handshakes never leave the process
 
-    def shown(*, by_client: bool) -> dict[str, Any]:
+    def present_certificate(*, by_client: bool) -> dict[str, Any]:
         """The certificate as the other role takes it, which alone looks at what it is shown."""
         server.verify_mode = ssl.CERT_REQUIRED if by_client else ssl.CERT_NONE
         client.verify_mode = ssl.CERT_NONE if by_client else ssl.CERT_REQUIRED
         try:
-            return _met(server, client, by_client=by_client)
+            return _handshake_in_memory(server, client, by_client=by_client)
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in (NOT_YET, EXPIRED):
                 for context in (server, client):
                     context.verify_flags |= NO_CHECK_TIME
-                found = _met(server, client, by_client=by_client)
-                raise Unfit(f"{certificate}: {_dates(found)}") from None
+                found = _handshake_in_memory(server, client, by_client=by_client)
+                raise InvalidCredentials(
+                    f"{certificate}: {_describe_invalid_dates(found)}"
+                ) from None
             if error.verify_code == PURPOSE:
                 use = "clientAuth" if by_client else "serverAuth"
                 also = "clientAuth and serverAuth" if name is not None else use
                 why = ", as a server both listens and connects" if name is not None else ""
-                raise Unfit(
+                raise InvalidCredentials(
                     f"{certificate}: its extendedKeyUsage lacks {use}; have it issued with {also}"
                     f"{why}, or without an extendedKeyUsage (a keyUsage needs digitalSignature)"
                 ) from None
-            raise Unfit(
+            raise InvalidCredentials(
                 f"{certificate}: {authority} does not vouch for it: {error.verify_message}; have "
                 "it issued by that authority, and put all certificates between them into its file"
             ) from None
 
-    found = shown(by_client=True)
+    found = present_certificate(by_client=True)
     kinds = found.get("subjectAltName", ())
     names = frozenset(text.lower() for kind, text in kinds if kind == "DNS")
     if name is not None:
-        shown(by_client=False)
+        present_certificate(by_client=False)
         if name not in names:
             there = ", ".join(sorted(names)) or "none"
-            raise Unfit(
+            raise InvalidCredentials(
                 f"{certificate}: it is not that of {name}; have it issued with the DNS name {name} "
                 f"in its subjectAltName (there now: {there})"
             )
@@ -142,7 +146,7 @@ def examined(
     return Certificate(names, until)
 
 
-def _dates(found: dict[str, Any]) -> str:
+def _describe_invalid_dates(found: dict[str, Any]) -> str:
     now = datetime.now(UTC).strftime("%Y-%m-%d %H:%M")
     begin, end = (ssl.cert_time_to_seconds(found[x]) for x in ("notBefore", "notAfter"))
     if not begin <= time.time() <= end:
@@ -156,7 +160,9 @@ def _dates(found: dict[str, Any]) -> str:
     )
 
 
-def _met(server: ssl.SSLContext, client: ssl.SSLContext, *, by_client: bool) -> dict[str, Any]:
+def _handshake_in_memory(
+    server: ssl.SSLContext, client: ssl.SSLContext, *, by_client: bool
+) -> dict[str, Any]:
     """Shake hands; what the side that looks finds in the certificate of the other."""
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
     listens = server.wrap_bio(to_server, to_client, server_side=True)

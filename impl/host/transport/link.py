@@ -6,7 +6,8 @@ packet: the protocol sends again what matters, and the last one may be a request
 which everything goes on a whole timeout sooner.
 
 **How soon** A dead connection is noticed within DEAD_S and a second by the system
-(:mod:`.sockets`), and within six seconds in any case (:mod:`.watch`). While there is no way, a try
+(:mod:`.sockets`), and within six seconds in any case (:mod:`.watchdog`). While there is no way, a
+try
 begins at most MOST_DELAY_S after the last one has failed, and fails after CONNECT_S; so the
 connection is there within two seconds after the network is.
 
@@ -25,16 +26,26 @@ from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 
 from ...core import NodeId
-from .address import Address, name_of
-from .belonging import Belonging
-from .reasons import reason
-from .security import Security, names_of
-from .sockets import Way
-from .streams import closed, opened
-from .watch import Watch
-from .wire import VERSION, Beat, Hello, Malformed, Packet, Refusal, Welcome, packed, read_frame
+from ..live.wire import (
+    VERSION,
+    Beat,
+    Hello,
+    MalformedFrame,
+    Packet,
+    Refusal,
+    Welcome,
+    encode_frame,
+    read_frame,
+)
+from .address import Address, format_server_name
+from .cluster_identity import ClusterIdentity
+from .error_messages import describe_error
+from .security import TlsContexts, get_peer_dns_names
+from .sockets import Dialer
+from .streams import close_stream, open_streams
+from .watchdog import IdleWatchdog
 
-__all__ = ["Link", "Refused", "refusing"]
+__all__ = ["Link", "PeerRefused", "send_refusal_on_error"]
 
 log = logging.getLogger(__name__)
 
@@ -52,7 +63,7 @@ the system takes megabytes before that: so it holds back who sends too much to a
 does not notice one that is gone."""
 
 
-class Refused(ConnectionError):
+class PeerRefused(ConnectionError):
     """The other server does not want this one, and says why."""
 
 
@@ -66,11 +77,11 @@ class Link:
         me: NodeId,
         to: NodeId,
         address: Address,
-        security: Security,
-        belonging: Belonging,
+        security: TlsContexts,
+        belonging: ClusterIdentity,
     ) -> None:
         self.me, self.to, self.security, self.belonging = me, to, security, belonging
-        self.way = Way(address)
+        self.way = Dialer(address)
         self.waiting: asyncio.Queue[Packet] = asyncio.Queue(MOST_WAITING)
         self.connected = False
         self.chance = random.SystemRandom()
@@ -93,56 +104,64 @@ class Link:
             try:
                 reader, writer = await self.connect()
                 try:
-                    with refusing(writer):
+                    with send_refusal_on_error(writer):
                         async with asyncio.timeout(TIMEOUT_S):
-                            version = await self.introduce(reader, writer)
+                            version = await self.handshake(reader, writer)
                         delay, said = FIRST_DELAY_S, ""
-                        log.info("%s reaches %s", name_of(self.me), name_of(self.to))
-                        await self.serve(reader, writer, version)
+                        log.info(
+                            "%s reaches %s",
+                            format_server_name(self.me),
+                            format_server_name(self.to),
+                        )
+                        await self.exchange_frames(reader, writer, version)
                 finally:
                     self.connected = False
-                    await closed(writer)
-            except (OSError, Malformed) as error:
-                why = reason(error)
-                if isinstance(error, (Refused, ssl.SSLError, Malformed)):
+                    await close_stream(writer)
+            except (OSError, MalformedFrame) as error:
+                why = describe_error(error)
+                if isinstance(error, (PeerRefused, ssl.SSLError, MalformedFrame)):
                     most = REFUSED_DELAY_S
             if why != said:
-                log.warning("%s to %s: %s", name_of(self.me), name_of(self.to), why)
+                log.warning(
+                    "%s to %s: %s", format_server_name(self.me), format_server_name(self.to), why
+                )
                 said = why
             await asyncio.sleep(delay * self.chance.uniform(0.5, 1.0))
             delay = min(2 * delay, most)
 
     async def connect(self) -> tuple[StreamReader, StreamWriter]:
-        context = self.security.connecting
-        return await opened(await self.way.connect(), context, name_of(self.to))
+        context = self.security.client_context
+        return await open_streams(await self.way.connect(), context, format_server_name(self.to))
 
-    async def introduce(self, reader: StreamReader, writer: StreamWriter) -> int:
+    async def handshake(self, reader: StreamReader, writer: StreamWriter) -> int:
         """The version that both speak. Only who was welcomed knows that its certificate was
         accepted: in TLS 1.3 the handshake ends here before the other side has looked at it."""
-        self.belonging.meets(name_of(self.to), None, names_of(writer))
-        writer.write(packed(Hello(self.me, self.version, self.belonging.name)))
+        self.belonging.verify_peer(format_server_name(self.to), None, get_peer_dns_names(writer))
+        writer.write(encode_frame(Hello(self.me, self.version, self.belonging.name)))
         match await read_frame(reader):
             case Welcome(version, cluster):
-                self.belonging.meets(name_of(self.to), cluster)
+                self.belonging.verify_peer(format_server_name(self.to), cluster)
                 return min(version, self.version)
             case Refusal(why):
-                raise Refused(f"it refuses this server: {why}")
+                raise PeerRefused(f"it refuses this server: {why}")
             case None:
-                raise Refused("it refuses this server, and its log says why")
+                raise PeerRefused("it refuses this server, and its log says why")
             case other:
-                raise Malformed(f"{type(other).__name__} in the place of Welcome")
+                raise MalformedFrame(f"{type(other).__name__} in the place of Welcome")
 
-    async def serve(self, reader: StreamReader, writer: StreamWriter, version: int) -> None:
+    async def exchange_frames(
+        self, reader: StreamReader, writer: StreamWriter, version: int
+    ) -> None:
         """Until the other side has closed it. **Errors** OSError, Malformed."""
         self.connected = True
 
-        def beat() -> None:
-            writer.write(packed(Beat(self.belonging.name)))
+        def send_heartbeat() -> None:
+            writer.write(encode_frame(Beat(self.belonging.name)))
 
-        watch = Watch(writer, beat) if version > 1 else None
+        watch = IdleWatchdog(writer, send_heartbeat) if version > 1 else None
         with watch or nullcontext():
-            sending = asyncio.ensure_future(self.sending(writer))
-            hearing = asyncio.ensure_future(self.hearing(reader, watch))
+            sending = asyncio.ensure_future(self.send_queued(writer))
+            hearing = asyncio.ensure_future(self.receive_heartbeats(reader, watch))
             try:
                 both = {sending, hearing}
                 done, _ = await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
@@ -153,30 +172,30 @@ class Link:
                     task.cancel()
                 await asyncio.gather(sending, hearing, return_exceptions=True)
 
-    async def hearing(self, reader: StreamReader, watch: Watch | None) -> None:
+    async def receive_heartbeats(self, reader: StreamReader, watch: IdleWatchdog | None) -> None:
         while (frame := await read_frame(reader)) is not None:
             match frame:
                 case Beat(cluster) if watch is not None:
-                    self.belonging.meets(name_of(self.to), cluster)
-                    watch.heard()
+                    self.belonging.verify_peer(format_server_name(self.to), cluster)
+                    watch.reset()
                 case Refusal(why):
-                    raise Refused(f"it refuses this server: {why}")
+                    raise PeerRefused(f"it refuses this server: {why}")
                 case other:
-                    raise Malformed(f"{type(other).__name__} in the place of a beat")
+                    raise MalformedFrame(f"{type(other).__name__} in the place of a beat")
 
-    async def sending(self, writer: StreamWriter) -> None:
+    async def send_queued(self, writer: StreamWriter) -> None:
         while True:
-            writer.write(packed(await self.waiting.get()))
+            writer.write(encode_frame(await self.waiting.get()))
             async with asyncio.timeout(TIMEOUT_S):
                 await writer.drain()
 
 
 @contextmanager
-def refusing(writer: StreamWriter) -> Iterator[None]:
+def send_refusal_on_error(writer: StreamWriter) -> Iterator[None]:
     """Tell the other side, too, why it is not heard. A server of version 1 knows no such frame, and
     closes the connection because of that."""
     try:
         yield
-    except Malformed as error:
-        writer.write(packed(Refusal(str(error))))
+    except MalformedFrame as error:
+        writer.write(encode_frame(Refusal(str(error))))
         raise

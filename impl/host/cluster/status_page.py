@@ -8,9 +8,9 @@ from html import escape
 
 from ...cluster.node import Node
 from ...cluster.replica import Replica
-from ..live.address import name_of
+from ..transport.address import format_server_name
 
-__all__ = ["HEADERS", "page"]
+__all__ = ["HEADERS", "render_status_page"]
 
 HEADERS = (
     b"Content-Type: text/html; charset=utf-8\r\nCache-Control: no-store\r\n"
@@ -35,11 +35,14 @@ text { fill:var(--ink); text-anchor:middle; font-size:13px }
 """
 
 
-def page(node: Node, cluster: str) -> bytes:
+def render_status_page(node: Node, cluster: str) -> bytes:
     """With authentication on, it shows no key."""
-    directory, title = node.directory, escape(f"Cluster {cluster}, seen from {name_of(node.me)}")
+    directory, title = (
+        node.directory,
+        escape(f"Cluster {cluster}, seen from {format_server_name(node.me)}"),
+    )
     members = [
-        (name_of(n), m.url or "not started", m.peer, "yes" if node.alive(n) else "no")
+        (format_server_name(n), m.url or "not started", m.peer, "yes" if node.alive(n) else "no")
         for n, m in sorted(directory.members.items())
     ]
     ranges = [
@@ -50,25 +53,25 @@ def page(node: Node, cluster: str) -> bytes:
         )
         for start, group in zip(directory.starts, directory.owners, strict=True)
     ]
-    sharded = _table("Ranges", ("from key", "group", "recent requests"), ranges)
+    sharded = _render_table("Ranges", ("from key", "group", "recent requests"), ranges)
     return (
         f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>'
         '<meta name="viewport" content="width=device-width"><meta http-equiv="refresh" content="2">'
         f"<style>{STYLE}</style><main><h1>{title}</h1>"
-        + "".join(_group(node, replica) for replica in node.replicas.values())
-        + _table("Members", ("name", "for clients", "for servers", "heard"), members)
+        + "".join(_render_group(node, replica) for replica in node.replicas.values())
+        + _render_table("Members", ("name", "for clients", "for servers", "heard"), members)
         + (sharded if len(ranges) > 1 else "")
         + '<p><a href="metrics">Metrics</a></p></main></html>'
     ).encode()
 
 
-def _table(title: str, head: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
+def _render_table(title: str, head: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
     cells = ["".join(f"<th>{x}</th>" for x in head)]
     cells += ["".join(f"<td>{escape(str(x))}</td>" for x in row) for row in rows]
     return f"<h2>{title}</h2><table>{''.join(f'<tr>{x}</tr>' for x in cells)}</table>"
 
 
-def _group(node: Node, replica: Replica) -> str:
+def _render_group(node: Node, replica: Replica) -> str:
     """The servers in a ring, with a line from the leader to each that is heard."""
     core, members = replica.core, replica.core.configuration.members
     angles = {n: 2 * math.pi * i / len(members) for i, n in enumerate(members)}
@@ -82,10 +85,11 @@ def _group(node: Node, replica: Replica) -> str:
             role = "leader"
         elif core.leader is not None and core.leader in at and node.alive(core.leader):
             lines += '<line x1="{}" y1="{}" x2="{}" y2="{}"/>'.format(x, y, *at[core.leader])
-        said.append(f"{name_of(n)} {role}")
+        said.append(f"{format_server_name(n)} {role}")
         servers += (
             f'<g class="{role}" transform="translate({x} {y})"><circle r="22"/>'
-            f'<text y="5">{name_of(n)}</text><text y="{-28 if y < 0 else 38}">{role}</text></g>'
+            f'<text y="5">{format_server_name(n)}</text><text y="{-28 if y < 0 else 38}">'
+            f"{role}</text></g>"
         )
     return (
         f'<figure><svg viewBox="-130 -130 260 260" role="img" aria-label="{", ".join(said)}">'

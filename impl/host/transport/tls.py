@@ -12,7 +12,7 @@ import ssl
 from contextlib import suppress
 from typing import Any, cast
 
-__all__ = ["Tls"]
+__all__ = ["TlsTransport"]
 
 RECORD_BYTES = 1 << 14
 """The most that a record holds (RFC 8446, section 5.1), so a read leaves nothing of one behind."""
@@ -23,7 +23,7 @@ LINGER_S, CLOSE_S = 1.0, 30.0
 """How long the other side may take to read why it was refused, and all that it was sent."""
 
 
-class Tls(asyncio.Protocol, asyncio.Transport):
+class TlsTransport(asyncio.Protocol, asyncio.Transport):
     """The protocol of a plain transport, and the transport of ``protocol`` after the handshake.
 
     ``to``: whose certificate the other side must show; None if the other side has connected.
@@ -54,7 +54,7 @@ class Tls(asyncio.Protocol, asyncio.Transport):
         incoming.write(data)
         try:
             if not self.secure:
-                self._shake_hands()
+                self._do_handshake()
             while incoming.pending:
                 if not (part := self.session.read(RECORD_BYTES)):
                     ended = True
@@ -74,7 +74,7 @@ class Tls(asyncio.Protocol, asyncio.Transport):
         elif self.error is not None:
             self._linger(LINGER_S)
 
-    def _shake_hands(self) -> None:
+    def _do_handshake(self) -> None:
         self.session.do_handshake()
         self.secure, self.known["peercert"] = True, self.session.getpeercert()
         self.protocol.connection_made(self)

@@ -32,10 +32,10 @@ from __future__ import annotations
 
 from enum import Enum
 
-__all__ = ["Family", "Pages"]
+__all__ = ["Family", "PagesAfterFailedSync"]
 
 
-class Pages(Enum):
+class PagesAfterFailedSync(Enum):
     """What becomes of the pages that a sync could not write."""
 
     CLEAN = "they keep what was written, and pass for stored"
@@ -54,23 +54,23 @@ class Family(Enum):
     APFS = "APFS"
 
     @property
-    def names_in_order(self) -> bool:
+    def preserves_directory_order(self) -> bool:
         """Whether of changes of names that were not synced the first ones survive."""
         return self in (Family.EXT4, Family.XFS, Family.ZFS)
 
     @property
-    def readable(self) -> bool:
+    def is_readable_after_abort(self) -> bool:
         """Whether it can be read after it could not write its own records."""
         return self not in (Family.XFS, Family.ZFS)
 
-    def pages(self, gone: bool) -> Pages:
+    def pages_after_failed_sync(self, gone: bool) -> PagesAfterFailedSync:
         """What a failed sync leaves; ``gone``: the device did not answer at all."""
         match self:
             case Family.POSIX | Family.EXT4 | Family.XFS:
-                return Pages.CLEAN
+                return PagesAfterFailedSync.CLEAN
             case Family.BTRFS:
-                return Pages.DROPPED
+                return PagesAfterFailedSync.DROPPED
             case Family.ZFS:
-                return Pages.DIRTY
+                return PagesAfterFailedSync.DIRTY
             case Family.APFS:
-                return Pages.DROPPED if gone else Pages.DIRTY
+                return PagesAfterFailedSync.DROPPED if gone else PagesAfterFailedSync.DIRTY

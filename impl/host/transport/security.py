@@ -21,9 +21,14 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from .certificate import Certificate, Unfit, examined, loaded
+from .certificate_validation import (
+    Certificate,
+    InvalidCredentials,
+    load_ssl_context,
+    validate_certificate,
+)
 
-__all__ = ["Credentials", "Security", "names_of"]
+__all__ = ["Credentials", "TlsContexts", "get_peer_dns_names"]
 
 log = logging.getLogger(__name__)
 
@@ -41,7 +46,7 @@ class Credentials(Struct, frozen=True):
     authority: Path
 
 
-class Security:
+class TlsContexts:
     """How connections are made. Without credentials they are plain, and nobody is checked.
 
     ``name``: of the server whose certificate it is; None for a client's, of which less is asked.
@@ -57,49 +62,49 @@ class Security:
         passphrase: Callable[[], str] | None = None,
     ) -> None:
         self.credentials, self.name = credentials, name
-        self.passphrase = _once(passphrase)
+        self.passphrase = _cache_passphrase(passphrase)
         self.contexts: tuple[ssl.SSLContext, ssl.SSLContext] | None = None
         self.certificate: Certificate | None = None
         if credentials is not None:
-            self.stamp = _stamp(credentials)
-            self.read(credentials)
+            self.stamp = _stat_credentials(credentials)
+            self.load_credentials(credentials)
 
     @property
-    def on(self) -> bool:
+    def is_enabled(self) -> bool:
         return self.credentials is not None
 
     @property
-    def listening(self) -> ssl.SSLContext | None:
+    def server_context(self) -> ssl.SSLContext | None:
         """For the next connection of somebody else."""
-        self.renew()
+        self.reload_if_changed()
         return None if self.contexts is None else self.contexts[0]
 
     @property
-    def connecting(self) -> ssl.SSLContext | None:
+    def client_context(self) -> ssl.SSLContext | None:
         """For the next connection to somebody else."""
-        self.renew()
+        self.reload_if_changed()
         return None if self.contexts is None else self.contexts[1]
 
-    def read(self, credentials: Credentials) -> None:
+    def load_credentials(self, credentials: Credentials) -> None:
         """**Errors** Unfit; then all is as it was."""
         files = credentials.certificate, credentials.key, credentials.authority
-        self.certificate = found = examined(*files, self.name, self.passphrase)
+        self.certificate = found = validate_certificate(*files, self.name, self.passphrase)
         self.contexts = (
-            loaded(ssl.PROTOCOL_TLS_SERVER, *files, self.passphrase),
-            loaded(ssl.PROTOCOL_TLS_CLIENT, *files, self.passphrase),
+            load_ssl_context(ssl.PROTOCOL_TLS_SERVER, *files, self.passphrase),
+            load_ssl_context(ssl.PROTOCOL_TLS_CLIENT, *files, self.passphrase),
         )
-        if found.left < SOON:
+        if found.time_to_expiry < SOON:
             log.warning("%s is valid until %s only", files[0], found.until)
 
-    def renew(self) -> None:
+    def reload_if_changed(self) -> None:
         """Take what is in the files now. Whoever replaces them does so one by one, so that they may
         not fit together for a moment."""
-        if self.credentials is None or (stamp := _stamp(self.credentials)) == self.stamp:
+        if self.credentials is None or (stamp := _stat_credentials(self.credentials)) == self.stamp:
             return
         self.stamp = stamp
         try:
-            self.read(self.credentials)
-        except Unfit as error:
+            self.load_credentials(self.credentials)
+        except InvalidCredentials as error:
             log.warning(
                 "the certificate was changed and is not taken, the old one stays: %s", error
             )
@@ -108,19 +113,19 @@ class Security:
             log.info("a renewed certificate is taken, valid until %s", self.certificate.until)
 
 
-def _once(ask: Callable[[], str] | None) -> Callable[[], str] | None:
+def _cache_passphrase(ask: Callable[[], str] | None) -> Callable[[], str] | None:
     known: list[str] = []
 
-    def passphrase() -> str:
+    def get_passphrase() -> str:
         if not known:
             assert ask is not None
             known.append(ask())
         return known[0]
 
-    return None if ask is None else passphrase
+    return None if ask is None else get_passphrase
 
 
-def _stamp(credentials: Credentials) -> Stamp:
+def _stat_credentials(credentials: Credentials) -> Stamp:
     found: list[tuple[int, int, int] | None] = []
     for path in (credentials.certificate, credentials.key, credentials.authority):
         try:
@@ -132,7 +137,7 @@ def _stamp(credentials: Credentials) -> Stamp:
     return tuple(found)
 
 
-def names_of(writer: StreamWriter) -> frozenset[str]:
+def get_peer_dns_names(writer: StreamWriter) -> frozenset[str]:
     """Whom the certificate of the other side names."""
     certificate = writer.get_extra_info("peercert") or {}
     alternatives = certificate.get("subjectAltName", ())

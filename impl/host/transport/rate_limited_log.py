@@ -6,20 +6,20 @@ import asyncio
 import logging
 from collections.abc import Hashable
 
-__all__ = ["Complaints"]
+__all__ = ["RateLimitedLog"]
 
 AGAIN_S = 60.0
 MOST_KNOWN = 1_000
 
 
-class Complaints:
+class RateLimitedLog:
     """Tells each complaint of each ``whom`` once a minute at most, with how often it was due."""
 
     def __init__(self, log: logging.Logger) -> None:
         self.log = log
         self.told: dict[tuple[Hashable, str], tuple[float, int]] = {}
 
-    def tell(self, whom: Hashable, text: str) -> None:
+    def warn(self, whom: Hashable, text: str) -> None:
         now = asyncio.get_running_loop().time()
         at, left_out = self.told.get((whom, text), (now - AGAIN_S, 0))
         if now - at < AGAIN_S:

@@ -25,13 +25,13 @@ from ...paxos.multi.server import (
 )
 from ...paxos.multi.step import step
 from ..storage.kept import Format
-from .application import meaning
+from .application import decode_command
 from .simulator import GIVEN, Host, Violation
 
-__all__ = ["MultiProgram"]
+__all__ = ["MultiPaxosProgram"]
 
 
-class MultiProgram:
+class MultiPaxosProgram:
     """A cluster, for one run.
 
     ``spares`` are servers outside the first group; an operator may ask that one of all servers
@@ -108,9 +108,9 @@ class MultiProgram:
                 if snapshot.through:
                     app.restore(snapshot.state)
                     host.compacted = snapshot.through
-                    self.same_state(host.node, snapshot.through, snapshot.state)
+                    self.check_state_agreement(host.node, snapshot.through, snapshot.state)
             case Rejected(Execute(data), leader):
-                client, number, *_ = meaning(data)
+                client, number, *_ = decode_command(data)
                 host.refuse(client, number, leader)
             case Rejected():
                 pass
@@ -123,7 +123,7 @@ class MultiProgram:
             return
         host.compacted = slot
         state = host.app.snapshot()
-        self.same_state(host.node, slot, state)
+        self.check_state_agreement(host.node, slot, state)
         simulator = host.simulator
         simulator.push(simulator.time, GIVEN, host.node, host.life, Compact(slot, state))
 
@@ -135,6 +135,6 @@ class MultiProgram:
         if after.executed < before.executed:
             raise Violation(f"server {node} forgets what was chosen")
 
-    def same_state(self, node: NodeId, slot: Slot, state: bytes) -> None:
+    def check_state_agreement(self, node: NodeId, slot: Slot, state: bytes) -> None:
         if self.states.setdefault(slot, state) != state:
             raise Violation(f"server {node} is in another state after slot {slot} than others")

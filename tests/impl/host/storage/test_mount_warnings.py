@@ -9,7 +9,11 @@ import pytest
 
 from ballotproof.impl.host.storage import files
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.promises import MOUNTS, mount_of, unpromised
+from ballotproof.impl.host.storage.mount_warnings import (
+    MOUNTS,
+    find_mount,
+    list_durability_warnings,
+)
 
 MOUNTINFO = r"""22 28 0:21 / /proc rw,relatime - proc proc rw
 28 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,errors=remount-ro
@@ -42,12 +46,12 @@ no line of a mount
     ],
 )
 def test_each_is_a_line(tmp_path: Path, path: str, kind: str, said: list[str]) -> None:
-    mount = mount_of(Path(path), MOUNTINFO)
+    mount = find_mount(Path(path), MOUNTINFO)
     assert mount is not None
     assert mount[0] == kind
     file = tmp_path / "mountinfo"
     file.write_text(MOUNTINFO)
-    told = unpromised(Path(path), file)
+    told = list_durability_warnings(Path(path), file)
     assert len(told) == len(said)
     assert all(part in line and "\n" not in line for part, line in zip(said, told, strict=True))
 
@@ -55,7 +59,9 @@ def test_each_is_a_line(tmp_path: Path, path: str, kind: str, said: list[str]) -
 def test_they_are_told_at_the_start(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    monkeypatch.setattr(files, "unpromised", lambda directory: [f"{directory.name} is lost"])
+    monkeypatch.setattr(
+        files, "list_durability_warnings", lambda directory: [f"{directory.name} is lost"]
+    )
     RealFiles(tmp_path / "s1").close()
     assert caplog.record_tuples == [
         (files.__name__, logging.WARNING, f"{tmp_path / 's1'}: s1 is lost")
@@ -63,11 +69,13 @@ def test_they_are_told_at_the_start(
 
 
 def test_where_there_is_no_such_file_nothing_is_known(tmp_path: Path) -> None:
-    assert unpromised(tmp_path, tmp_path / "none") == []
+    assert list_durability_warnings(tmp_path, tmp_path / "none") == []
 
 
 @pytest.mark.skipif(not Path("/dev/shm").is_dir() or not MOUNTS.exists(), reason="Linux's")
 def test_this_machine() -> None:
-    mount = mount_of(Path("/dev/shm"), MOUNTS.read_text())
+    mount = find_mount(Path("/dev/shm"), MOUNTS.read_text())
     assert mount is not None
-    assert (mount[0] == "tmpfs") == any("in memory" in x for x in unpromised(Path("/dev/shm")))
+    assert (mount[0] == "tmpfs") == any(
+        "in memory" in x for x in list_durability_warnings(Path("/dev/shm"))
+    )

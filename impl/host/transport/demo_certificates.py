@@ -7,14 +7,14 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
-from .belonging import DOMAIN
+from .cluster_identity import DOMAIN
 
-__all__ = ["CLIENT", "make"]
+__all__ = ["CLIENT", "generate_certificates"]
 
 CLIENT = "client"
 
 
-def make(
+def generate_certificates(
     directory: Path, names: list[str], cluster: str | None = None, hosts: Sequence[str] = ()
 ) -> list[Path]:
     """``ca.pem``, and ``NAME.pem`` and ``NAME.key`` for each name; the files. They are for this

@@ -19,7 +19,7 @@ from typing import Any
 
 from .address import Address
 
-__all__ = ["DEAD_S", "Way", "listen", "room", "watched"]
+__all__ = ["DEAD_S", "Dialer", "compute_connection_limit", "enable_keepalive", "listen"]
 
 DEAD_S = 1.5
 """What was sent and not acknowledged for so long will not be: the connection is lost. TCP by itself
@@ -42,7 +42,7 @@ MOST_CONNECTIONS = 10_000
 BACKLOG = 100
 
 
-def room() -> int:
+def compute_connection_limit() -> int:
     """How many connections a server may have. The other half of the file descriptors is for its
     store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), and for its
     links."""
@@ -56,14 +56,14 @@ Found = tuple[Any, ...]
 """A row of getaddrinfo: family, type, protocol, canonical name, address."""
 
 
-def watched(sock: socket.socket) -> None:
+def enable_keepalive(sock: socket.socket) -> None:
     """Let the system end this connection when the other machine is silent.
 
     **Linux** tcp(7). ``TCP_USER_TIMEOUT`` bounds how long data may stay unacknowledged, and decides
     in the place of ``TCP_KEEPCNT`` when probes stay unanswered.
     **macOS** tcp(4); ``TCP_RXT_CONNDROPTIME``, in seconds, is in its <netinet/tcp.h> and has no
     name in Python. An option that a system does not know is left out; then a link notices by itself
-    (:mod:`.watch`), later.
+    (:mod:`.watchdog`), later.
     """
     tcp = socket.IPPROTO_TCP
     options = [
@@ -96,7 +96,7 @@ def listen(at: Address) -> list[socket.socket]:
     refused: OSError | None = None
     for family, kind, protocol, _, where in dict.fromkeys(rows):
         try:
-            made.append(_bound(family, kind, protocol, where))
+            made.append(_bind_socket(family, kind, protocol, where))
         except OSError as error:
             refused = error
             if error.errno not in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT):
@@ -107,10 +107,10 @@ def listen(at: Address) -> list[socket.socket]:
     for sock in made:
         sock.close()
     assert refused is not None
-    raise _said(at, refused)
+    raise _explain_bind_error(at, refused)
 
 
-def _bound(family: int, kind: int, protocol: int, where: Any) -> socket.socket:
+def _bind_socket(family: int, kind: int, protocol: int, where: Any) -> socket.socket:
     sock = socket.socket(family, kind, protocol)
     try:
         if os.name == "posix":  # elsewhere it lets two servers have one port
@@ -126,7 +126,7 @@ def _bound(family: int, kind: int, protocol: int, where: Any) -> socket.socket:
     return sock
 
 
-def _said(at: Address, error: OSError) -> OSError:
+def _explain_bind_error(at: Address, error: OSError) -> OSError:
     match error.errno:
         case errno.EADDRINUSE:
             what = "another program listens there; end it, or choose another port"
@@ -140,7 +140,7 @@ def _said(at: Address, error: OSError) -> OSError:
 
 
 # ------------------------------------------------------------------------------------ connecting
-class Way:
+class Dialer:
     """To one server, wherever its name leads."""
 
     def __init__(self, at: Address) -> None:
@@ -157,12 +157,12 @@ class Way:
         **Errors** OSError, of the last address that was tried.
         """
         failure = OSError(f"{self.at}: it has no address")
-        found = await self.look_up()
+        found = await self.resolve()
         for _ in found:
             row = found[self.turn % len(found)]
             self.turn += 1
             try:
-                sock = await _reached(row)
+                sock = await _connect_to_address(row)
             except OSError as error:  # TimeoutError is one
                 late = isinstance(error, TimeoutError)
                 why = "no answer" if late else os.strerror(error.errno or 0)
@@ -172,23 +172,25 @@ class Way:
                 return sock
         raise failure
 
-    async def look_up(self) -> list[Found]:
+    async def resolve(self) -> list[Found]:
         """What the name stands for now; where nobody can say, what it stood for last."""
         with contextlib.suppress(socket.gaierror):
-            return _rows(self.at, socket.AI_NUMERICHOST)
-        self.heard()
+            return _get_addresses(self.at, socket.AI_NUMERICHOST)
+        self.take_resolver_answer()
         if self.asked is None:
             loop = asyncio.get_running_loop()
             self.asked = loop.create_future()
             # A thread that nobody waits for at the end, unlike those of the loop's own executor.
-            threading.Thread(target=_ask, args=(self.at, loop, self.asked), daemon=True).start()
+            threading.Thread(
+                target=_resolve_in_thread, args=(self.at, loop, self.asked), daemon=True
+            ).start()
         await asyncio.wait({self.asked}, timeout=LOOK_UP_AGAIN_S if self.known else LOOK_UP_S)
-        why = self.heard()
+        why = self.take_resolver_answer()
         if not self.known:
             raise OSError(f"{self.at}: {why}")
         return self.known
 
-    def heard(self) -> str:
+    def take_resolver_answer(self) -> str:
         """Take on what the resolver has answered, or say why there is nothing new."""
         if self.asked is None or not self.asked.done():
             return "the resolver does not answer"
@@ -199,7 +201,7 @@ class Way:
         return ""
 
 
-async def _reached(row: Found) -> socket.socket:
+async def _connect_to_address(row: Found) -> socket.socket:
     """Where nobody listens on a port of this machine, the system may give that port to the one who
     connects, who then reaches itself (RFC 9293, section 3.5, simultaneous initiation).
 
@@ -209,7 +211,7 @@ async def _reached(row: Found) -> socket.socket:
     sock = socket.socket(family, kind, protocol)
     try:
         sock.setblocking(False)
-        watched(sock)
+        enable_keepalive(sock)
         async with asyncio.timeout(CONNECT_S):
             await asyncio.get_running_loop().sock_connect(sock, where)
         if sock.getsockname() == sock.getpeername():
@@ -220,16 +222,16 @@ async def _reached(row: Found) -> socket.socket:
     return sock
 
 
-def _rows(at: Address, flags: int = 0) -> list[Found]:
+def _get_addresses(at: Address, flags: int = 0) -> list[Found]:
     return [*socket.getaddrinfo(at.host, at.port, type=socket.SOCK_STREAM, flags=flags)]
 
 
-def _ask(
+def _resolve_in_thread(
     at: Address, loop: asyncio.AbstractEventLoop, asked: asyncio.Future[list[Found] | OSError]
 ) -> None:
     found: list[Found] | OSError
     try:
-        found = _rows(at)
+        found = _get_addresses(at)
     except OSError as error:
         found = error
     with contextlib.suppress(RuntimeError):  # the loop has ended meanwhile

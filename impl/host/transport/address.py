@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from ...core import NodeId
 
-__all__ = ["Address", "cluster_of", "name_of", "node_of"]
+__all__ = ["Address", "format_server_name", "parse_peers", "parse_server_name"]
 
 
 class Address(Struct, frozen=True):
@@ -22,18 +22,18 @@ class Address(Struct, frozen=True):
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
 
-def name_of(node: NodeId) -> str:
+def format_server_name(node: NodeId) -> str:
     return f"s{node + 1}"
 
 
-def node_of(name: str) -> NodeId:
+def parse_server_name(name: str) -> NodeId:
     """**Errors** ValueError."""
     if not re.fullmatch(r"s[1-9][0-9]{0,2}", name, re.ASCII):
         raise ValueError(f"{name!r} is no server; they are s1, s2, and so on")
     return int(name[1:]) - 1
 
 
-def cluster_of(peers: Iterable[str]) -> tuple[Address, ...]:
+def parse_peers(peers: Iterable[str]) -> tuple[Address, ...]:
     """All servers, in order, of ``NAME=HOST:PORT`` each. **Errors** ValueError."""
     found: dict[NodeId, Address] = {}
     for peer in peers:
@@ -47,16 +47,16 @@ def cluster_of(peers: Iterable[str]) -> tuple[Address, ...]:
             and 0 < int(port) < 65536
         ):
             raise ValueError(f"{peer!r} is not NAME=HOST:PORT")
-        node = node_of(name)
+        node = parse_server_name(name)
         if node in found:
             raise ValueError(f"{name} is there twice")
-        found[node] = Address(host_of(peer, host), int(port))
+        found[node] = Address(parse_host(peer, host), int(port))
     if sorted(found) != list(range(len(found))) or not found:
         raise ValueError("the servers of a cluster are s1, s2, and so on, without gaps")
     return tuple(found[n] for n in range(len(found)))
 
 
-def host_of(peer: str, host: str) -> str:
+def parse_host(peer: str, host: str) -> str:
     """An address of IPv6 stands in brackets, because the port would pass for a part of it (RFC
     3986, section 3.2.2); without them it is taken if what is left of it is one.
 

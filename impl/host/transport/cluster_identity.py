@@ -16,11 +16,18 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ..simulator.application import KeyValue, command
+from ..live.wire import NAME_LENGTH, MalformedFrame
+from ..simulator.application import KeyValueStore, encode_command
 from ..storage.owner import new_cluster
-from .wire import NAME_LENGTH, Malformed
 
-__all__ = ["DOMAIN", "Belonging", "Foreign", "certified", "named_in", "naming"]
+__all__ = [
+    "DOMAIN",
+    "ClusterIdentity",
+    "ClusterMismatch",
+    "find_certified_clusters",
+    "make_naming_command",
+    "read_cluster_name",
+]
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", re.ASCII)
 """A label of a domain name (RFC 1035, section 2.3.1), so that a certificate can carry it."""
@@ -37,11 +44,11 @@ KEY = "cluster".ljust(NAME_LENGTH + 1, ".")
 """Where the name stands: at a key that is too long for anybody to write, or to read."""
 
 
-class Foreign(Malformed):
+class ClusterMismatch(MalformedFrame):
     """They are of two clusters."""
 
 
-class Belonging:
+class ClusterIdentity:
     """``name`` is None until it is known; ``heard`` is what another server has called it."""
 
     def __init__(self, name: str | None = None) -> None:
@@ -53,26 +60,33 @@ class Belonging:
         self.name = name
         self.heard: str | None = None
 
-    def meets(self, who: str, said: str | None, certificate: Iterable[str] = ()) -> None:
+    def verify_peer(self, who: str, said: str | None, certificate: Iterable[str] = ()) -> None:
         """``who`` says that it is of this cluster, and has a certificate with these DNS names.
 
-        **Errors** Foreign.
+        **Errors** ClusterMismatch.
         """
-        for names in (frozenset() if said is None else {said}, certified(certificate)):
+        for names in (
+            frozenset() if said is None else {said},
+            find_certified_clusters(certificate),
+        ):
             if self.name is not None and names and self.name not in names:
-                raise Foreign(f"{who} is of cluster {', '.join(sorted(names))}, not {self.name}")
+                raise ClusterMismatch(
+                    f"{who} is of cluster {', '.join(sorted(names))}, not {self.name}"
+                )
 
 
-def certified(names: Iterable[str]) -> frozenset[str]:
+def find_certified_clusters(names: Iterable[str]) -> frozenset[str]:
     """The clusters that a certificate with these DNS names is for; none: it says nothing of it."""
     return frozenset(x.removesuffix(DOMAIN) for x in names if x.endswith(DOMAIN))
 
 
-def naming(belonging: Belonging) -> bytes:
+def make_naming_command(belonging: ClusterIdentity) -> bytes:
     """The command that names the cluster: as it is called, or as nobody else is."""
-    return command(NAMER, 1, "write", KEY, belonging.name or belonging.heard or new_cluster())
+    return encode_command(
+        NAMER, 1, "write", KEY, belonging.name or belonging.heard or new_cluster()
+    )
 
 
-def named_in(app: KeyValue) -> str | None:
+def read_cluster_name(app: KeyValueStore) -> str | None:
     name = app.values.get(KEY)
     return name if isinstance(name, str) else None

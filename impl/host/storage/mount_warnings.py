@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-__all__ = ["Mount", "mount_of", "unpromised"]
+__all__ = ["Mount", "find_mount", "list_durability_warnings"]
 
 MOUNTS = Path("/proc/self/mountinfo")
 
@@ -46,10 +46,10 @@ OPTIONS = {
 """``volatile``: filesystems/overlayfs of the kernel's documentation, "all forms of sync calls to
 the upper filesystem are omitted". ``checkpoint=disable`` and ``fsync_mode``: filesystems/f2fs.
 ``journal_flush_disabled``: ``fs/bcachefs/opts.h``. The others: admin-guide/ext4; and for
-``data=journal`` the model of the authors that :mod:`.families` names (``Ext4Data``)."""
+``data=journal`` the model of the authors that :mod:`.file_systems` names (``Ext4Data``)."""
 
 
-def mount_of(path: Path, mounts: str) -> Mount | None:
+def find_mount(path: Path, mounts: str) -> Mount | None:
     """What is mounted where this is. ``mounts`` is in the form of proc_pid_mountinfo(5)::
 
         36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3 /dev/root rw,errors=continue
@@ -69,13 +69,13 @@ def mount_of(path: Path, mounts: str) -> Mount | None:
     return found
 
 
-def unpromised(directory: Path, mounts: Path = MOUNTS) -> list[str]:
+def list_durability_warnings(directory: Path, mounts: Path = MOUNTS) -> list[str]:
     """What may happen to files here though they were synced, for people."""
     try:
         text = mounts.read_text(encoding="utf-8", errors="surrogateescape")
     except OSError:
         return []
-    mount = mount_of(directory.resolve(), text)
+    mount = find_mount(directory.resolve(), text)
     if mount is None:
         return []
     kind, options = mount

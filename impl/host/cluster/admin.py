@@ -12,19 +12,19 @@ from typing import Any
 
 from ...cluster.backup import read_backup
 from ...cluster.errors import Why
-from ..storage.system import lacking, sync_directory
-from .client import Client, Refusal
+from ..storage.system import explain_unsupported_platform, sync_directory
+from .client import Client, RequestFailed
 from .config import Misconfigured
 
-__all__ = ["back_up", "compact", "delete", "ranges", "status"]
+__all__ = ["back_up", "compact", "delete", "format_ranges", "format_status"]
 
 
-def _table(rows: Sequence[Sequence[str]]) -> str:
+def _format_table(rows: Sequence[Sequence[str]]) -> str:
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
 
 
-def status(client: Client) -> str:
+def format_status(client: Client) -> str:
     """What each member says of itself."""
     rows = [["name", "url", "role", "term", "committed"]]
     for member in client.ask("cluster/member/list")["members"]:
@@ -32,23 +32,23 @@ def status(client: Client) -> str:
         one.urls, one.timeout_s = member.get("clientURLs", []), 5.0
         try:
             said = one.ask("maintenance/status")
-        except Refusal:
+        except RequestFailed:
             found = ["unreachable" if one.urls else "not started", "", ""]
         else:
             role = "learner" if said.get("isLearner") else "follower"
             role = "leader" if said.get("leader") == member["ID"] else role
             found = [role, said.get("raftTerm", "0"), said.get("raftIndex", "0")]
         rows.append([member["name"], "".join(one.urls), *found])
-    return _table(rows)
+    return _format_table(rows)
 
 
-def ranges(answer: dict[str, Any]) -> str:
+def format_ranges(answer: dict[str, Any]) -> str:
     rows = [["from", "group", "leader", ""]]
     for x in answer["ranges"]:
         start = repr(b64decode(x.get("key", "")).decode(errors="backslashreplace"))
         rows.append([start, x.get("group", "0"), f"s{x['leader']}" if "leader" in x else "none"])
         rows[-1].append("split by traffic" if x.get("automatic") else "")
-    return _table(rows)
+    return _format_table(rows)
 
 
 def delete(client: Client, key: bytes, *, prefix: bool) -> int:
@@ -68,7 +68,7 @@ def compact(client: Client, keep: int) -> Iterator[str]:
         revision = max(now - keep, 1)
         try:
             client.ask("kv/compaction", key=key, revision=revision)
-        except Refusal as error:
+        except RequestFailed as error:
             if str(error) != Why.COMPACTED().text:
                 raise
         yield f"group {group}: nothing is kept from before revision {revision}"
@@ -87,7 +87,7 @@ def back_up(client: Client, file: Path) -> int:
     try:
         read_backup(data)
     except ValueError as error:
-        raise Refusal(str(error)) from None
+        raise RequestFailed(str(error)) from None
     handle, draft = tempfile.mkstemp(dir=file.parent, prefix=file.name)
     try:
         with os.fdopen(handle, "wb") as out:
@@ -97,6 +97,6 @@ def back_up(client: Client, file: Path) -> int:
         os.rename(draft, file)
     finally:
         Path(draft).unlink(missing_ok=True)
-    if lacking() is None:
+    if explain_unsupported_platform() is None:
         sync_directory(file.parent)
     return len(data)

@@ -13,12 +13,12 @@ import socket
 from asyncio import StreamReader, StreamWriter
 from collections.abc import Awaitable, Callable, Sequence
 
-from .complaints import Complaints
-from .reasons import reason
-from .security import Security
-from .sockets import watched
-from .streams import closed, opened
-from .wire import Malformed
+from ..live.wire import MalformedFrame
+from .error_messages import describe_error
+from .rate_limited_log import RateLimitedLog
+from .security import TlsContexts
+from .sockets import enable_keepalive
+from .streams import close_stream, open_streams
 
 __all__ = ["Listener"]
 
@@ -45,9 +45,9 @@ class Listener:
     with a complaint. There are ``most`` connections at once; who comes then waits in the system's
     queue."""
 
-    def __init__(self, name: str, security: Security, handle: Handle, most: int) -> None:
+    def __init__(self, name: str, security: TlsContexts, handle: Handle, most: int) -> None:
         self.name, self.security, self.handle, self.most = name, security, handle, most
-        self.complaints = Complaints(log)
+        self.complaints = RateLimitedLog(log)
         self.loop = asyncio.get_running_loop()
         self.sockets: Sequence[socket.socket] = ()
         self.connections: set[asyncio.Task[None]] = set()
@@ -84,37 +84,37 @@ class Listener:
         except OSError as error:
             if error.errno in GONE:
                 return
-            self.complaints.tell("accept", f"{self.name} lets nobody in: {reason(error)}")
+            self.complaints.warn("accept", f"{self.name} lets nobody in: {describe_error(error)}")
             self.pause()
             self.loop.call_later(REST_S, self.resume)
             return
         sock.setblocking(False)
-        task = asyncio.ensure_future(self.connected(sock, peer))
+        task = asyncio.ensure_future(self.handle_connection(sock, peer))
         self.connections.add(task)
-        task.add_done_callback(self.ended)
+        task.add_done_callback(self.on_connection_closed)
         if len(self.connections) == self.most:
             self.pause()
 
-    def ended(self, task: asyncio.Task[None]) -> None:
+    def on_connection_closed(self, task: asyncio.Task[None]) -> None:
         self.connections.discard(task)
         if len(self.connections) == self.most - 1:
             self.resume()
 
-    async def connected(self, sock: socket.socket, peer: tuple[str, int]) -> None:
+    async def handle_connection(self, sock: socket.socket, peer: tuple[str, int]) -> None:
         """**Errors** None but cancellation: whatever one connection brings, the others stay."""
         try:
-            watched(sock)
-            reader, writer = await opened(sock, self.security.listening)
+            enable_keepalive(sock)
+            reader, writer = await open_streams(sock, self.security.server_context)
         except OSError as error:
-            self.complain(peer[0], error)
+            self.log_connection_error(peer[0], error)
             return
         try:
             await self.handle(reader, writer)
-        except (Malformed, OSError) as error:
-            self.complain(peer[0], error)
+        except (MalformedFrame, OSError) as error:
+            self.log_connection_error(peer[0], error)
         finally:
-            await closed(writer)
+            await close_stream(writer)
 
-    def complain(self, host: str, error: Exception) -> None:
-        why = reason(error)
-        self.complaints.tell(host, f"{self.name} closes the connection from {host}: {why}")
+    def log_connection_error(self, host: str, error: Exception) -> None:
+        why = describe_error(error)
+        self.complaints.warn(host, f"{self.name} closes the connection from {host}: {why}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 import ssl
 
-__all__ = ["reason"]
+__all__ = ["describe_error"]
 
 ALERT = "_ALERT_"
 """In the names of OpenSSL's errors that are the other side's alerts (RFC 8446, section 6.2)."""
@@ -23,14 +23,14 @@ MOST_CHARACTERS = 500
 """A frame may carry a megabyte of them."""
 
 
-def reason(error: BaseException) -> str:
+def describe_error(error: BaseException) -> str:
     """In one line. What the other side has said may be part of it, and must not look like a line of
     ours, or do something to a terminal."""
-    text = _words(error)[:MOST_CHARACTERS]
+    text = _translate_error(error)[:MOST_CHARACTERS]
     return "".join(x if x.isprintable() else "?" for x in text)
 
 
-def _words(error: BaseException) -> str:
+def _translate_error(error: BaseException) -> str:
     match error:
         case ssl.SSLCertVerificationError():
             return f"its certificate is refused: {error.verify_message}"

@@ -1,7 +1,8 @@
 """On each family of file systems: whatever fails, and whenever the process and then the power go,
 what a store was heard to hold is there.
 
-A sync that fails may leave in memory what is on no disk (:mod:`..storage.families`). So a server
+A sync that fails may leave in memory what is on no disk (:mod:`..storage.file_systems`). So a
+server
 that starts again must not rely on what it reads until it is stored, or its next vote may contradict
 one that it remembered and then lost.
 """
@@ -114,7 +115,7 @@ def test_a_process_is_killed_before_each_change(family: Family, unheard: bool) -
     for operation in range(1, operations() + 1):
         run = killed_at(operation, family)
         if unheard:
-            run.files.fails_unheard()
+            run.files.fail_writeback_silently()
         ends[starts_again(run, Random(operation))] += 1
     assert "refused" not in ends
     assert ends["more than was told"] > 3 or (unheard and family is Family.BTRFS)
@@ -125,12 +126,13 @@ def test_a_pool_that_waited_goes_on_with_what_it_has() -> None:
     for operation in range(1, operations() + 1):
         run = fails_at(operation, Fault.IO, Family.ZFS)
         if run.files.stopped:
-            run.files.cleared()
+            run.files.clear_zfs_suspension()
         assert starts_again(run, Random(operation)) != "refused"
 
 
 def test_what_a_failed_sync_leaves() -> None:
-    """The table of :mod:`..storage.families`, by what is read, and what the next sync stores."""
+    """The table of :mod:`..storage.file_systems`, by what is read, and what the next sync
+    stores."""
     found = {}
     for family in Family:
         for fault in (Fault.IO, Fault.GONE):
@@ -142,7 +144,7 @@ def test_what_a_failed_sync_leaves() -> None:
             if files.stopped:
                 with pytest.raises(StorageFailure, match="until it is mounted again"):
                     files.sync("log")
-                files.cleared()
+                files.clear_zfs_suspension()
             read = files.read("log")
             files.sync("log")
             disks = {dict(disk)["log"] for disk in files.after_every_power_failure()}
@@ -223,7 +225,7 @@ def test_long_lives(family: Family, seeds: int) -> None:
             except StorageFailure:
                 pass
             if drawn.random() < 0.3:
-                files.fails_unheard()
+                files.fail_writeback_silently()
             if files.stopped or drawn.random() < 0.3:
                 files = ModelledFiles(files.after_power_failure(drawn), SECTOR, family=family)
 

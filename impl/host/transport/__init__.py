@@ -1,0 +1,1 @@
+"""The network transport of both kinds of server: TCP, mutual TLS, framing and reconnection."""
