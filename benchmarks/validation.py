@@ -41,14 +41,14 @@ COMMANDS = (
 )
 
 PACKAGE = "ballotproof.model_check"
-SEARCH = {"examination.Examination.cross_check": 1}
+SEARCH = {"languages.python.LoadedProtocol.cross_check": 1}
 TIMED = {
     "check": SEARCH
     | {
         "native.search.probe.ActionWitnesses.update": 1,
         "native.search.long_run._Graph.validate": 1,
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
-        "examination.Examination.coverage": -1,
+        "languages.python.LoadedProtocol.measure_coverage": -1,
     },
     "tla": {"tla.native.validated.ValidatedSearch.conclude": 1},
     "simulate": SEARCH,

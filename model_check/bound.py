@@ -18,14 +18,17 @@ from .answers.verdict import Violated as IsViolated
 from .answers.words import count
 from .backends.interpret import Interpreter
 from .backends.z3.bounded import BoundedResult, bounded
-from .check import Examination, versions
+from .check import run_stages, versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first
 from .explore.claims import Claims
 from .explore.search import Exploration, Limits, MistakeFound, Report, Why
-from .explore.system import Form, System
+from .explore.system import Form, PythonSystem, System
 from .frontend.read import read
+from .languages.base import LoadedModel
+from .languages.python import LoadedProtocol
 from .native.search.memory import machine_bytes, process_bytes
+from .plan import Plan
 from .validation.circuit import simulate_circuit
 
 __all__ = ["check_bounded", "expectation_within_bound", "unsupported_properties"]
@@ -67,8 +70,8 @@ def check_bounded(
         if report is not None:
             report(Exploration(depth=result.steps + 1, seconds=result.seconds))
 
-    def run_solver(_: System, claims: Claims) -> Exploration:
-        names = {*claims.invariants, *claims.step_invariants}
+    def run_solver(_: LoadedModel[PythonSystem]) -> Exploration:
+        names = {*loaded.claims.invariants, *loaded.claims.step_invariants}
         exploration = Exploration()
         made.append(BoundedResult(claims=list(names)))
         start_s = time.monotonic()
@@ -106,18 +109,18 @@ def check_bounded(
         if result.finding is None and result.unrolling is not None:
             asked = Claims(system, names)
             simulated = simulate_circuit(system, asked, result.unrolling, result.refuted)
-            examination.cross_check(system, asked, simulated)
+            loaded.cross_check(system, asked, simulated)
         return exploration
 
-    search = f"bounded, {shown} {version(using)}"
-    examination = Examination(model, Engine.INTERPRET, search)
-    verdict = examination.verdict(run_solver, shortest=True)
+    loaded = LoadedProtocol(model, Plan(engine=Engine.INTERPRET, checks_liveness=False))
+    loaded.search_name = f"bounded, {shown} {version(using)}"
+    verdict = run_stages(loaded, run_solver)
     if not made:
         return verdict
     verdict = _restrict_verdict(verdict, made[0], {solver: version(using)})
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
         return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
-    return _check_vacuity(verdict, examination, system) if isinstance(verdict, Holds) else verdict
+    return _check_vacuity(verdict, loaded, system) if isinstance(verdict, Holds) else verdict
 
 
 def unsupported_properties(model: Model) -> tuple[str, ...]:
@@ -131,7 +134,7 @@ def unsupported_properties(model: Model) -> tuple[str, ...]:
     return wanted if all(name in elsewhere for name in wanted) else ()
 
 
-def _check_vacuity(verdict: Holds, examination: Examination, system: System) -> Verdict:
+def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Verdict:
     """Report a vacuous result as an explicit-state search would.
 
     The formula also has no counterexample if there is no initial state, or if a state constraint
@@ -141,7 +144,7 @@ def _check_vacuity(verdict: Holds, examination: Examination, system: System) -> 
         first = breadth_first(system, Claims(system, ()), Limits(depth=1))
     except MistakeFound:  # in a step beyond the bound
         return verdict
-    evidence, cuts = verdict.evidence, tuple(examination.cut_off(first))
+    evidence, cuts = verdict.evidence, tuple(loaded.warn_of_blocking_constraints(first))
     evidence = replace(evidence, warnings=evidence.warnings + cuts, cut_off=bool(cuts))
     return Holds(evidence) if first.initial else Unknown(evidence, Why.NOTHING)
 

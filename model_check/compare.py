@@ -27,7 +27,6 @@ from ..spec.lang.protocol import Protocol, fields_of
 from .answers.counterexample import Behaviour, behaviour_of
 from .backends.codec import all_records
 from .backends.interpret import Interpreter
-from .check import natively
 from .explore.claims import Claims
 from .explore.reachable import ReachableStates
 from .explore.resources import NO_RESOURCES
@@ -35,6 +34,7 @@ from .explore.search import Limits, MistakeFound, Path, Why
 from .explore.system import State, Transition
 from .frontend.read import read
 from .ir import nodes as n
+from .languages.python_search import natively
 from .passes.inline import inline
 
 __all__ = ["Differences", "Direction", "Pair", "in_place_of"]

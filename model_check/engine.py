@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from enum import Enum
-from typing import assert_never
+from typing import TYPE_CHECKING, assert_never, overload
 
 from ..spec.lang.errors import Mistakes, SpecError
 from ..spec.lang.model import Model
 from ..spec.lang.values import Universe
-from .explore.system import System
+from .explore.system import PythonSystem
+from .models import TlaModel
+
+if TYPE_CHECKING:
+    from .tla.system import TlaSystem
 
 __all__ = ["Engine", "system_of", "universe_of"]
 
@@ -26,11 +30,20 @@ class Engine(Enum):
     """As the Python it is: slow, and the definition of what it means."""
 
 
-def system_of(model: Model, engine: Engine) -> System:
-    """The model as a transition system. **Errors** SpecError when the text cannot be read.
+@overload
+def system_of(model: Model, engine: Engine) -> PythonSystem: ...
+@overload
+def system_of(model: TlaModel, engine: Engine) -> TlaSystem: ...
+def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSystem:
+    """Return the model as a transition system. **Errors** SpecError when it cannot be read.
 
-    Only the engine that is asked for is imported.
+    Only the requested engine is imported. A TLA+ model always uses the evaluator; call this and
+    the system's methods on a large stack (:mod:`.tla.large_stack`).
     """
+    if isinstance(model, TlaModel):
+        from .tla.assumptions import load_system  # noqa: PLC0415  # only on request
+
+        return load_system(model.load())
     match engine:
         case Engine.AUTO | Engine.INTERPRET | Engine.NATIVE:
             from .backends.interpret import Interpreter  # noqa: PLC0415  # only when asked for

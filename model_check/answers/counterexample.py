@@ -6,34 +6,59 @@ printed, drawn, written as ITF and run again without the engine that found it.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
+from collections.abc import Iterable, Mapping
+from dataclasses import field, replace
 from typing import Any, assert_never
 
 from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import Span, shown_path
 from ..explore.claims import Kind
 from ..explore.search import Path
-from ..explore.system import System
+from ..explore.system import Notation, Presentation, System
 from .difference import differences, initial_lines
 from .paint import PLAIN, Paint
-from .rendering import render_call
+from .rendering import render, render_call
 
 __all__ = ["Behaviour", "Claim", "Counterexample", "Step", "behaviour_of"]
 
 State = Mapping[str, Any]
 
 
+class PythonNotation:
+    """Implements :class:`~..explore.system.Notation` for specifications in Python."""
+
+    def render(self, value: Any) -> str:
+        return render(value)
+
+    def call(self, action: str, arguments: Iterable[Any]) -> str:
+        return render_call(action, arguments)
+
+    def initial_lines(self, state: State) -> list[str]:
+        return initial_lines(state)
+
+    def differences(self, before: State, after: State) -> list[str]:
+        return differences(before, after)
+
+
+PYTHON_NOTATION = PythonNotation()
+
+
 @dataclass(frozen=True, slots=True)
 class Step:
-    """An action with the arguments chosen, and the state it leads to."""
+    """An action with its arguments, and the state that it leads to.
+
+    ``place`` is where a TLA+ action is defined.
+    """
 
     action: str
     arguments: Mapping[str, Any]
     state: State
+    place: Span | None = field(default=None, compare=False, repr=False)
+    notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
 
     def call(self) -> str:
         """The step as it is called: ``promise(a1, Prepare(b0))``."""
-        return render_call(self.action, self.arguments.values())
+        return self.notation.call(self.action, self.arguments.values())
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,11 +67,14 @@ class Behaviour:
 
     The last step then leads to the state with this number, the initial one being 0, and from there
     everything comes again. If that is the last state by itself, the behaviour stops there.
+    If a TLA+ ALIAS has replaced the states that are shown, ``unaliased`` has the real ones.
     """
 
     initial: State
     steps: tuple[Step, ...]
     loop: int | None = None
+    notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
+    unaliased: tuple[State, ...] | None = field(default=None, repr=False)
 
     @property
     def stops(self) -> bool:
@@ -68,6 +96,10 @@ class Behaviour:
     def states(self) -> list[State]:
         return [self.initial, *(step.state for step in self.steps)]
 
+    def variables(self) -> list[State]:
+        """Return the values of the variables in each state, whatever an ALIAS shows."""
+        return self.states() if self.unaliased is None else list(self.unaliased)
+
     @property
     def last(self) -> State:
         return self.steps[-1].state if self.steps else self.initial
@@ -77,11 +109,13 @@ class Behaviour:
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]
-        lines += [indent + line for line in initial_lines(self.initial)]
+        lines += [indent + line for line in self.notation.initial_lines(self.initial)]
         before = self.initial
         for number, step in enumerate(self.steps, start=1):
-            lines.append(f"  {number:>{width}}  {paint('action', step.call())}")
-            changed = differences(before, step.state) or ["(nothing changes)"]
+            place = step.place
+            where = "" if place is None else f"  \\* {shown_path(place.file)}:{place.line}"
+            lines.append(f"  {number:>{width}}  {paint('action', step.call())}{where}")
+            changed = self.notation.differences(before, step.state) or ["(nothing changes)"]
             lines += [indent + _painted(line, paint) for line in changed]
             before = step.state
         if self.loop is not None:
@@ -109,6 +143,8 @@ class Claim:
     doc: str = ""
     place: str | None = None
     because: tuple[str, ...] = ()
+    is_mapping: bool = field(default=True, repr=False)
+    """Whether a refinement is a mapping, and not the initial predicate of a TLA+ PROPERTY."""
 
     def with_reasons(self, *reasons: str) -> Claim:
         """The claim with more of what makes it false."""
@@ -164,6 +200,10 @@ class Counterexample:
                 head = f"{claim.name} is false {after}"
             case Kind.STEP_INVARIANT:
                 head = f"{claim.name} is false of step {steps}"
+            case Kind.REFINEMENT if not claim.is_mapping:
+                head = f"{claim.name} is false {after}"
+            case Kind.REACHABLE if self.behaviour is not None:  # a POSTCONDITION
+                head = f"{claim.name} is false at the end of the search, which got this far"
             case Kind.REFINEMENT:
                 head = (
                     f"step {steps} is neither a step nor a stuttering under {claim.name}"
@@ -189,6 +229,8 @@ class Counterexample:
 
 def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:
     """A path of opaque states as one that people can read."""
+    if isinstance(system, Presentation):
+        return _presented_behaviour(system, system, path, loop)
     return Behaviour(
         system.show(path.initial),
         tuple(
@@ -197,3 +239,17 @@ def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behavio
         ),
         loop,
     )
+
+
+def _presented_behaviour(
+    system: System, presentation: Presentation, path: Path, loop: int | None
+) -> Behaviour:
+    variables = tuple(system.show(state) for state in path.states())
+    aliases = presentation.show_aliases(path.states())
+    initial, *rest = aliases or variables
+    notation = presentation.notation
+    steps = tuple(
+        Step(step.action, system.show_arguments(step), state, presentation.place_of(step), notation)
+        for step, state in zip(path.steps, rest, strict=True)
+    )
+    return Behaviour(initial, steps, loop, notation, variables if aliases else None)

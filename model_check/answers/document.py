@@ -16,6 +16,7 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
 from ..explore.fingerprint import Fingerprint
+from ..models import FoundModule
 from .bounds import Bounds
 from .counterexample import Counterexample
 from .expectation import Outcome, shown_expectation
@@ -258,27 +259,26 @@ def fingerprint_answer(fingerprint: Fingerprint | None) -> FingerprintAnswer | N
     )
 
 
-def failed_answer(found: Found, error: BaseException, code: ExitCode) -> ModelAnswer:
+def failed_answer(found: Found | FoundModule, error: BaseException, code: ExitCode) -> ModelAnswer:
     """A model that could not be checked."""
     return ModelAnswer(
         module=found.module,
         model=found.model.name,
         slug=found.slug,
-        protocol=found.model.protocol.__name__,
+        protocol=found.slug if isinstance(found, FoundModule) else found.model.protocol.__name__,
         verdict="error",
         exit_code=int(code),
         error=error_of(error),
     )
 
 
-def model_answer(found: Found, outcome: Outcome) -> ModelAnswer:
+def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
     """A model that was checked."""
     verdict = outcome.verdict
     evidence = verdict.evidence
     violations = []
     for violation in violations_of(verdict):
-        document = _trace(violation.counterexample, found, evidence)
-        trace = None if document is None else msgspec.Raw(document.encode())
+        trace = _encode_trace(violation.counterexample, found, evidence)
         violations.append(violation_answer(violation.counterexample, trace))
     return ModelAnswer(
         module=found.module,
@@ -326,7 +326,8 @@ def _fields(answer: ModelAnswer) -> Mapping[str, object]:
     )
 
 
-SEEN = tuple(f for f in fields(Evidence) if f.name != "versions")  # which are said of the whole run
+SEEN = tuple(f for f in fields(Evidence) if f.name not in ("versions", "remarks"))
+"""The fields of a model in the document. The versions are stated once, for the whole run."""
 
 
 def bounds_answer(bounds: Bounds) -> BoundsAnswer:
@@ -363,6 +364,19 @@ def first_trace(found: Found, verdict: Verdict) -> Document | None:
     """The first counterexample that has a behaviour, as a file."""
     traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
     return next(filter(None, traces), None)
+
+
+def _encode_trace(
+    broken: Counterexample, found: Found | FoundModule, evidence: Evidence
+) -> msgspec.Raw | None:
+    if not isinstance(found, FoundModule):
+        document = _trace(broken, found, evidence)
+        return None if document is None else msgspec.Raw(document.encode())
+    from .itf_tla import itf  # noqa: PLC0415  # only for TLA+
+
+    if broken.behaviour is None:
+        return None
+    return msgspec.Raw(msgspec.json.encode(itf(broken.behaviour, found.source)))
 
 
 def _trace(broken: Counterexample, found: Found, seen: Evidence) -> Document | None:

@@ -13,7 +13,7 @@ from ..explore.fingerprint import Fingerprint
 from ..explore.system import NoEffect, RequireCount
 from .bounds import Bounds
 
-__all__ = ["ActionCoverage", "DeadAction", "Evidence", "Property", "versions"]
+__all__ = ["ActionCoverage", "DeadAction", "Evidence", "Property", "Remarks", "versions"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +54,22 @@ class DeadAction:
     def blocking(self) -> RequireCount | None:
         """The first guard that was asked and never held."""
         return next((r for r in self.requires if r.asked and not r.held), None)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Remarks:
+    """What the text report needs to know besides the evidence. The JSON document omits it."""
+
+    reference: str = "plain Python"
+    """The semantics against which the engine was cross-checked."""
+    proviso: str = ""
+    """An unverified assumption on which "holds" depends."""
+    notes: tuple[str, ...] = ()
+    """Further lines about the search."""
+    steps_cut: bool = False
+    """Whether a constraint on steps excluded any."""
+    assumptions_only: bool = False
+    """Whether the model has no behaviours, so that only its assumptions were checked."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -125,6 +141,7 @@ class Evidence:
     seed: int | None = None
     found_by_walk: int | None = None
     versions: Mapping[str, str] = field(default_factory=dict)
+    remarks: Remarks = field(default=Remarks(), repr=False)
 
     @property
     def states_per_s(self) -> float:

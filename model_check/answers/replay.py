@@ -19,7 +19,7 @@ from ...spec.lang.protocol import Disabled
 from ..engine import Engine, system_of
 from ..explore.claims import Broken, Claims, Kind
 from ..explore.fairness import account_of, demands_of
-from ..explore.liveness import breaks
+from ..explore.predicate_liveness import breaks
 from ..explore.search import Path
 from ..explore.system import Transition
 from .counterexample import Behaviour, State, Step

@@ -12,7 +12,8 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from ...spec.lang.errors import BallotproofError, Unsupported
+from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
+from ..models import FoundModule
 from .expectation import Outcome, shown_expectation
 from .paint import Paint
 from .progress import duration
@@ -58,17 +59,25 @@ class Examined:
     """What came of one model: an outcome, or the error that kept it from being checked."""
 
     def __init__(
-        self, found: Found, outcome: Outcome | None, error: BallotproofError | None = None
+        self,
+        found: Found | FoundModule,
+        outcome: Outcome | None,
+        error: BallotproofError | None = None,
     ) -> None:
         self.found = found
         self.outcome = outcome
         self.error = error
-        self.same_as: Found | None = None  # the model whose search has answered for this one
+        self.same_as: Found | FoundModule | None = (
+            None  # the model whose search has answered for this one
+        )
 
     @property
     def code(self) -> ExitCode:
         if self.outcome is None:
-            return ExitCode.USAGE if isinstance(self.error, Unsupported) else ExitCode.SPEC
+            if isinstance(self.error, InternalError):
+                return ExitCode.INTERNAL
+            is_usage = isinstance(self.error, Unsupported | UsageError)
+            return ExitCode.USAGE if is_usage else ExitCode.SPEC
         return self.outcome.code
 
     @property
@@ -87,6 +96,12 @@ def role_of(code: ExitCode, verdict: Verdict | None) -> str:
     if verdict is None or code in (ExitCode.UNEXPECTED, ExitCode.ASSUMPTION):
         return "bad"
     return "open" if isinstance(verdict, Holds | Unknown) else "bad"
+
+
+def qualified_headline(verdict: Verdict) -> str:
+    """Return the headline, with the unverified assumption on which "holds" depends, if any."""
+    proviso = verdict.evidence.remarks.proviso if isinstance(verdict, Holds) else ""
+    return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
 
 
 def figures(evidence: Evidence) -> str:
@@ -138,7 +153,7 @@ def line(result: Examined, paint: Paint) -> str:
         seen = count(evidence.states, evidence.unit)
     else:
         seen = f"at most {count(evidence.bounds.steps or 0, 'step')}"
-    said = f"{headline(verdict)}{expected}, {seen}"
+    said = f"{qualified_headline(verdict).rstrip(',')}{expected}, {seen}"
     if result.same_as is not None:
         return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
     return f"{mark}  {name}: {said}, {duration(evidence.seconds)}"
@@ -151,7 +166,10 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     """
     outcome = result.outcome
     found = result.found
-    title = f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"
+    if isinstance(found, FoundModule):
+        title, marks = found.model.name, None  # a diagram needs the sorts of a protocol
+    else:
+        title = f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"
     lines = [paint("action", title), ""]
     if outcome is None:
         return [*lines, str(result.error)]
@@ -169,12 +187,15 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     role = role_of(outcome.code, verdict)
-    lines += facts(paint(role, headline(verdict)), evidence, width, len(headline(verdict)))
+    head = qualified_headline(verdict)
+    lines += facts(paint(role, head), evidence, width, len(head))
     if isinstance(verdict, AssumptionFalse):
         lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
         lines.append(
             f"{INDENT}nothing was explored: what follows from a false assumption is no news"
         )
+    elif evidence.remarks.assumptions_only:
+        lines.append(f"{INDENT}every assumption is true, and there is no behaviour to check")
     else:
         lines.append(INDENT + figures(evidence))
         memory = memory_text(evidence)
@@ -184,7 +205,10 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
         lines.append(INDENT + f"{evidence.search}, {how(evidence)}")
         if evidence.cross_checked:
             states = count(evidence.cross_checked, "state")
-            lines.append(f"{INDENT}{states} cross-checked against plain Python")
+            lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
+            if evidence.not_cross_checked:
+                lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
+        lines += [INDENT + note for note in evidence.remarks.notes]
         if evidence.fingerprint is not None:
             lines += hung(evidence.fingerprint.text(), INDENT, INDENT * 3, width)
         for text in checked(evidence):
@@ -271,7 +295,7 @@ def warnings(verdict: Verdict) -> list[str]:
     said: list[str] = []
     if isinstance(verdict, AssumptionFalse):
         return said
-    if evidence.complete and not evidence.states:
+    if evidence.complete and not evidence.states and not evidence.remarks.assumptions_only:
         reason = "no initial state" if not evidence.outside else "every initial state is outside"
         return [f"warning: nothing was explored: {reason}"]
     so_far = "" if evidence.complete else " so far"
@@ -294,7 +318,8 @@ def warnings(verdict: Verdict) -> list[str]:
         said.append(f"note: not judged: {names}; `ballotproof check` judges all claims")
     elif isinstance(verdict, Unknown):
         said += [f"warning: {name} was not judged: {NOT_JUDGED}" for name in evidence.unjudged]
-    if evidence.complete and evidence.bounds.constraints and not evidence.outside:
+    excluded = evidence.outside or evidence.remarks.steps_cut
+    if evidence.complete and evidence.bounds.constraints and not excluded:
         names = ", ".join(evidence.bounds.constraints)
         said.append(f"note: the constraint {names} cut nothing off")
     return said
@@ -357,7 +382,7 @@ def results_table(results: Sequence[Examined], *, width: int) -> list[str]:
             seen = (states, depth, f"{e.transitions:,}")
         figures.append((seen[0], seen[1], seen[2], duration(e.seconds)))
         differences = "".join(f"; NOT AS EXPECTED: {d}" for d in result.outcome.differences)
-        verdicts.append(f"{headline(verdict)} for {e.bounds}{differences}")
+        verdicts.append(f"{qualified_headline(verdict)} for {e.bounds}{differences}")
     middle = columns([("", *row) for row in figures])
     names = ["model", *(r.found.identity for r in results)]
     room = width - max(map(len, middle))

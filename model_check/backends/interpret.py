@@ -60,6 +60,8 @@ class Interpreter:
     Python.
     """
 
+    key: Callable[[State], Hashable] | None = None
+
     def __init__(
         self,
         spec: n.Spec,

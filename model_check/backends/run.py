@@ -59,6 +59,8 @@ class PlainPython:
     held.
     """
 
+    key: Callable[[State], State] | None = None
+
     def __init__(self, model: Model, execution: Callable[[Model], Execution] = Execution) -> None:
         self.model = model
         self._make_execution = execution

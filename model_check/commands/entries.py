@@ -17,9 +17,10 @@ from ..answers.paint import PLAIN
 from ..answers.reports import Entry, Place
 from ..answers.summary import told
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, code_of, headline, unearned
+from ..answers.verdict import ExitCode, headline, unearned
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import has_configuration
+from ..models import FoundModule, TlaModel
 from .common import describe
 from .options import Options, ProveOptions
 from .run import searching
@@ -89,22 +90,21 @@ def _checked(found: Found, at: Place, options: Options) -> Entry:
 
 
 def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
-    from ..tla.check import MistakeInState  # noqa: PLC0415  # brings the parser
-    from ..tla.command import examine, text_of  # noqa: PLC0415  # likewise
-    from .tla import order_of  # noqa: PLC0415  # likewise
-
     if not has_configuration(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
-    try:
-        answer = examine(order_of(file, replace(options, quiet=True)))
-    except MistakeInState as error:
-        run = [] if error.trace is None else ["", "in the state reached by", *error.trace.text()]
-        return changed(mistaken(name, at, error)[0], text="\n".join([str(error), *run]))
-    verdict, text = answer.verdict, "\n".join(text_of(answer))
-    entry = Entry(name=name, code=code_of(verdict), headline=headline(verdict), text=text, at=at)
+    result = searching(replace(options, quiet=True)).examine(FoundModule(str(file), TlaModel(file)))
+    if result.outcome is None:
+        assert result.error is not None
+        raise result.error
+    verdict, text = (
+        result.outcome.verdict,
+        "\n".join(told(result, PLAIN, width=width(), marks=None)),
+    )
+    entry = Entry(name=name, code=result.code, headline=headline(verdict), text=text, at=at)
     if not (broken := violations_of(verdict)):
         return changed(entry, unearned=unearned(verdict))
-    steps = tuple((s.call, _place(s.at, at)) for s in answer.traces[broken[0].name].steps)
+    run = broken[0].counterexample.behaviour
+    steps = tuple((s.call(), _place(s.place, at)) for s in (() if run is None else run.steps))
     if stated := broken[0].counterexample.claim.place:
         home, line, column = stated.rsplit(":", 2)
         if Path(home).is_file():

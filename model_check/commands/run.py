@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar, overload
 
 import click
 
@@ -33,17 +33,17 @@ from ..answers.summary import Examined, closing, line, paragraph, results_table,
 from ..answers.terminal import marks_for, width
 from ..answers.verdict import ExitCode, Verdict, worst
 from ..answers.words import count
-from ..check import Order, Walks, by_orbits, check, sample, simulate, versions, with_options
+from ..check import Order, Walks, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
-from ..frontend.discover import SPEC, Found, find, is_shipped, shipped
-from ..frontend.overrides import Overrides, apply
+from ..models import AnyModel, FoundModule, TlaModel, is_tla
 from .common import describe, limits, note_slow, say, walks_of
 from .options import Options
-from .targets import found_by
+from .tla import itf_text, refuse_misplaced_options, write_counterexample_files
 
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
+    from ..frontend.discover import Found
 
 __all__ = [
     "Run",
@@ -56,7 +56,10 @@ __all__ = [
     "run_simulate",
     "searching",
     "selected",
+    "selected_in_any_language",
 ]
+
+M = TypeVar("M", Model, TlaModel)
 
 EVERY_S = 600.0
 """How often a search is put down, if nothing is said."""
@@ -74,6 +77,9 @@ def selected(options: Options) -> tuple[list[Found], int]:
 
     A slow model is taken when it is named itself, when nothing else is meant, or with ``--all``.
     """
+    from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
+    from .targets import found_by  # noqa: PLC0415  # likewise
+
     if not options.targets:
         everything = shipped()
         quick = [f for f in everything if options.every_model or not f.model.slow]
@@ -98,8 +104,33 @@ def selected(options: Options) -> tuple[list[Found], int]:
     return models, len(left_out - chosen.keys())
 
 
-def instance(found: Found, options: Options) -> Found:
-    """The model with what the options say of the instance and of what is checked."""
+def selected_in_any_language(options: Options) -> tuple[list[Found | FoundModule], int]:
+    """Like :func:`selected`, but the targets may include TLA+ modules, which come last."""
+    files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla(target)]
+    others = tuple(target for target in options.targets if not is_tla(target))
+    if files:
+        refuse_misplaced_options(options, len(files), len(others))
+    found, left_out = (
+        ([], 0) if files and not others else selected(replace(options, targets=others))
+    )
+    return [*found, *(FoundModule(str(file), TlaModel(file)) for file in files)], left_out
+
+
+@overload
+def instance(found: Found, options: Options) -> Found: ...
+@overload
+def instance(found: FoundModule, options: Options) -> FoundModule: ...
+def instance(found: Found | FoundModule, options: Options) -> Found | FoundModule:
+    """Apply the options that change the instance, and those that select what is checked."""
+    if isinstance(found, FoundModule):
+        module = replace(
+            found.model,
+            configuration=Path(options.config) if options.config else found.model.configuration,
+            constants=(*found.model.constants, *options.constants),
+        )
+        return replace(found, model=_with_selection(module, options))
+    from ..frontend.overrides import Overrides, apply  # noqa: PLC0415  # TLA+ does not need it
+
     overrides = Overrides(
         sizes=options.sizes,
         quorums=options.quorums,
@@ -107,14 +138,13 @@ def instance(found: Found, options: Options) -> Found:
         network=options.network,
         restarts=options.restarts,
     )
-    model = apply(found.model, overrides)
-    model = with_options(
-        model,
-        properties=options.properties,
-        deadlock=options.deadlock,
-        symmetry=options.symmetry,
+    return replace(found, model=_with_selection(apply(found.model, overrides), options))
+
+
+def _with_selection(model: M, options: Options) -> M:
+    return with_options(
+        model, properties=options.properties, deadlock=options.deadlock, symmetry=options.symmetry
     )
-    return replace(found, model=model)
 
 
 def resources(options: Options) -> Resources:
@@ -164,7 +194,7 @@ def searching(options: Options) -> Run:
     """``check``, not begun."""
     order = Order.BREADTH_FIRST if options.search == "bfs" else Order.DEPTH_FIRST
 
-    def verdict(model: Model, progress: Progress) -> Verdict:
+    def verdict(model: AnyModel, progress: Progress) -> Verdict:
         return check(
             model,
             engine=Engine(options.engine),
@@ -217,7 +247,8 @@ def located(options: Options) -> Options:
     **Errors** UsageError."""
 
     def place(target: str) -> str:
-        file = "".join(target.rpartition(".py")[:2])
+        is_file = is_tla(target) or target == options.config
+        file = target if is_file else "".join(target.rpartition(".py")[:2])
         if Path(file or target).exists() or (not file and is_shipped(target)):
             return target
         if options.begun_in is not None and Path(options.begun_in, file or target).exists():
@@ -231,7 +262,10 @@ def located(options: Options) -> Options:
 
     if not options.resume:
         return options
-    return replace(options, targets=tuple(map(place, options.targets)))
+    from ..frontend.discover import is_shipped  # noqa: PLC0415  # only to resume
+
+    config = options.config and place(options.config)
+    return replace(options, targets=tuple(map(place, options.targets)), config=config)
 
 
 def left_of(most: int | None, states: int) -> int | None:
@@ -245,7 +279,7 @@ def run_simulate(options: Options) -> int:
     if options.sample:
         return run_sample(options, walks)
 
-    def verdict(model: Model, progress: Progress) -> Verdict:
+    def verdict(model: AnyModel, progress: Progress) -> Verdict:
         return simulate(
             model,
             walks,
@@ -271,7 +305,10 @@ def bounding(options: Options) -> Run:
 
     steps = options.steps
 
-    def verdict(model: Model, progress: Progress) -> Verdict:
+    def verdict(model: AnyModel, progress: Progress) -> Verdict:
+        if isinstance(model, TlaModel):
+            advice = f"`ballotproof import {model.path}` writes one"
+            raise UsageError(f"this takes a specification in Python; {advice}")
         return check_bounded(
             model,
             steps,
@@ -294,7 +331,7 @@ class Run:
         self,
         command: str,
         options: Options,
-        verdict: Callable[[Model, Progress], Verdict],
+        verdict: Callable[[AnyModel, Progress], Verdict],
         *,
         shortest: bool,
     ) -> None:
@@ -313,7 +350,9 @@ class Run:
 
     def run(self) -> int:
         try:
-            found, left_out = selected(located(self.options))
+            options = located(self.options)
+            self.options = replace(self.options, config=options.config)
+            found, left_out = selected_in_any_language(options)
             for option in ("itf", "html", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
@@ -326,7 +365,7 @@ class Run:
             self.document(code, error)
             return code
 
-    def check_all(self, found: Sequence[Found], left_out: int) -> int:
+    def check_all(self, found: Sequence[Found | FoundModule], left_out: int) -> int:
         alone = self.alone = len(found) == 1
         self.examine_all(found, alone=alone)
         code = worst(r.code for r in self.results)
@@ -338,31 +377,30 @@ class Run:
             note_slow(left_out, "model")
         return int(code)
 
-    def examine_all(self, found: Sequence[Found], *, alone: bool = False) -> None:
+    def examine_all(self, found: Sequence[Found | FoundModule], *, alone: bool = False) -> None:
         """Check one model after another, and tell of each."""
         for number, one in enumerate(found, start=1):
             self.progress.phase(one.identity if alone else f"{number}/{len(found)} {one.identity}")
             result = self.examine(one)
             self.results.append(result)
             self.progress.clear()
-            self.write_itf(result)
-            if self.options.html is not None and result.outcome is not None:
-                from ..answers.result import Result  # noqa: PLC0415  # brings the player
-
-                answer = Result(result.found.model, result.outcome.verdict)
-                answer.write_page(Path(self.options.html))
+            self.write_files(result)
             if not self.options.json:
                 self.tell(result, alone=alone)
             if result.code is ExitCode.INTERRUPTED:
                 break
 
-    def examine(self, found: Found) -> Examined:
+    def examine(self, found: Found | FoundModule) -> Examined:
         """Check one model; a mistake in its specification is its result, and the others go on."""
         try:
             name, found = found.model.name, instance(found, self.options)
             known = self.known(found) if found.model.name != name else None  # overrides rename
             same_as, verdict = known or (None, self.verdict(found.model, self.progress))
-        except (SpecError, Unsupported) as error:
+        except BallotproofError as error:
+            if not isinstance(error, SpecError | Unsupported) and not isinstance(
+                found, FoundModule
+            ):
+                raise  # a module is only read here, so even a missing file is its own result
             if self.options.json:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
 
@@ -382,10 +420,12 @@ class Run:
         result.same_as = same_as
         return result
 
-    def known(self, found: Found) -> tuple[Found, Verdict] | None:
+    def known(self, found: Found | FoundModule) -> tuple[Found, Verdict] | None:
         """An earlier model that is the same instance, and its verdict as one of this model."""
         model = found.model
         for earlier in self.results:
+            if isinstance(earlier.found, FoundModule):
+                continue
             renamed = replace(earlier.found.model, name=model.name, slow=model.slow)
             if earlier.outcome is not None and renamed == model:
                 verdict = earlier.outcome.verdict
@@ -414,7 +454,13 @@ class Run:
         tell = told if alone else paragraph
         shown = tell(result, self.paint, width=width(), marks=marks(self.options))
         say(shown if alone else ["", *shown, ""])
-        if self.options.coverage and result.outcome is not None:
+        if not self.options.coverage or result.outcome is None:
+            return
+        if isinstance(result.found, FoundModule):
+            from ..tla.coverage import coverage_table  # noqa: PLC0415  # when asked for
+
+            say(["", *coverage_table(result.found.model.load, limits(self.options))])
+        else:
             from ..coverage import table, whole_coverage  # noqa: PLC0415  # when asked for
 
             say(["", *table(whole_coverage(result.found.model))])
@@ -436,15 +482,25 @@ class Run:
         made = answer_of(self.command, code, seconds, versions(), self.answers, error)
         say(made.decode())
 
-    def write_itf(self, result: Examined) -> None:
-        """The first counterexample as a file."""
-        if self.options.itf is None or result.outcome is None:
+    def write_files(self, result: Examined) -> None:
+        """Write the files of ``--itf``, ``--replay-module`` and ``--html``."""
+        if result.outcome is None:
             return
-        from ..answers.document import first_trace  # noqa: PLC0415  # slow to load
-        from ..answers.itf import write_document  # noqa: PLC0415  # likewise
+        found, verdict = result.found, result.outcome.verdict
+        if isinstance(found, FoundModule):
+            write_counterexample_files(found, verdict, self.options)
+        elif self.options.itf is not None:
+            from ..answers.document import first_trace  # noqa: PLC0415  # slow to load
+            from ..answers.itf import write_document  # noqa: PLC0415  # likewise
 
-        if document := first_trace(result.found, result.outcome.verdict):
-            write_document(document, Path(self.options.itf))
+            if document := first_trace(found, verdict):
+                write_document(document, Path(self.options.itf))
+        if self.options.html is not None:
+            from ..answers.result import Result  # noqa: PLC0415  # loads the player
+
+            if isinstance(found, FoundModule):
+                raise UsageError("--html is for specifications in Python, and not for TLA+ modules")
+            Result(found.model, verdict).write_page(Path(self.options.html))
 
 
 def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
@@ -453,7 +509,7 @@ def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
 
 def run_sample(options: Options, walks: Walks) -> int:
     """``ballotproof simulate --sample``: behaviours to look at, unchecked."""
-    found, _ = selected(options)
+    found, _ = selected_in_any_language(options)
     if (options.json or options.itf is not None) and len(found) != 1:
         flag = "--json" if options.json else "--itf"
         names = ", ".join(f.identity for f in found)
@@ -468,19 +524,30 @@ def run_sample(options: Options, walks: Walks) -> int:
             continue
         if not options.json:
             say([heading, *behaviour.text(paint)])
-            tell_chart(behaviour, options)
+            if not isinstance(made, FoundModule):
+                tell_chart(behaviour, options)
             say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.json or options.itf is not None:
-            from ..answers.itf import document_of, write_document  # noqa: PLC0415  # slow to load
-
-            trace = document_of(
-                made.model, behaviour, made.source, engine=options.engine, seed=walks.seed
-            )
-            if options.itf is not None:
-                write_document(trace, Path(options.itf))
-            if options.json:
-                say(trace.text().rstrip())
+            write_sample(made, behaviour, options, walks.seed)
     return int(ExitCode.HOLDS)
+
+
+def write_sample(
+    found: Found | FoundModule, behaviour: Behaviour, options: Options, seed: int
+) -> None:
+    """Write a sampled behaviour as ITF: to the file of ``--itf``, and with ``--json`` to stdout."""
+    from ..answers.itf import document_of  # noqa: PLC0415  # slow to load
+    from ..files import write_text  # noqa: PLC0415  # likewise
+
+    if isinstance(found, FoundModule):
+        text = itf_text(behaviour, found)
+    else:
+        trace = document_of(found.model, behaviour, found.source, engine=options.engine, seed=seed)
+        text = trace.text()
+    if options.itf is not None:
+        write_text(Path(options.itf), text)
+    if options.json:
+        say(text.rstrip())
 
 
 def tell_chart(behaviour: Behaviour, options: Options) -> None:
@@ -493,6 +560,8 @@ def tell_chart(behaviour: Behaviour, options: Options) -> None:
 # ------------------------------------------------------------------------------ list and show
 def run_list(options: Options) -> int:
     """``ballotproof list``."""
+    from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
+
     found = [f for t in options.targets for f in find(t)] if options.targets else shipped()
     if options.json:
         from ..answers.document import listed_answer  # noqa: PLC0415  # slow to load
@@ -515,6 +584,8 @@ def run_list(options: Options) -> int:
 
 def title(found: Found) -> str:
     """The first sentence of the module's docstring."""
+    from ..frontend.discover import SPEC  # noqa: PLC0415  # TLA+ does not need it
+
     module = sys.modules.get(f"{SPEC}.{found.module}")
     text = None if module is None else module.__doc__
     return (text or "").strip().split("\n")[0]
@@ -522,6 +593,8 @@ def title(found: Found) -> str:
 
 def run_show(options: Options) -> int:
     """``ballotproof show``."""
+    from ..frontend.discover import find  # noqa: PLC0415  # TLA+ does not need it
+
     found = find(options.targets[0])
     one = found[0]
     if options.form == "text":
@@ -539,6 +612,7 @@ def run_show(options: Options) -> int:
     click.echo(f"# {made.identity}: {bounds_of(made.model, made.model.universe())}", err=True)
     spec = read(made.model.protocol, made.model)
     if options.form == "native":
+        from ..languages.python_search import by_orbits  # noqa: PLC0415  # only for this form
         from ..native.readable import readable  # noqa: PLC0415  # brings the compiler
 
         symmetric = by_orbits(made.model, Engine.NATIVE, Order.BREADTH_FIRST)

@@ -137,9 +137,8 @@ def check(**given: Any) -> int:
 
     \b
     Not for TLA+ modules:
-      --size --quorum --network --restarts --checked --search --disk
-      --checkpoint --every --cluster --workers --forget-outside --fingerprint
-      --hash-only --fingerprint-seed --strict --coverage --html
+      --size --quorum --network --restarts --checked --cluster --workers
+      --forget-outside
 
     \b
     Examples:
@@ -150,12 +149,9 @@ def check(**given: Any) -> int:
       ballotproof check raft.election --invariant one_leader_at_a_time --time 5m
       ballotproof check Foo.tla --config Small.cfg
     """
-    if any(target.lower().endswith(".tla") for target in given["targets"]):
-        from .tla import run_tla  # noqa: PLC0415  # brings the parser
-
-        return run_tla(Options(**given), typed())
+    has_module = any(target.lower().endswith(".tla") for target in given["targets"])
     for name, flag in typed().items():
-        if name in ("config", "replay_module"):
+        if name in ("config", "replay_module") and not has_module:
             raise click.UsageError(f"{flag} is for TLA+ modules; name Foo.tla, or leave it out")
     from .run import run_check  # noqa: PLC0415  # keeps --help quick
 
@@ -307,11 +303,8 @@ def simulate(**given: Any) -> int:
       ballotproof simulate single_decree --sample
       ballotproof simulate Foo.tla --walks 1000
     """
-    if any(target.lower().endswith(".tla") for target in given["targets"]):
-        from .tla import run_tla  # noqa: PLC0415  # brings the parser
-
-        return run_tla(Options(**given), typed(), "simulate")
-    if given["config"] is not None:
+    has_module = any(target.lower().endswith(".tla") for target in given["targets"])
+    if given["config"] is not None and not has_module:
         raise click.UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     from .run import run_simulate  # noqa: PLC0415  # keeps --help quick
 

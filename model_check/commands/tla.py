@@ -1,113 +1,76 @@
-"""``check`` and ``import`` of TLA+ modules."""
+"""``ballotproof import``, and the options and output files that only TLA+ modules have."""
 
 from __future__ import annotations
 
-import sys
-import time
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
 
 import click
 
-from ...spec.lang.errors import BallotproofError, UsageError
-from ..answers.evidence import versions
-from ..answers.paint import paint_for
-from ..answers.verdict import ExitCode, worst
-from ..tla.command import Order, check_file, deeply, examine
-from ..tla.engines import Engine
-from ..tla.model import load
-from .common import complain, describe, limits, say, walks_of
+from ...spec.lang.errors import UsageError
+from ..answers.counterexample import Behaviour
+from ..answers.verdict import ExitCode, Verdict, violations_of
+from ..models import FoundModule
+from .common import say
 from .options import Options
 
-__all__ = ["run_import", "run_tla"]
-
-TAKEN = {
-    "targets", "config", "constants", "properties", "deadlock", "depth", "max_states", "time_s",
-    "symmetry", "keep_going", "itf", "replay_module", "json", "quiet", "diagram", "debug",
-    "every_model", "cache", "engine", "memory_bytes", "threads",
-}  # fmt: skip
-"""The options of ``check`` that mean something for a module; ``cache`` and ``every_model`` ask for
-what is done anyway."""
+__all__ = ["itf_text", "refuse_misplaced_options", "run_import", "write_counterexample_files"]
 
 
-WALKED = {"seed", "walks", "steps", "first"}
+def refuse_misplaced_options(options: Options, modules: int, others: int) -> None:
+    """Refuse options that do not apply to so many TLA+ modules and other targets.
 
-
-def run_tla(options: Options, named: Mapping[str, str], command: str = "check") -> int:
-    """``ballotproof check Foo.tla``, or ``simulate``; ``named`` are the options that were given."""
-    modules = [Path(target) for target in options.targets]
-    others = [str(m) for m in modules if m.suffix.lower() != ".tla"]
-    if others:
-        raise UsageError(f"check {', '.join(others)} by itself, and TLA+ modules by themselves")
-    taken = TAKEN | WALKED if command == "simulate" else TAKEN
-    strange = [flag for name, flag in named.items() if name not in taken]
-    if "workers" in named:
-        raise UsageError("a TLA+ module is searched on one machine; write --threads for --workers")
-    if strange:
-        raise UsageError(
-            f"{', '.join(strange)} is for specifications in Python, and not for TLA+ modules"
-        )
-    if len(modules) > 1 and (options.itf or options.config or options.replay_module):
+    **Errors** UsageError.
+    """
+    for_python = {
+        "--size": options.sizes,
+        "--quorum": options.quorums,
+        "--network": options.network is not None,
+        "--restarts": options.restarts is not None,
+    }
+    if flags := ", ".join(flag for flag, is_given in for_python.items() if is_given):
+        raise UsageError(f"{flags} is for specifications in Python, and not for TLA+ modules")
+    if modules + others > 1 and (options.itf or options.config or options.replay_module):
         raise UsageError("--config, --itf and --replay-module are for one module")
-    orders = [order_of(module, options) for module in modules]
-    if command == "simulate":
-        orders = [replace(order, walks=walks_of(options)) for order in orders]
-    return int(as_document(orders, command) if options.json else as_text(orders))
 
 
-def as_text(orders: Sequence[Order]) -> ExitCode:
-    codes: list[ExitCode] = []
-    for order in orders:
-        if codes:
-            say("")
-        try:
-            lines, code = check_file(order, paint_for(sys.stdout))
-            say(lines)
-        except BallotproofError as error:
-            code = complain(error)
-        codes.append(code)
-    return worst(codes)
+def itf_text(behaviour: Behaviour, found: FoundModule) -> str:
+    """Return a behaviour as the text of an ITF file."""
+    import json  # noqa: PLC0415  # only on request
+
+    from ..answers.itf_tla import itf  # noqa: PLC0415  # likewise
+
+    return json.dumps(itf(behaviour, found.source), indent=1)
 
 
-def as_document(orders: Sequence[Order], command: str) -> ExitCode:
-    from ..answers.document import answer_of  # noqa: PLC0415  # brings msgspec
-    from ..tla.document import broken_answer, module_answer  # noqa: PLC0415  # likewise
+def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Options) -> None:
+    """Write the first counterexample to the files of ``--itf`` and ``--replay-module``."""
+    behaviours = (v.counterexample.behaviour for v in violations_of(verdict))
+    behaviour = next(filter(None, behaviours), None)
+    if behaviour is None or not (options.itf or options.replay_module):
+        return
+    from ..files import write_text  # noqa: PLC0415  # only on request
+    from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # likewise
+    from ..tla.replay import replaying  # noqa: PLC0415  # likewise
 
-    start_s, answers = time.monotonic(), []
-    for order in orders:
-        try:
-            answers.append(module_answer(order.module, examine(order)))
-        except BallotproofError as error:
-            answers.append(broken_answer(order.module, error, describe(error)[1]))
-    code = worst(ExitCode(answer.exit_code) for answer in answers)
-    say(answer_of(command, code, time.monotonic() - start_s, versions(), answers).decode())
-    return code
-
-
-def order_of(module: Path, options: Options) -> Order:
-    return Order(
-        module=module,
-        configuration=None if options.config is None else Path(options.config),
-        constants=options.constants,
-        properties=options.properties,
-        limits=limits(options),
-        deadlock=options.deadlock,
-        symmetry=options.symmetry,
-        engine=Engine(options.engine, options.memory_bytes, options.threads),
-        keep_going=options.keep_going,
-        quiet=options.quiet or options.json,
-        itf=None if options.itf is None else Path(options.itf),
-        replay=None if options.replay_module is None else Path(options.replay_module),
-    )
+    if options.itf is not None:
+        write_text(Path(options.itf), itf_text(behaviour, found))
+    if options.replay_module is not None:
+        file = Path(options.replay_module)
+        module, configuration = with_large_stack(
+            lambda: replaying(behaviour, found.model.load(), file.stem)
+        )
+        write_text(file, module)
+        write_text(file.with_suffix(".cfg"), configuration)
 
 
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """``ballotproof import Foo.tla``."""
-    from ..tla.translate.module import imported  # noqa: PLC0415  # brings the front end
+    from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # loads the front ends
+    from ..tla.model import load  # noqa: PLC0415  # likewise
+    from ..tla.translate.module import imported  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
-    made = deeply(lambda: imported(load(Path(file), configuration, constants)))
+    made = with_large_stack(lambda: imported(load(Path(file), configuration, constants)))
     say(made.text.rstrip("\n"))
     for warning in made.warnings:
         click.echo(f"warning: {warning}", err=True)

@@ -11,6 +11,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable
 from functools import partial
 from operator import itemgetter
+from typing import Any
 
 from ...spec.lang.errors import SpecError
 from .claims import Broken, Claims
@@ -26,11 +27,21 @@ from .search import (
     path_of,
 )
 from .store import NO_PARENT, Store
-from .system import State, System, Transition
+from .system import (
+    FastSuccessors,
+    State,
+    StepConstraint,
+    StreamedInitialStates,
+    System,
+    Transition,
+    key_function,
+)
 
 __all__ = ["Orbit", "breadth_first"]
 
 Orbit = Callable[[State], Iterable[State]]
+
+Steps = Iterable[tuple[str, Any, State]]
 
 ACTION = itemgetter(0)
 
@@ -72,17 +83,23 @@ class BreadthFirst(Search):
         self._store = Store()
         self._outside: set[State] = set()
         self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
-        self._steps = getattr(self.system, "triples", self.system.successors)
+        system = self.system
+        self._steps = system.triples if isinstance(system, FastSuccessors) else system.successors
+        self._key = key_function(system)
+        self._step_constraint = system if isinstance(system, StepConstraint) else None
+        self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
+        self._plain = system.key is None and self._step_constraint is None
         self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
-        self._batches = self.orbit is None and self.limits == NO_LIMITS
+        self._batches = self._plain and self.orbit is None and self.limits == NO_LIMITS
         self._met_outside = 0
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded = 0
-        for state in self.system.initial():
-            self._looking_at = state
-            if state not in self._store and state not in self._outside:
-                self._meet(state, NO_PARENT, self.claims.initial)
+        if isinstance(system, StreamedInitialStates):
+            system.for_each_initial(self._visit_streamed_initial)
+        else:
+            for state in system.initial():
+                self._visit_initial(state)
         self.result.initial = len(self._store)
         self.result.depth = len(self.result.levels)
         while self._expanded < len(self._store):
@@ -94,6 +111,17 @@ class BreadthFirst(Search):
                     self._expand(self._expanded)
                     self._expanded += 1
             self.result.depth = len(self.result.levels)
+
+    def _visit_streamed_initial(self, state: State) -> None:
+        self._visit_initial(state)
+        self._looking_at = None  # an error before the next one belongs to no state
+        self.result.initial = len(self._store)
+        self.beat()
+
+    def _visit_initial(self, state: State) -> None:
+        self._looking_at = state
+        if not self._is_excluded_now(state, NO_PARENT):
+            self._meet_if_new(state, NO_PARENT, self.claims.initial)
 
     def _count_taken(self) -> None:
         """Most states have the same actions as many others, and are counted together with them."""
@@ -111,6 +139,8 @@ class BreadthFirst(Search):
         result.outside = self._met_outside
         result.frontier = len(self._store) - self._expanded
         result.expanded = self._store.states[: self._expanded]
+        if result.states and not self._plain:
+            result.last_path = partial(self._path, result.states - 1)
 
     def here(self) -> Path | None:
         states = self._store.path_to(self._expanding)
@@ -178,6 +208,57 @@ class BreadthFirst(Search):
         if not steps:
             stuck = self.claims.stuck(state, 0)
             self.found(stuck, partial(self._path, number))
+        if self._plain:
+            self._take_plain_steps(number, state, steps)
+        else:
+            self._take_steps(number, state, steps)
+        self._keep_small()
+
+    def _take_steps(self, number: int, state: State, steps: Steps) -> None:
+        """Take the steps out of a state, with keys and step constraints, in the order of TLC."""
+        constraint, taken = self._step_constraint, set[State]()
+        for action, _, target in steps:
+            if target in taken and not self._reevaluates:
+                continue
+            taken.add(target)
+            self._looking_at = target
+            self.beat()
+            excluded = self._is_excluded_now(target, number)
+            if broken := self.claims.step(state, target):
+                self.found(broken, partial(self._path, number, target))
+            if excluded:
+                continue
+            if constraint is None or constraint.allows(state, target):
+                self._meet_if_new(target, number, self.claims.state, action)
+            else:
+                self.result.cut |= target != state
+                self.found(self.claims.state(target), partial(self._path, number, target))
+
+    def _is_excluded_now(self, state: State, parent: int) -> bool:
+        """If the system reevaluates, check the constraint of every generated state, known or not.
+
+        An excluded state has its invariants checked, and may satisfy the constraint later.
+        """
+        if not self._reevaluates or self.system.within(state):
+            return False
+        self._outside.add(state)
+        self._met_outside = len(self._outside)
+        self.found(self.claims.state(state), partial(self._path, parent, state))
+        return True
+
+    def _meet_if_new(
+        self,
+        state: State,
+        parent: int,
+        judge: Callable[[State], list[Broken]],
+        action: str | None = None,
+    ) -> None:
+        key = self._key(state)
+        if key not in self._store and (self._reevaluates or key not in self._outside):
+            self._meet(state, key, parent, judge, action)
+
+    def _take_plain_steps(self, number: int, state: State, steps: Steps) -> None:
+        """Take the steps out of a state faster, in a system without keys or step constraints."""
         seen, outside = self._store.numbers, self._outside
         of_steps, view = self.claims.of_steps, self.claims.view
         read = state if view is None else view(state)
@@ -194,8 +275,7 @@ class BreadthFirst(Search):
                     judged.add(read)
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
-                self._meet(target, number, self.claims.state, action)
-        self._keep_small()
+                self._meet(target, target, number, self.claims.state, action)
 
     def _keep_small(self) -> None:
         if len(self._judged) > VIEWS:
@@ -212,15 +292,16 @@ class BreadthFirst(Search):
     def _meet(
         self,
         state: State,
+        key: Hashable,
         parent: int,
         judge: Callable[[State], list[Broken]],
         action: str | None = None,
     ) -> None:
         """Check a new state, and count it if it lies within the constraint."""
-        if self.system.within(state):
+        if self._reevaluates or self.system.within(state):
             self._keep_limits()
             broken = judge(state)
-            number = self._store.add(state, parent)
+            number = self._store.add(state, parent, key)
             if self.orbit is not None:
                 self._store.alias(number, self.orbit(state))
             result = self.result
@@ -232,7 +313,7 @@ class BreadthFirst(Search):
                 result.actions[action].discovered += 1
         else:
             broken = judge(state)
-            self._outside.add(state)
+            self._outside.add(key)
             self._met_outside += 1
             if self.orbit is not None:
                 self._outside.update(self.orbit(state))

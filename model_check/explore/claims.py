@@ -1,6 +1,6 @@
-"""What is claimed of a system, and what has been seen of each claim so far.
+"""The properties selected for one search, and what the search has learned about each of them.
 
-All searches judge states and steps here, so that they cannot differ in what they check.
+Every search algorithm checks states and steps through this module, so all check the same things.
 """
 
 from __future__ import annotations
@@ -9,13 +9,23 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from enum import Enum
 
 from ...spec.lang.classes import dataclass
-from .system import State, System
+from .system import (
+    BatchInvariants,
+    Liveness,
+    Premises,
+    Reachability,
+    Refinements,
+    State,
+    StepProjection,
+    System,
+    TerminalStates,
+)
 
 __all__ = ["Broken", "Claims", "Kind"]
 
 
 class Kind(Enum):
-    """What sort of claim is broken."""
+    """The kind of a property."""
 
     INVARIANT = "invariant"
     STEP_INVARIANT = "step invariant"
@@ -27,45 +37,64 @@ class Kind(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Broken:
-    """A claim that is false of a state or step."""
+    """A property that a state or a step violates."""
 
     kind: Kind
     name: str
 
 
 class Claims:
-    """The selected properties of a system. ``selected`` of None means all of them."""
+    """The selected properties of a system. ``selected=None`` selects all of them.
+
+    With ``skip_violated``, an invariant or step invariant is not evaluated again after a search has
+    reported its violation.
+    """
 
     def __init__(
-        self, system: System, selected: Iterable[str] | None = None, *, deadlock: bool = False
+        self,
+        system: System,
+        selected: Iterable[str] | None = None,
+        *,
+        deadlock: bool = False,
+        skip_violated: bool = False,
     ) -> None:
         wanted = None if selected is None else set(selected)
 
-        def chosen(names: Sequence[str]) -> tuple[str, ...]:
+        def select(names: Sequence[str]) -> tuple[str, ...]:
             return tuple(n for n in names if wanted is None or n in wanted)
 
         self._system = system
-        self.invariants = chosen(system.invariants)
-        self.step_invariants = chosen(system.step_invariants)
-        self.reachables = chosen(system.reachables)
-        self.refinements = chosen(system.refinements)
-        self.liveness = chosen(system.liveness)
+        self._reachability = system if isinstance(system, Reachability) else None
+        self._mappings = system if isinstance(system, Refinements) else None
+        self._premises = system if isinstance(system, Premises) else None
+        self._terminal = system if isinstance(system, TerminalStates) else None
+        self._batches = system if isinstance(system, BatchInvariants) else None
+        self.invariants = select(system.invariants)
+        self.step_invariants = select(system.step_invariants)
+        self.reachables = select(self._reachability.reachables if self._reachability else ())
+        self.refinements = select(self._mappings.refinements if self._mappings else ())
+        self.liveness = select(system.liveness if isinstance(system, Liveness) else ())
         self.deadlock = deadlock
         self.of_steps = bool(self.step_invariants or self.refinements)
-        view = getattr(system, "view", lambda _: None)((*self.step_invariants, *self.refinements))
-        self.view: Callable[[State], Hashable] | None = view
-        """The part of a state that the claims about steps read, if the system can tell."""
-        self._unreached = list(self.reachables)
+        self.view: Callable[[State], Hashable] | None = None
+        """The projection onto the part of a state that the step properties read, if known."""
+        if isinstance(system, StepProjection):
+            self.view = system.view((*self.step_invariants, *self.refinements))
         self.reachable_states: list[State] = []
         """The first state that satisfied each ``@reachable`` property."""
-        self._unspoken = [n for n in system.premises() if n in self.invariants]
+        self._unreached = list(self.reachables)
+        with_premise = self._premises.premises() if self._premises else ()
+        self._vacuous = [n for n in with_premise if n in self.invariants]
+        self._skip_violated = skip_violated
+        self._skipped: set[Broken] = set()
 
     def anew(self) -> Claims:
-        """The same claims, of which nothing has been seen yet."""
+        """Return the same safety properties, for a search that starts again."""
         return Claims(
             self._system,
             (*self.invariants, *self.step_invariants, *self.reachables, *self.refinements),
             deadlock=self.deadlock,
+            skip_violated=self._skip_violated,
         )
 
     @property
@@ -75,65 +104,80 @@ class Claims:
 
     @property
     def vacuous(self) -> tuple[str, ...]:
-        """The invariants whose premise no state has satisfied yet: they have said nothing."""
-        return tuple(self._unspoken)
+        """The invariants whose premise no state has satisfied yet."""
+        return tuple(self._vacuous)
+
+    def note_violations(self, broken: Iterable[Broken]) -> None:
+        """Record that the search has reported these violations."""
+        if self._skip_violated:
+            self._skipped.update(broken)
+
+    def _not_skipped(self, kind: Kind, names: tuple[str, ...]) -> tuple[str, ...]:
+        return tuple(name for name in names if Broken(kind, name) not in self._skipped)
 
     def initial(self, state: State) -> list[Broken]:
-        """What a new initial state breaks."""
+        """Return the properties that a new initial state violates."""
         broken = self.state(state)
-        if self.refinements:
-            found = self._system.broken_initial_refinements(state)
+        if self._mappings and self.refinements:
+            found = self._mappings.broken_initial_refinements(state)
             broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
         return broken
 
     def state(self, state: State) -> list[Broken]:
-        """What a new state breaks; to be asked once for each, those outside the constraint too."""
-        system = self._system
+        """Return the properties that a new state violates.
+
+        Call it once for each state, including those outside the constraint.
+        """
         broken: list[Broken] = []
-        if self.invariants:
-            if found := system.broken_invariants(state, self.invariants):
+        if names := self.invariants:
+            if self._skipped:
+                names = self._not_skipped(Kind.INVARIANT, names)
+            if found := self._system.broken_invariants(state, names):
                 broken = [Broken(Kind.INVARIANT, n) for n in found]
-        if self._unreached or self._unspoken:
-            self._note(state)
+        if self._unreached or self._vacuous:
+            self._record_witnesses(state)
         return broken
 
-    def _note(self, state: State) -> None:
-        system = self._system
-        if self._unreached:
-            for name in system.reached(state, tuple(self._unreached)):
+    def _record_witnesses(self, state: State) -> None:
+        if self._reachability and self._unreached:
+            for name in self._reachability.reached(state, tuple(self._unreached)):
                 self._unreached.remove(name)
                 self.reachable_states.append(state)
-        if self._unspoken:
-            for name in system.premise_true(state, tuple(self._unspoken)):
-                self._unspoken.remove(name)
+        if self._premises and self._vacuous:
+            for name in self._premises.premise_true(state, tuple(self._vacuous)):
+                self._vacuous.remove(name)
 
     def unremarkable(self, states: Collection[State]) -> bool:
-        """Whether all these new states lie within the constraint and break nothing, if the system
-        can tell that at once. They then count as asked about."""
-        all_hold = getattr(self._system, "all_hold", None)
-        if all_hold is None or not all_hold(states, self.invariants):
+        """Whether the system can confirm in one call that all these new states satisfy the
+        constraint and the invariants. If so, they count as checked."""
+        if self._batches is None or not self._batches.all_hold(states, self.invariants):
             return False
         for state in states:
-            if not (self._unreached or self._unspoken):
+            if not (self._unreached or self._vacuous):
                 break
-            self._note(state)
+            self._record_witnesses(state)
         return True
 
     def step(self, source: State, target: State) -> list[Broken]:
-        """What a step breaks; a step that changes nothing is a step like any other."""
+        """Return the properties that a step violates. A self loop is checked like any step."""
         broken: list[Broken] = []
-        if self.step_invariants:
-            if found := self._system.broken_step_invariants(source, target, self.step_invariants):
+        if names := self.step_invariants:
+            if self._skipped:
+                names = self._not_skipped(Kind.STEP_INVARIANT, names)
+            if found := self._system.broken_step_invariants(source, target, names):
                 broken = [Broken(Kind.STEP_INVARIANT, n) for n in found]
-        if self.refinements:
-            if found := self._system.broken_refinements(source, target):
+        if self._mappings and self.refinements:
+            if found := self._mappings.broken_refinements(source, target):
                 broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
         return broken
 
     def evaluate_around(self, state: State) -> None:
-        """Evaluate all that a search does in a state within the constraint and on its steps, for
-        the errors alone. ``all`` and ``any`` stop at the first element that decides them, so one
-        state of an orbit can raise an error that another does not. **Errors** SpecError."""
+        """Evaluate all that a search evaluates in a state and on its steps, only to find errors.
+
+        The state must satisfy the constraint. ``all`` and ``any`` stop at the first element that
+        decides them, so one state of an orbit can raise an error that another does not.
+        **Errors** SpecError.
+        """
         system = self._system
         steps = system.successors(state)
         self.stuck(state, len(steps))
@@ -145,7 +189,7 @@ class Claims:
             self.state(each)
 
     def stuck(self, state: State, steps: int) -> list[Broken]:
-        """Whether a state with so many steps out of it is a deadlock."""
-        if self.deadlock and not steps and not self._system.is_terminal(state):
-            return [Broken(Kind.DEADLOCK, "deadlock")]
-        return []
+        """Return a deadlock violation if a state with this number of steps is a deadlock."""
+        if not self.deadlock or steps or (self._terminal and self._terminal.is_terminal(state)):
+            return []
+        return [Broken(Kind.DEADLOCK, "deadlock")]

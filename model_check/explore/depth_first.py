@@ -22,7 +22,7 @@ from .search import (
     path_of,
 )
 from .store import Store
-from .system import State, System, Transition
+from .system import State, StepConstraint, System, Transition, key_function
 
 __all__ = ["depth_first"]
 
@@ -52,16 +52,19 @@ NEVER = 2**62
 class DepthFirst(Search):
     def explore(self) -> None:
         self._store = Store()
+        self._key = key_function(self.system)
+        self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
         self._shortest = array("q")  # by number: the shortest path on which it was expanded
         self._outside: set[State] = set()
         self._trail: list[State] = []  # from an initial state to the one being expanded
         self._looking_at: State | None = None  # an initial state, or a successor, being judged
         self._expanded: list[State] = []
+        self._initial_keys: set[State] = set()
         self._greatest_depth = 0
-        self._cut: set[State] = set()  # expanded at the depth limit: not gone on from
+        self._cut: set[int] = set()  # expanded at the depth limit: not gone on from
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
-        if any(self._goes_on(state) for state in self._cut):
+        if any(self._goes_on(self._store.states[number]) for number in self._cut):
             raise Stopped(Why.DEPTH)
 
     def finish(self) -> None:
@@ -78,12 +81,14 @@ class DepthFirst(Search):
 
     def _explore_from(self, initial: State) -> None:
         self._looking_at = initial
-        if initial in self._store or initial in self._outside:  # a step has led there
+        key = self._key(initial)
+        if key in self._store or key in self._outside:  # a step has led there
             self.found(self.claims.initial(initial), lambda: Path(initial))
         else:
             self._meet(initial, self.claims.initial)
-        if initial in self._outside:
+        if key in self._outside or key in self._initial_keys:
             return
+        self._initial_keys.add(key)
         self.result.initial += 1
         pending = [self._expand(initial)]
         while pending:
@@ -97,16 +102,28 @@ class DepthFirst(Search):
     def _enters(self, step: Transition) -> bool:
         """Whether to go on from where the step leads: a new state, or a shorter path to it."""
         target = step.target
-        number = self._store.number(target)
+        self._looking_at = target
+        if not self._allows(self._trail[-1], target):
+            self.result.cut |= target != self._trail[-1]
+            self._found_at(step, self.claims.state(target))
+            return False
+        key = self._key(target)
+        number = self._store.number(key)
         if number is not None:
             return self.limits.depth is not None and len(self._trail) + 1 < self._shortest[number]
-        if target in self._outside:
+        if key in self._outside:
             return False
-        self._looking_at = target
         within = self._meet(target, self.claims.state)
         if within:
             self.result.actions[step.action].discovered += 1
         return within
+
+    def _allows(self, state: State, target: State) -> bool:
+        return self._step_constraint is None or self._step_constraint.allows(state, target)
+
+    def _is_in_bounds(self, state: State, target: State) -> bool:
+        """Whether a step and its target satisfy all constraints."""
+        return self._allows(state, target) and self.system.within(target)
 
     def _expand(self, state: State) -> Iterator[Transition]:
         """Go to a state, judge its steps, and give those that may be followed."""
@@ -114,7 +131,7 @@ class DepthFirst(Search):
         self._trail.append(state)
         self.result.frontier = len(self._trail)
         self.beat()
-        number = self._store.number(state)
+        number = self._store.number(self._key(state))
         assert number is not None
         steps = self.system.successors(state)
         if self._shortest[number] == NEVER:
@@ -123,15 +140,15 @@ class DepthFirst(Search):
         if len(self._trail) > self._greatest_depth:
             self._greatest_depth, self.result.deepest = len(self._trail), (state,)
         if self.limits.depth is not None and len(self._trail) >= self.limits.depth:
-            self._cut.add(state)
-            return (step for step in steps if not self.system.within(step.target))  # only judged
-        self._cut.discard(state)
+            self._cut.add(number)
+            return (t for t in steps if not self._is_in_bounds(state, t.target))  # only checked
+        self._cut.discard(number)
         return iter(steps)
 
     def _goes_on(self, state: State) -> bool:
         """Whether some step leads to a state that the depth limit has kept us from."""
         return any(
-            t.target not in self._store and self.system.within(t.target)
+            self._is_in_bounds(state, t.target) and self._key(t.target) not in self._store
             for t in self.system.successors(state)
         )
 
@@ -161,10 +178,10 @@ class DepthFirst(Search):
             raise Stopped(Why.STATES)
         broken = judge(state)
         if within:
-            self._store.add(state)
+            self._store.add(state, key=self._key(state))
             self._shortest.append(NEVER)
             self.result.states = len(self._store)
         else:
-            self._outside.add(state)
+            self._outside.add(self._key(state))
         self.found(broken, lambda: path_of(self.system, [*self._trail, state]))
         return within

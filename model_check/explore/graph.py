@@ -12,10 +12,10 @@ specification for its steps again.
 from __future__ import annotations
 
 from array import array
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from .fairness import Concern, Demand, concerns_of
-from .system import State, System, Transition
+from .system import State, StepConstraint, System, Transition, key_function
 
 __all__ = ["Graph", "graph_of"]
 
@@ -46,6 +46,15 @@ class Graph:
         self.strong: Concerns = frozenset()
         self.depth = array("i")
         self.parent = array("i")
+        self._set_indices: dict[Concerns, int] = {frozenset(): 0}
+
+    def intern(self, concerns: Concerns) -> int:
+        """Return the index of a set in ``sets``, and add the set if it is new."""
+        index = self._set_indices.get(concerns)
+        if index is None:
+            index = self._set_indices[concerns] = len(self.sets)
+            self.sets.append(concerns)
+        return index
 
     def __len__(self) -> int:
         return len(self.states)
@@ -68,16 +77,19 @@ def graph_of(
     states: Sequence[State],
     demands: Sequence[Demand] = (),
     *,
+    cut: bool = False,
     look: Callable[[int], None] = lambda _: None,
 ) -> Graph:
     """The graph of these states, which are all that a search has expanded.
 
-    A step to a state that is not among them is left out, and yet makes its concerns enabled.
+    A step to a state that is not among them is left out, and yet makes its concerns enabled. With
+    ``cut``, so is a step that the system's step constraint excludes.
     ``look`` is called now and then with the number of the state being read, and may raise.
 
     **Errors** SpecError when the specification makes a mistake.
     """
     builder = _Builder(system, states, demands)
+    builder.step_constraint = system if cut and isinstance(system, StepConstraint) else None
     for v in range(len(states)):
         if v % LOOK_EVERY == 0:
             look(v)
@@ -90,9 +102,10 @@ class _Builder:
         self.system = system
         self.demands = demands
         self.graph = Graph(states)
-        self.numbers = {state: v for v, state in enumerate(states)}
+        self.step_constraint: StepConstraint | None = None
+        keys = states if system.key is None else map(system.key, states)
+        self.numbers: dict[Hashable, int] = {key: v for v, key in enumerate(keys)}
         self._concerns: dict[Concern, int] = {}
-        self._places: dict[Concerns, int] = {frozenset(): 0}
         self._labels: dict[tuple[object, ...], int] = {}
         self._unions: dict[tuple[int, int], int] = {}
 
@@ -102,18 +115,20 @@ class _Builder:
         state = graph.states[v]
         found: dict[int, int] = {}
         enabled = 0
+        key_of, constraint = self.system.key, self.step_constraint
         for step in self.system.successors(state):
             target = step.target
-            if target == state:
+            if target == state and key_of is None:
                 continue
-            key = (step.action, step.arguments)
-            label = labels.get(key)
+            label = labels.get((step.action, step.arguments)) if self.demands else 0
             if label is None:
-                label = labels[key] = self._label(step)
+                label = labels[step.action, step.arguments] = self._label(step)
             if label:
                 enabled = self._union(enabled, label)
-            number = numbers.get(target)
-            if number is not None:
+            if constraint is not None and not constraint.allows(state, target):
+                continue
+            number = numbers.get(target if key_of is None else key_of(target))
+            if number is not None and number != v:
                 known = found.get(number, 0)
                 found[number] = self._union(known, label) if label else known
         graph.targets.extend(found.keys())
@@ -127,14 +142,7 @@ class _Builder:
         for concern in concerns_of(self.demands, step):
             number = self._concerns.setdefault(concern, len(self._concerns))
             numbers.add(number)
-        return self._place(frozenset(numbers))
-
-    def _place(self, concerns: Concerns) -> int:
-        place = self._places.get(concerns)
-        if place is None:
-            place = self._places[concerns] = len(self.graph.sets)
-            self.graph.sets.append(concerns)
-        return place
+        return self.graph.intern(frozenset(numbers))
 
     def _union(self, a: int, b: int) -> int:
         if a == b or not a or not b:
@@ -142,7 +150,7 @@ class _Builder:
         place = self._unions.get((a, b))
         if place is None:
             sets = self.graph.sets
-            place = self._unions[a, b] = self._place(sets[a] | sets[b])
+            place = self._unions[a, b] = self.graph.intern(sets[a] | sets[b])
         return place
 
     def finish(self) -> Graph:
@@ -151,7 +159,7 @@ class _Builder:
         graph.strong = frozenset(
             i for i, (number, _) in enumerate(graph.concerns) if self.demands[number].strong
         )
-        initial = (self.numbers.get(state) for state in self.system.initial())
+        initial = map(self.numbers.get, map(key_function(self.system), self.system.initial()))
         graph.initial = list(dict.fromkeys(v for v in initial if v is not None))
         _measure(graph, graph.initial)
         return graph

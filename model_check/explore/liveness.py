@@ -1,28 +1,31 @@
-"""Claims about the long run, judged on the graph of all reachable states.
+"""Check liveness properties of either language on the graph of all reachable states.
 
-A claim is broken by a *fair* behaviour that goes on for ever among states where it is not met:
+A language turns each property into obligations: LTL formulas that describe a violation. An
+obligation fails if a fair behaviour satisfies its formulas. As in TLA, a behaviour may stop in any
+state where no fairness condition requires a step, and then stutters there for ever.
 
-| claim | broken by a fair behaviour that |
-|---|---|
-| ``eventually`` P | from an initial state on never meets P |
-| ``leads_to`` P, Q | from a reachable state with P on never meets Q |
-| ``always_eventually`` P | from some reachable state on never meets P |
-| ``eventually_always`` P | meets the opposite of P again and again |
+In general the search runs on the product with the formula's automaton (:mod:`.product`). For the
+four common shapes below, the product only marks states, so it runs on the state graph itself.
 
-A behaviour may stop anywhere that fairness lets it, as in TLA: then it stays in its last state.
+| property | violation | a fair behaviour that |
+|---|---|---|
+| ``<>P`` | ``[]~P`` | never satisfies P, from an initial state on |
+| ``P ~> Q`` | ``<>(P and []~Q)`` | never satisfies Q, from a reachable state with P on |
+| ``[]<>P`` | ``<>[]~P`` | never satisfies P, from some reachable state on |
+| ``<>[]P`` | ``[]<>~P`` | violates P infinitely often |
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple, Protocol
 
-from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, SpecError
-from .claims import Claims, Kind
-from .fairness import Demand
-from .graph import Graph, graph_of
+from .claims import Kind
+from .graph import Graph
 from .lasso import Lasso, find_lasso
+from .product import find_accepted_lasso
 from .search import (
     Exploration,
     Finding,
@@ -36,41 +39,75 @@ from .search import (
     path_of,
 )
 from .system import Form, LongRun, State, System
+from .temporal import Always, Atom, Both, Eventually, Ltl
 
-__all__ = ["breaks", "judge_long_run", "telling_state"]
+__all__ = ["Obligation", "TemporalProperties", "check_liveness"]
 
-LOOK_EVERY = 1024
-FALSE, TRUE = 0, 1
+POLL_EVERY_STATES = 1024
 
 
-def judge_long_run(
-    system: System,
-    claims: Claims,
+class Obligation(NamedTuple):
+    """One conjunct of a liveness property, as the formulas that a violating behaviour satisfies.
+
+    ``subject`` identifies it to its language and to native code. With ``may_be_vacuous``, the
+    property is reported as vacuous if the premises of its obligations are true in no state.
+    """
+
+    violation: frozenset[Ltl]
+    subject: LongRun | frozenset[Ltl]
+    may_be_vacuous: bool = False
+
+
+class TemporalProperties(Protocol):
+    """The liveness properties and the fairness conditions of one model."""
+
+    system: System
+
+    atoms_are_total: bool
+    """Whether an atom must have a value in every state, or only where the formula needs it."""
+
+    def obligations(self, name: str) -> Sequence[Obligation]:
+        """Return the obligations of the property with this name."""
+        ...
+
+    def evaluate(
+        self, obligation: Obligation, atoms: Sequence[int], state: State, target: State
+    ) -> Sequence[bool]:
+        """Evaluate atoms, given by number, in ``state`` or on the step to ``target``."""
+        ...
+
+    def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
+        """Return the graph of these states, with the fairness conditions marked."""
+        ...
+
+
+def check_liveness(
+    properties: TemporalProperties,
+    names: Sequence[str],
     found: Exploration,
-    demands: Sequence[Demand],
     limits: Limits,
     *,
     keep_going: bool = False,
     report: Report | None = None,
     sift: Sift | None = None,
 ) -> None:
-    """Judge the selected claims about the long run, and add to ``found`` what comes of it.
+    """Check the named liveness properties, and add the results to ``found``.
 
-    **In** an exploration that has expanded every state, each of which stands for itself only. Where
-    a constraint has cut states off, a behaviour that is found is one all the same, for what is
-    enabled is asked of all steps; that there is none says nothing, and then it is not complete.
+    **In** an exploration that has expanded every state, without symmetry reduction. A violation
+    that is found under a constraint is real, because enabledness is computed from all steps. If
+    none is found under a constraint that excluded something, the result is incomplete.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time.
+    **Errors** MistakeFound when the specification has a run-time error.
     """
-    judge = _Judge(system, found, demands, limits, report)
+    checker = _LivenessChecker(properties, found, limits, report)
     try:
-        for name in claims.liveness:
-            finding = judge.claim(name, sift)
+        for name in names:
+            finding = checker.check_property(name, sift)
             if finding is not None:
                 found.findings.append(finding)
                 if not keep_going:
                     break
-        if found.outside and not found.findings:
+        if (found.outside or found.cut) and not found.findings:
             found.stopped = Why.CONSTRAINT
     except Stopped as stop:
         found.stopped, found.stopped_by = stop.why, stop.by
@@ -79,32 +116,44 @@ def judge_long_run(
     except MemoryError:
         found.stopped = Why.MEMORY
     found.long_run = found.stopped in (None, Why.CONSTRAINT) or bool(found.findings)
-    found.vacuous = (*found.vacuous, *judge.unspoken)
-    found.seconds = judge.elapsed_s()
+    found.vacuous = (*found.vacuous, *checker.vacuous)
+    found.seconds = checker.elapsed_s()
 
 
-@dataclass(frozen=True, slots=True)
-class _Truth:
-    """What a claim says of each state: one byte for each, 1 where it is true."""
+class _CommonShape(NamedTuple):
+    """A violation from the table above: ``atoms`` are ``~P``, or ``~Q`` and the premise ``P``."""
 
-    premise: bytearray
-    conclusion: bytearray
+    form: Form
+    atoms: tuple[Atom, ...]
 
 
-class _Judge:
+def _match_common_shape(violation: frozenset[Ltl]) -> _CommonShape | None:
+    match tuple(violation):
+        case (Always(Atom(of_step=False) as bad),):
+            return _CommonShape(Form.EVENTUALLY, (bad,))
+        case (Eventually(Both((Atom(of_step=False) as p, Always(Atom(of_step=False) as bad)))),):
+            return _CommonShape(Form.LEADS_TO, (bad, p))
+        case (Eventually(Always(Atom(of_step=False) as bad)),):
+            return _CommonShape(Form.ALWAYS_EVENTUALLY, (bad,))
+        case (Always(Eventually(Atom(of_step=False) as bad)),):
+            return _CommonShape(Form.EVENTUALLY_ALWAYS, (bad,))
+        case _:
+            return None
+
+
+class _LivenessChecker:
     def __init__(
         self,
-        system: System,
+        properties: TemporalProperties,
         found: Exploration,
-        demands: Sequence[Demand],
         limits: Limits,
         report: Report | None,
     ) -> None:
-        self.system = system
+        self.properties = properties
         self.found = found
-        self.demands = demands
         self.states: Sequence[State] = found.expanded
-        self.unspoken: list[str] = []
+        self.vacuous: list[str] = []
+        self._premise_seen = False
         self._limit_s = None if limits.seconds is None else limits.seconds + found.earlier_s
         self._report = report
         self._start_s = time.monotonic() - found.seconds
@@ -113,8 +162,8 @@ class _Judge:
     def elapsed_s(self) -> float:
         return time.monotonic() - self._start_s
 
-    def look(self, _: int = 0) -> None:
-        """Keep the time limit, and say that there is still something to do. **Errors** Stopped."""
+    def poll(self) -> None:
+        """Report progress and enforce the time limit. **Errors** Stopped."""
         self.found.seconds = self.elapsed_s()
         if self._report is not None:
             self._report(self.found)
@@ -123,107 +172,113 @@ class _Judge:
 
     @property
     def graph(self) -> Graph:
-        """The graph, built when it is first asked for."""
+        """The graph of ``states``, built on first use."""
         if self._graph is None:
-            self._graph = graph_of(self.system, self.states, self.demands, look=self.look)
+            self._graph = self.properties.build_graph(self.states, self.poll)
         return self._graph
 
-    def claim(self, name: str, sift: Sift | None) -> Finding | None:
-        """A behaviour that breaks a claim for some choice of its parameters, or None."""
-        spoken = False
-        for claim in self.system.long_run(name):
-            if sift is not None:
-                suspects = sift(claim, self.look)
-                spoken, self.states, self._graph = spoken or suspects.spoken, suspects.states, None
-                if not self.states:
-                    continue
-            truth = self.truth(claim)
-            spoken = spoken or any(truth.premise)
-            lasso = self.broken(claim.form, truth)
-            if lasso is not None:
-                return self.finding(claim, lasso)
-            if sift is not None:
-                raise InternalError(f"engines disagree: only machine code finds {name} broken")
-        if not spoken:
-            self.unspoken.append(name)
+    def check_property(self, name: str, sift: Sift | None) -> Finding | None:
+        """Return a behaviour that violates one of the property's obligations, or None."""
+        self._premise_seen = False
+        for obligation in self.properties.obligations(name):
+            self._premise_seen |= not obligation.may_be_vacuous
+            for states in self.candidate_states(name, obligation, sift):
+                if states is not self.states:
+                    self.states, self._graph = states, None
+                lasso = self.find_violation(obligation)
+                if lasso is not None and (path := self.path_through([*lasso.path, *lasso.cycle])):
+                    subject = obligation.subject
+                    claim = subject if isinstance(subject, LongRun) else None
+                    return Finding(Kind.LIVENESS, name, path, len(lasso.path) - 1, claim)
+        if not self._premise_seen:
+            self.vacuous.append(name)
         return None
 
-    def truth(self, claim: LongRun) -> _Truth:
-        """Ask a claim of every state. **Errors** MistakeFound, Stopped."""
-        size = len(self.states)
-        truth = _Truth(bytearray(size), bytearray(size))
-        for v, state in enumerate(self.states):
-            if v % LOOK_EVERY == 0:
-                self.look()
-            try:
-                truth.premise[v], truth.conclusion[v] = self.system.judge(claim, state)
-            except SpecError as error:
-                raise MistakeFound(error, self.path(self.graph.path_to(v))) from error
-        return truth
+    def candidate_states(
+        self, name: str, obligation: Obligation, sift: Sift | None
+    ) -> Iterator[Sequence[State]]:
+        """Yield the sets of states to search for a violation, until the caller finds one."""
+        if sift is None:
+            yield self.states
+            return
+        suspects = sift(obligation.subject, self.poll)
+        self._premise_seen |= suspects.spoken
+        if not suspects.states:
+            return
+        yield suspects.states
+        if suspects.otherwise is None:
+            raise InternalError(f"engines disagree: only native code finds {name} violated")
+        if suspects.otherwise is not suspects.states:
+            yield suspects.otherwise
 
-    def broken(self, form: Form, truth: _Truth) -> Lasso | None:
-        """A behaviour that breaks a claim of this form."""
+    def find_violation(self, obligation: Obligation) -> Lasso | None:
+        shape = _match_common_shape(obligation.violation)
+        if shape is not None:
+            try:
+                marks = self.mark_states(obligation, shape.atoms)
+            except MistakeFound:
+                if self.properties.atoms_are_total:
+                    raise
+            else:
+                return self.search_state_graph(shape.form, *marks)
+        states = self.states
+
+        def evaluate(atom: int, v: int, w: int) -> bool:
+            try:
+                return self.properties.evaluate(obligation, (atom,), states[v], states[w])[0]
+            except SpecError as error:
+                raise MistakeFound(error, self.path_through(self.graph.path_to(v))) from error
+
+        return find_accepted_lasso(self.graph, obligation.violation, evaluate, self.poll)
+
+    def mark_states(self, obligation: Obligation, atoms: Sequence[Atom]) -> list[bytearray]:
+        """Return, for each atom, one byte per state that is 1 where the atom holds.
+
+        **Errors** MistakeFound, Stopped.
+        """
+        numbers, evaluate = [atom.number for atom in atoms], self.properties.evaluate
+        values = bytearray()
+        for v, state in enumerate(self.states):
+            if v % POLL_EVERY_STATES == 0:
+                self.poll()
+            try:
+                values.extend(evaluate(obligation, numbers, state, state))
+            except SpecError as error:
+                raise MistakeFound(error, self.path_through(self.graph.path_to(v))) from error
+        columns = [values[i :: len(atoms)] for i in range(len(atoms))]
+        return [c if a.true else c.translate(_NEGATE) for a, c in zip(atoms, columns, strict=True)]
+
+    def search_state_graph(
+        self, form: Form, bad: bytearray, premise: bytearray | None = None
+    ) -> Lasso | None:
+        """Find a violation of a common shape; ``bad`` marks where the conclusion is false."""
         graph = self.graph
-        false = truth.conclusion.translate(NEGATED)
+        self._premise_seen |= premise is None or any(premise)
         match form:
             case Form.EVENTUALLY:
-                sources = [v for v in graph.initial if false[v]]
-                return find_lasso(graph, sources, false)
-            case Form.LEADS_TO:
-                asked = (v for v in _marked(truth.premise) if false[v])
-                return find_lasso(graph, asked, false)
-            case Form.ALWAYS_EVENTUALLY:
-                return find_lasso(graph, _marked(false), false)
+                return find_lasso(graph, [v for v in graph.initial if bad[v]], bad)
+            case Form.LEADS_TO | Form.ALWAYS_EVENTUALLY:
+                sources = (v for v, marked in enumerate(premise or bad) if marked and bad[v])
+                return find_lasso(graph, sources, bad)
             case Form.EVENTUALLY_ALWAYS:
-                everywhere = bytearray(b"\x01") * len(graph)
-                return find_lasso(graph, graph.initial, everywhere, false)
+                return find_lasso(graph, graph.initial, bytearray(b"\x01") * len(graph), bad)
 
-    def finding(self, claim: LongRun, lasso: Lasso) -> Finding:
-        path = self.path([*lasso.path, *lasso.cycle])
-        return Finding(Kind.LIVENESS, claim.name, path, len(lasso.path) - 1, claim)
-
-    def path(self, numbers: Sequence[int]) -> Path:
-        return path_of(self.system, [self.states[v] for v in numbers])
-
-
-def breaks(system: System, claim: LongRun, path: Path, loop: int) -> bool:
-    """Whether a behaviour that goes on for ever breaks a claim, be it fair or not.
-
-    After its last step, it goes on from the state with the number ``loop``.
-    """
-    truth = [system.judge(claim, state) for state in path.states()]
-    conclusions = [conclusion for _, conclusion in truth]
-    for_ever = conclusions[loop:]
-    match claim.form:
-        case Form.EVENTUALLY:
-            return not any(conclusions)
-        case Form.LEADS_TO:
-            return telling_state(system, claim, path, loop) is not None
-        case Form.ALWAYS_EVENTUALLY:
-            return not any(for_ever)
-        case Form.EVENTUALLY_ALWAYS:
-            return not all(for_ever)
+    def path_through(self, numbers: Sequence[int]) -> Path | None:
+        """Return a behaviour through the states with these numbers, or through states with the
+        same keys. None if the keys have joined steps that no behaviour takes in sequence."""
+        system = self.properties.system
+        first, *rest = (self.states[v] for v in numbers)
+        if system.key is None:
+            return path_of(system, [first, *rest])
+        paths = {first: Path(first)}
+        for wanted in map(system.key, rest):
+            paths = {
+                step.target: path.then(step)
+                for path in paths.values()
+                for step in system.successors(path.last)
+                if system.key(step.target) == wanted
+            }
+        return next(iter(paths.values()), None)
 
 
-def telling_state(system: System, claim: LongRun, path: Path, loop: int) -> int | None:
-    """Of a behaviour that breaks a claim, the number of the first state that shows why: where a
-    premise is true that is never met, or where what should be true for ever is false. None where
-    all states say the same."""
-    truth = [system.judge(claim, state) for state in path.states()]
-    match claim.form:
-        case Form.LEADS_TO:
-            later = (any(c for _, c in truth[min(i, loop) :]) for i in range(len(truth)))
-            found = (i for i, met in enumerate(later) if truth[i][0] and not met)
-            return next(found, None)
-        case Form.EVENTUALLY_ALWAYS:
-            return next((i for i in range(loop, len(truth)) if not truth[i][1]), None)
-        case Form.EVENTUALLY | Form.ALWAYS_EVENTUALLY:
-            return None
-
-
-NEGATED = bytes([TRUE, FALSE]) + bytes(254)
-
-
-def _marked(marks: bytearray) -> Iterator[int]:
-    """The states that are marked, in order."""
-    return (v for v, mark in enumerate(marks) if mark)
+_NEGATE = bytes([1, 0]) + bytes(254)

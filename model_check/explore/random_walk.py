@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 from .claims import Broken, Claims
 from .search import NO_LIMITS, Exploration, Limits, Path, Report, Search, Stopped, Why
-from .system import State, System, Transition
+from .system import State, StepConstraint, System, Transition
 
 __all__ = ["random_walks", "walk"]
 
@@ -26,6 +26,7 @@ def random_walks(
     walks: int,
     steps: int,
     first: int = 0,
+    all_initial: bool = False,
     keep_going: bool = False,
     report: Report | None = None,
 ) -> Exploration:
@@ -33,12 +34,14 @@ def random_walks(
 
     Every step out of a state is equally likely. A state outside the constraint is checked, and the
     walk takes another step instead. The result is never complete: at best it is ``Why.SAMPLED``.
-    Transitions count the steps taken, not those that could have been.
+    Transitions count the steps taken, not those that could have been. With ``all_initial``, every
+    initial state is checked before the first walk. Keys are ignored: each state is checked itself.
 
     **Errors** MistakeFound when the specification makes a mistake at run time.
     """
     search = RandomWalks(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first
+    search.all_initial = all_initial
     return search.run()
 
 
@@ -58,6 +61,7 @@ class RandomWalks(Search):
     walks = 1
     length = 100
     first = 0
+    all_initial = False
 
     def explore(self) -> None:
         self._start: State | None = None
@@ -66,7 +70,11 @@ class RandomWalks(Search):
         self._expanded: dict[State, None] = {}
         self._judged: set[tuple[State, State]] = set()
         self._greatest_depth = 0
+        self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
+        self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
         initial = self.system.initial()
+        if self.all_initial:
+            initial = [state for state in initial if self._begin_at(state)]
         self.result.initial = len(initial)
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
@@ -80,13 +88,17 @@ class RandomWalks(Search):
     def here(self) -> Path | None:
         return None if self._start is None else Path(self._start, tuple(self._taken))
 
-    def _walk(self, chance: random.Random, initial: Sequence[State]) -> None:
-        state = self._start = chance.choice(initial)
-        self._taken = []
-        if state not in self._seen:
+    def _begin_at(self, state: State) -> bool:
+        """Check an initial state, and return whether it satisfies the constraint."""
+        self._start, self._taken = state, []
+        if self._reevaluates or state not in self._seen:
             self._enter(state)
         self._found(self.claims.initial(state))  # also if a step has led there before
-        if not self._seen[state]:
+        return self._seen[state]
+
+    def _walk(self, chance: random.Random, initial: Sequence[State]) -> None:
+        state = chance.choice(initial)
+        if not self._begin_at(state):
             return
         for _ in range(self.length):
             self.beat()
@@ -97,7 +109,7 @@ class RandomWalks(Search):
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:
                     self.result.actions[action].enabled_in += 1
-                self._found(self.claims.stuck(state, len(steps)))
+            self._found(self.claims.stuck(state, len(steps)))
             target = self._step(chance, state, steps)
             if target is None:
                 return
@@ -111,20 +123,33 @@ class RandomWalks(Search):
             self._taken.append(step)
             self.result.transitions += 1
             self.result.actions[step.action].transitions += 1
-            if self.claims.of_steps and (source, target) not in self._judged:
-                self._judged.add((source, target))
-                self._found(self.claims.step(source, target))
-            if target not in self._seen:
-                if self._enter(target):
-                    self.result.actions[step.action].discovered += 1
-                self._found(self.claims.state(target))
-            if self._seen[target]:
+            if self._check_step(source, step):
                 return target
             self._taken.pop()
         return None
 
+    def _check_step(self, source: State, step: Transition) -> bool:
+        """Check a step and its target, and return whether both satisfy the constraints."""
+        target = step.target
+        if self.claims.of_steps and (self._reevaluates or (source, target) not in self._judged):
+            self._judged.add((source, target))
+            self._found(self.claims.step(source, target))
+        if self._step_constraint is not None and not self._step_constraint.allows(source, target):
+            self.result.cut |= target != source
+            self._found(self.claims.state(target))
+            return False
+        is_new = target not in self._seen
+        if is_new or self._reevaluates:
+            if self._enter(target) and is_new:
+                self.result.actions[step.action].discovered += 1
+            self._found(self.claims.state(target))
+        return self._seen[target]
+
     def _enter(self, state: State) -> bool:
+        is_new = state not in self._seen
         within = self._seen[state] = self.system.within(state)
+        if not is_new:
+            return within
         if within:
             self.result.states += 1
             limit = self.limits.states

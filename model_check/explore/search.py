@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field
 from enum import Enum
-from typing import ClassVar, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
@@ -153,7 +153,12 @@ class Exploration:
     For translation validation: ``deepest`` has expanded states at the greatest depth, where these
     are not the last of ``expanded``; ``reachable_states`` satisfy the ``@reachable`` properties;
     ``enabling`` has a state for each action in which it is enabled, where ``expanded`` is only a
-    sample; ``probe`` runs the native code of the search, if it used any.
+    sample; ``probe`` runs the native code of the search, if it used any. A search that validates
+    itself reports the number of compared states in ``cross_checked``, and the formulas that it left
+    out in ``not_cross_checked``.
+
+    ``cut`` is true if a step constraint excluded a step. ``last_path`` returns a shortest path to
+    the last state that a breadth-first search of a TLA+ model found.
     """
 
     states: int = 0
@@ -189,6 +194,10 @@ class Exploration:
     reachable_states: Sequence[State] = ()
     enabling: dict[str, State] = field(default_factory=dict)
     probe: Probe | None = None
+    cross_checked: int = 0
+    not_cross_checked: Sequence[str] = ()
+    cut: bool = False
+    last_path: Callable[[], Path] | None = None
 
     @property
     def complete(self) -> bool:
@@ -197,15 +206,21 @@ class Exploration:
 
 
 class Suspects(NamedTuple):
-    """Whether the premise of a claim is ever true, and some states among which a behaviour breaks
-    it or it has no value. None are needed if it holds."""
+    """What native code found out about one liveness obligation.
+
+    ``spoken`` is whether its premise is ever true. ``states`` contain a violating behaviour or a
+    run-time error, and are empty if the obligation holds. If native code is not sure of the
+    violation, ``otherwise`` has the states to search when ``states`` contain none.
+    """
 
     spoken: bool
     states: Sequence[State]
+    otherwise: Sequence[State] | None = None
 
 
-Sift = Callable[[LongRun, Callable[[], None]], Suspects]
-"""A faster engine's answer on a claim. It calls what it is given now and then, which may raise."""
+Sift = Callable[[Any, Callable[[], None]], Suspects]
+"""A liveness check in native code. It takes the ``subject`` of a :class:`.liveness.Obligation`, and
+a function to call periodically, which may raise."""
 
 
 class MistakeFound(Exception):
@@ -342,6 +357,7 @@ class Search(ABC):
         if not new:
             return
         self._broken.update(new)
+        self.claims.note_violations(new)
         made = path()
         self.result.findings += [Finding(claim.kind, claim.name, made) for claim in new]
         if not self.keep_going:

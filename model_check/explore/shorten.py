@@ -18,7 +18,7 @@ from collections.abc import Iterator, Sequence
 
 from .claims import Broken, Claims, Kind
 from .search import Finding, Path
-from .system import State, System, Transition
+from .system import State, StepConstraint, System, Transition
 
 __all__ = ["shorten"]
 
@@ -45,6 +45,7 @@ class _Shortener:
         self.claims = claims
         self.claim = claim
         self.until_s = until_s
+        self.step_constraint = system if isinstance(system, StepConstraint) else None
         # Claims of steps need the last step as it is; others only the state it leads to.
         self.of_state = claim.kind in (Kind.INVARIANT, Kind.DEADLOCK)
 
@@ -58,6 +59,9 @@ class _Shortener:
 
     def late(self) -> bool:
         return time.monotonic() >= self.until_s
+
+    def allows(self, state: State, target: State) -> bool:
+        return self.step_constraint is None or self.step_constraint.allows(state, target)
 
     def kept_end(self, path: Path) -> int:
         """How many steps may be replaced by others that lead to the same state."""
@@ -90,7 +94,7 @@ class _Shortener:
             best, furthest = path.steps[at], at + 1
             for step in () if self.late() else self.system.successors(states[at]):
                 place = places.get(step.target, -1)
-                if place > furthest:
+                if place > furthest and self.allows(states[at], step.target):
                     best, furthest = step, place
             steps.append(best)
             at = furthest
@@ -129,7 +133,7 @@ class _Shortener:
                 found.target, self.claims.state(found.target)
             ):
                 return Path(initial, tuple(taken))
-            if not self.system.within(found.target):
+            if not self.allows(state, found.target) or not self.system.within(found.target):
                 return None
             state = found.target
         return None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Iterable
+from collections.abc import Hashable, Iterable
 
 from .system import State
 
@@ -29,10 +29,13 @@ class Store:
     def __contains__(self, state: State) -> bool:
         return state in self.numbers
 
-    def add(self, state: State, parent: int = NO_PARENT) -> int:
-        """The number given to a state that was not seen before, reached from ``parent``."""
+    def add(self, state: State, parent: int = NO_PARENT, key: Hashable = None) -> int:
+        """Store a new state that was reached from ``parent``, and return its number.
+
+        With a ``key``, the state is looked up by that key and not by itself.
+        """
         number = len(self.states)
-        self.numbers[state] = number
+        self.numbers[state if key is None else key] = number
         self.states.append(state)
         self._parents.append(parent)
         return number

@@ -1,25 +1,51 @@
-"""What a search needs of a model: a transition system whose states can be hashed.
+"""The next-state interface between the input languages and the search algorithms.
 
-States are opaque to the search. The interpreter (:mod:`..backends.interpret`) and plain Python
-(:mod:`..backends.run`) are two systems of the same model, and must give equal answers.
+:class:`System` is all that a search requires. Each further ability is a small protocol of its own,
+which a caller tests for with ``isinstance``. States are opaque and hashable.
+
+There are three implementations: the interpreter (:mod:`..backends.interpret`) and plain Python
+(:mod:`..backends.run`), which must agree on every model, and TLA+ (:mod:`..tla.system`).
 """
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Hashable, Iterable, Mapping, Sequence
 from enum import Enum
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol, runtime_checkable
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 
-__all__ = ["Form", "LongRun", "NoEffect", "RequireCount", "State", "System", "Transition"]
+__all__ = [
+    "BatchInvariants",
+    "FastSuccessors",
+    "Form",
+    "Liveness",
+    "LongRun",
+    "NoEffect",
+    "Notation",
+    "PredicateLiveness",
+    "Premises",
+    "Presentation",
+    "PythonSystem",
+    "Reachability",
+    "Refinements",
+    "RequireCount",
+    "State",
+    "StepConstraint",
+    "StepProjection",
+    "StreamedInitialStates",
+    "System",
+    "TerminalStates",
+    "Transition",
+    "key_function",
+]
 
 State = Hashable
 
 
 class Transition(NamedTuple):
-    """One step: which action, with which parameters (opaque, see ``show_arguments``), to where."""
+    """One step: its action, its arguments (opaque, see ``show_arguments``) and its target state."""
 
     action: str
     arguments: tuple[Any, ...]
@@ -27,7 +53,7 @@ class Transition(NamedTuple):
 
 
 class Form(Enum):
-    """How a claim about the long run speaks of the states of a behaviour."""
+    """The temporal operator of a liveness property that is written in Python."""
 
     EVENTUALLY = "eventually"
     LEADS_TO = "leads_to"
@@ -37,7 +63,7 @@ class Form(Enum):
 
 @dataclass(frozen=True, slots=True)
 class LongRun:
-    """A claim about the long run, for one choice of its parameters (opaque, as those of a step)."""
+    """A liveness property for one choice of its parameters, which are opaque like a step's."""
 
     name: str
     form: Form
@@ -46,9 +72,9 @@ class LongRun:
 
 @dataclass(frozen=True, slots=True)
 class RequireCount:
-    """How often one ``require`` of an action was asked and how often it held.
+    """How often one ``require`` of an action was evaluated (``asked``) and how often it held.
 
-    ``line`` and ``text`` say which one it is.
+    ``line`` and ``text`` identify the ``require``.
     """
 
     line: int
@@ -59,8 +85,8 @@ class RequireCount:
 
 @dataclass(frozen=True, slots=True)
 class NoEffect:
-    """Something that is written in the specification and made no difference: a branch that was
-    never taken, a method that nobody calls. ``message`` is a sentence that begins with its name."""
+    """A warning about a part of the specification that had no effect, such as a branch that was
+    never taken or a method that is never called. ``message`` begins with the name of that part."""
 
     message: str
     place: Span | None = None
@@ -68,88 +94,227 @@ class NoEffect:
 
 
 class System(Protocol):
-    """A finite-branching transition system with its properties, by name.
+    """A finitely branching transition system with named safety properties.
 
-    **Errors** every method raises SpecError when the specification makes a mistake at run time.
+    **Errors** every method, here and in the other protocols, raises SpecError when the
+    specification has a run-time error.
     """
 
     actions: tuple[str, ...]
     invariants: tuple[str, ...]
     step_invariants: tuple[str, ...]
-    reachables: tuple[str, ...]
-    refinements: tuple[str, ...]
-    liveness: tuple[str, ...]
+
+    key: Callable[[State], Hashable] | None
+    """A search explores only the first of several states with equal keys. None means that each
+    state is its own key."""
 
     def initial(self) -> Sequence[State]:
-        """The initial states, each once."""
+        """Return the initial states, each once."""
         ...
 
     def successors(self, state: State) -> Sequence[Transition]:
-        """Every step out of ``state``, self loops included, one per action and choice."""
+        """Return every step out of ``state``, self loops included, one per action and choice."""
         ...
 
     def within(self, state: State) -> bool:
-        """Whether the state satisfies every ``@constraint``."""
-        ...
-
-    def is_terminal(self, state: State) -> bool:
-        """Whether some ``@terminal`` property says that nothing more need happen."""
+        """Whether the state satisfies every state constraint."""
         ...
 
     def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
-        """The invariants that are false in ``state``; with ``only``, no other is evaluated."""
+        """Return the invariants that are false in ``state``. With ``only``, evaluate no others."""
         ...
 
     def broken_step_invariants(
         self, state: State, target: State, only: Container[str] | None = None
     ) -> Sequence[str]:
-        """The step invariants that are false of the step, likewise."""
-        ...
-
-    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
-        """Those of the named ``@reachable`` properties that are true in ``state``."""
-        ...
-
-    def long_run(self, name: str) -> Sequence[LongRun]:
-        """A claim about the long run, once for each choice of its parameters."""
-        ...
-
-    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
-        """The premise and the conclusion of a claim in ``state``; without a premise, True."""
-        ...
-
-    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
-        """The parameters of a claim by name, as Python objects."""
-        ...
-
-    def broken_initial_refinements(self, state: State) -> Sequence[str]:
-        """The refinements whose image of this initial state is no initial state."""
-        ...
-
-    def broken_refinements(self, state: State, target: State) -> Sequence[str]:
-        """The refinements whose image of the step is neither a step nor a stuttering."""
-        ...
-
-    def premises(self) -> Sequence[str]:
-        """The invariants that have a premise: ``all(... if premise)``, ``implies(...)``."""
-        ...
-
-    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
-        """Those of the named invariants that say something of ``state``: a premise is true."""
+        """Return the step invariants that the step violates. With ``only``, evaluate no others."""
         ...
 
     def show(self, state: State) -> Mapping[str, Any]:
-        """The state as Python objects (sort elements, records, Map, Set, ...), field by field."""
+        """Return the value of each variable, as objects of the model's language."""
         ...
 
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
-        """The chosen parameters of a step by name, as Python objects."""
+        """Return the arguments of a step by parameter name, as objects of the model's language."""
+        ...
+
+
+def key_function(system: System) -> Callable[[State], Hashable]:
+    """Return ``system.key``, or the identity if the system has no key function."""
+    return system.key or (lambda state: state)
+
+
+# ------------------------------------------------------------------- further kinds of property
+@runtime_checkable
+class TerminalStates(Protocol):
+    """A system in which some states without successors are not deadlocks."""
+
+    def is_terminal(self, state: State) -> bool:
+        """Whether a ``@terminal`` property allows a behaviour to end in ``state``."""
+        ...
+
+
+@runtime_checkable
+class Reachability(Protocol):
+    """A system with properties that some reachable state must satisfy."""
+
+    reachables: tuple[str, ...]
+
+    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
+        """Return those of the named ``@reachable`` properties that are true in ``state``."""
+        ...
+
+
+@runtime_checkable
+class Refinements(Protocol):
+    """A system with refinement mappings to abstract systems."""
+
+    refinements: tuple[str, ...]
+
+    def broken_initial_refinements(self, state: State) -> Sequence[str]:
+        """Return the refinements that map this initial state to a state that is not initial."""
+        ...
+
+    def broken_refinements(self, state: State, target: State) -> Sequence[str]:
+        """Return the refinements that map the step to neither a step nor a stuttering step."""
         ...
 
     def image(self, name: str, state: State) -> Mapping[str, Any]:
-        """The abstract state to which a refinement maps ``state``, field by field."""
+        """Return the abstract state to which a refinement maps ``state``, field by field."""
         ...
 
+
+@runtime_checkable
+class Premises(Protocol):
+    """A system that can detect vacuous invariants."""
+
+    def premises(self) -> Sequence[str]:
+        """Return the invariants that have a premise: ``all(... if premise)``, ``implies(...)``."""
+        ...
+
+    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
+        """Return those of the named invariants of which a premise is true in ``state``."""
+        ...
+
+
+@runtime_checkable
+class Liveness(Protocol):
+    """A system with liveness properties; :mod:`.liveness` checks them after the search."""
+
+    liveness: tuple[str, ...]
+
+
+class PredicateLiveness(System, Liveness, Protocol):
+    """A system whose liveness properties each apply one :class:`Form` to state predicates."""
+
+    def long_run(self, name: str) -> Sequence[LongRun]:
+        """Return a liveness property once for each choice of its parameters."""
+        ...
+
+    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
+        """Evaluate the premise and the conclusion in ``state``. A missing premise is True."""
+        ...
+
+    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
+        """Return the arguments of a liveness property by parameter name, as Python objects."""
+        ...
+
+
+# ---------------------------------------------------------------------- how a search proceeds
+@runtime_checkable
+class StepConstraint(Protocol):
+    """A system that bounds the search by steps as well as by states, like ACTION_CONSTRAINT.
+
+    The properties of an excluded step and of its target are checked, but the search does not
+    continue from that target.
+    """
+
+    reevaluates: bool
+    """Whether constraints and properties depend on more than the state. A search then evaluates
+    them for every generated step, as TLC does, and not once for each distinct state."""
+
+    def allows(self, state: State, target: State) -> bool:
+        """Whether the step satisfies every step constraint."""
+        ...
+
+
+@runtime_checkable
+class StreamedInitialStates(Protocol):
+    """A system whose initial states may be too many to list before a limit applies."""
+
+    def for_each_initial(self, visit: Callable[[State], None]) -> None:
+        """Call ``visit`` with each initial state, possibly more than once. It may raise."""
+        ...
+
+
+@runtime_checkable
+class FastSuccessors(Protocol):
+    """A system that lists steps faster if it need not build :class:`Transition` objects."""
+
+    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+        """Return what ``successors`` returns, as plain tuples."""
+        ...
+
+
+@runtime_checkable
+class BatchInvariants(Protocol):
+    """A system that checks many states faster together than one by one."""
+
+    def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
+        """Whether all the states are known to satisfy the constraints and the invariants."""
+        ...
+
+
+@runtime_checkable
+class StepProjection(Protocol):
+    """A system that knows which part of a state its step properties read."""
+
+    def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
+        """Return the projection onto what the named properties read; None if there is none."""
+        ...
+
+
+# ---------------------------------------------------------------------- how a trace is shown
+class Notation(Protocol):
+    """The syntax in which one language prints values, steps and states."""
+
+    def render(self, value: Any) -> str:
+        """Return the value as a specification would write it."""
+        ...
+
+    def call(self, action: str, arguments: Iterable[Any]) -> str:
+        """Return an action applied to its arguments."""
+        ...
+
+    def initial_lines(self, state: Mapping[str, Any]) -> list[str]:
+        """Return a whole state, one line for each variable."""
+        ...
+
+    def differences(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
+        """Return one line for each change between two states."""
+        ...
+
+
+@runtime_checkable
+class Presentation(Protocol):
+    """A system whose traces are not printed in the notation of Python."""
+
+    notation: Notation
+
+    def place_of(self, transition: Transition) -> Span | None:
+        """Return where the action of a step is defined, if that is known."""
+        ...
+
+    def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
+        """Return what to print in place of each state of a path; None to print the variables."""
+        ...
+
+
+class PythonSystem(
+    PredicateLiveness, TerminalStates, Reachability, Refinements, Premises, Protocol
+):
+    """The abilities that every engine for a specification in Python has."""
+
     def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
-        """For an action that never fired: each ``require`` in order, over the given states."""
+        """Count each ``require`` of an action that was never enabled, over the given states."""
         ...

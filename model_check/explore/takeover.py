@@ -20,7 +20,15 @@ from .claims import Claims
 from .search import NO_LIMITS, Exploration, Limits, Report, Why
 from .system import System
 
-__all__ = ["FIRST_LOOK_STEPS", "WORTH_STEPS", "Outcome", "TakenOver", "steps_left", "with_takeover"]
+__all__ = [
+    "FIRST_LOOK_STEPS",
+    "WORTH_STEPS",
+    "Outcome",
+    "TakenOver",
+    "search_if_small",
+    "steps_left",
+    "with_takeover",
+]
 
 WORTH_STEPS = 60_000
 """How many steps must be left for the faster engine to be worth its start: the interpreter takes
@@ -126,6 +134,43 @@ def with_takeover(
     except TakenOver as taken:
         return Outcome(taken.result, taken_over=True, refused=None)
     return Outcome(result, taken_over=False, refused=search.refused)
+
+
+def search_if_small(
+    system: System,
+    claims: Claims,
+    limits: Limits,
+    *,
+    most_states: int,
+    most_cpu_s: float,
+    keep_going: bool = False,
+    report: Report | None = None,
+) -> Exploration | None:
+    """Search breadth first, but give up and return None when a budget is exceeded.
+
+    This suits a faster engine that starts so quickly that no estimate is needed.
+    **Errors** MistakeFound.
+    """
+    search = _BudgetedSearch(system, claims, limits, keep_going=keep_going, report=report)
+    search.most_states, search.until_cpu_s = most_states, time.thread_time() + most_cpu_s
+    try:
+        return search.run()
+    except _BudgetExceeded:
+        return None
+
+
+class _BudgetExceeded(Exception):
+    pass
+
+
+class _BudgetedSearch(BreadthFirst):
+    most_states: int
+    until_cpu_s: float
+
+    def beat(self) -> None:
+        if self.result.states > self.most_states or time.thread_time() > self.until_cpu_s:
+            raise _BudgetExceeded
+        super().beat()
 
 
 class _Beginning(BreadthFirst):

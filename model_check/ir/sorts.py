@@ -12,14 +12,14 @@ from ...spec.lang.classes import dataclass
 
 __all__ = [
     "BOOL",
+    "INT",
+    "NEVER",
     "BagSort",
     "BoolSort",
     "ElementSort",
     "EnumSort",
-    "INT",
     "IntSort",
     "MapSort",
-    "NEVER",
     "NeverSort",
     "OptionSort",
     "RecordSort",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from copy import copy
 from dataclasses import field, replace
 from difflib import get_close_matches
@@ -23,7 +23,7 @@ from .modules import Root, read_file
 from .names import Constant, Defined, Local, Meaning, Native, Scope, Substituted, Variable
 from .parse import parse_expression
 
-__all__ = ["Claim", "Fairness", "Model", "bare_action", "claim_of", "load", "of_behaviours"]
+__all__ = ["Claim", "Fairness", "Model", "bare_action", "load", "select_properties"]
 
 Formula = tuple[s.Expr, Scope]
 STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
@@ -97,6 +97,18 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
 def claim_of(model: Model, name: str) -> Claim:
     """A definition of the module as a claim. **Errors** TlaError if there is none."""
     return Reader(model.root, model.configuration).named(name)
+
+
+def select_properties(model: Model, names: Sequence[str]) -> None:
+    """Check only these definitions, whether the configuration names them or not.
+
+    **Errors** TlaError if the module does not define one.
+    """
+    known = {c.name: c for c in (*model.invariants, *model.properties)}
+    wanted = [known.get(name) or claim_of(model, name) for name in names]
+    properties = {c.name for c in model.properties}
+    model.properties = [c for c in wanted if c.name in properties or of_behaviours(model, c)]
+    model.invariants = [c for c in wanted if c not in model.properties]
 
 
 def of_behaviours(model: Model, claim: Claim) -> bool:

@@ -8,21 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..answers.counterexample import Behaviour
 from .config import Given
 from .evaluate.values import Function, ModelValue, Value, show
 from .export.layout import block, hanging
 from .model import STANDARD_SETS, Model
 from .parse import parse_expression
-from .report import Trace
 from .syntax import NOWHERE
 
 __all__ = ["replaying"]
 
 
-def replaying(trace: Trace, model: Model, name: str) -> tuple[str, str]:
+def replaying(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
     """The module of this name, and its configuration."""
     root = model.root
-    states = trace.states
+    states = behaviour.variables()
     variables = list(states[0])
     known = {m.name for state in states for v in state.values() for m in model_values(v)}
     declared = sorted(known - set(root.constants))

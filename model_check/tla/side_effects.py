@@ -15,12 +15,11 @@ from contextlib import suppress
 from typing import Any
 
 from .errors import TlaError
-from .evaluate.machine import Machine, State
-from .evaluate.registers import REGISTERS, refusal
+from .evaluate.machine import Machine
+from .evaluate.registers import refusal
 from .model import Claim
-from .search import NO_PARENT, Search
 
-__all__ = ["RepeatingSearch", "check_temporal", "needs_repetition"]
+__all__ = ["check_temporal", "needs_repetition"]
 
 Compiled = Callable[..., Any] | None
 
@@ -46,7 +45,10 @@ def use(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
 def needs_repetition(
     machine: Machine, invariants: Sequence[Claim], step_claims: Sequence[Claim]
 ) -> bool:
-    """Whether only a RepeatingSearch gives TLC's result. **Errors** TlaError if none does."""
+    """Whether TLC's result needs formulas evaluated again for every generated state.
+
+    **Errors** TlaError if even that would not give it.
+    """
     model, x = machine.model, machine.x
     if "TLCGet" not in model.root.facts.used:
         return False
@@ -131,38 +133,3 @@ def check_temporal(machine: Machine, *functions: Compiled) -> None:
                 "count the steps in a variable, or check the safety properties alone",
                 machine.x.code.span(found.lineno),
             )
-
-
-class RepeatingSearch(Search):
-    """A search that evaluates constraints and invariants as often as TLC does with one worker."""
-
-    every_step = True
-
-    def __init__(self, *args: Any, **settings: Any) -> None:
-        super().__init__(*args, **settings)
-        self.constraint, self.within = self.within, None
-        self.outside: set[State] = set()
-        self.found.slow = "TLCGet or TLCSet in a constraint or an invariant"
-
-    def is_outside(self, state: State, parent: int) -> bool:
-        if self.constraint is None or self.constraint(state) is True:
-            return False
-        self.outside.add(state)
-        self.found.outside = len(self.outside)
-        self.judge(state, parent)
-        return True
-
-    def meet(self, state: State, parent: int) -> int | None:
-        if parent == NO_PARENT and self.is_outside(state, parent):
-            return None
-        return super().meet(state, parent)
-
-    def step(self, number: int, state: State, target: State) -> int:
-        self.place = number, target
-        REGISTERS["level"] = self.depth + 1
-        outside = self.is_outside(target, number)
-        REGISTERS["level"] = self.depth
-        if not outside:
-            return super().step(number, state, target)
-        self.judge_step(number, state, target)
-        return number

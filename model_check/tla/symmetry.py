@@ -11,16 +11,17 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Iterator
+from typing import Any, Protocol
 
 from ...spec.lang.errors import shown_path
 from .errors import TlaError
 from .evaluate import natives, sets
 from .evaluate.code import FILE
 from .evaluate.library import MODULES
+from .evaluate.machine import Machine
 from .evaluate.operators import HELPERS
-from .evaluate.symmetry import Orbits, permuter
+from .evaluate.symmetry import Exchange, Orbits, permuter
 from .evaluate.values import Value, same
-from .search import Search
 
 __all__ = ["doubt"]
 
@@ -40,7 +41,21 @@ BLIND = (
 Permuter = Callable[[Value], Value]
 
 
-def doubt(search: Search) -> str:
+class ReducedSearch(Protocol):
+    """The attributes of :class:`.formulas.SearchFormulas` that the analysis reads."""
+
+    machine: Machine
+    group: list[Exchange]
+    holds: Any
+    steps_hold: Any
+    within: Any
+    allowed: Any
+    view: Any
+
+    def arbitrary(self) -> set[int]: ...
+
+
+def doubt(search: ReducedSearch) -> str:
     """The first line that may tell the values apart; empty if none does."""
     whole = Orbits.of(search.group) is not None  # then swaps lead to all the others
     exchanges = [permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
@@ -50,7 +65,7 @@ def doubt(search: Search) -> str:
     return f"{shown_path(search.machine.x.code.files[line // FILE])}:{line % FILE}"
 
 
-def suspects(search: Search, exchanges: list[Permuter]) -> Iterator[int]:
+def suspects(search: ReducedSearch, exchanges: list[Permuter]) -> Iterator[int]:
     x = search.machine.x
     roots = (
         search.machine.successors()[0],

@@ -1,21 +1,16 @@
-"""Claims about behaviours, taken apart: what speaks of states, of steps, and of the long run.
+"""Split a TLA+ PROPERTY into initial predicates, invariants, step invariants and liveness.
 
-What is left for the long run is made of ``[]``, ``<>`` and what speaks of a state or a step. To
-find a behaviour that breaks it, its negation is read as a machine that goes along with the
-behaviour: a set of formulas that must hold from here on, of which some speak of this state and
-step, and the rest of what comes after.
-
-**Source** R. Gerth, D. Peled, M. Y. Vardi, P. Wolper, "Simple On-the-fly Automatic Verification of
-Linear Temporal Logic" (PSTV 1995), for the two operators that TLA+ has.
+The liveness parts become formulas of :mod:`..explore.temporal`, whose atoms are TLA+ state
+predicates and actions.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import field
-from functools import cache
 
 from ...spec.lang.classes import dataclass
+from ..explore.temporal import Always, Atom, Both, Either, Eventually, Ltl, negated
 from . import syntax as s
 from .errors import EvaluationError, out_of_reach
 from .evaluate.levels import NEXT, TEMPORAL
@@ -25,132 +20,9 @@ from .evaluate.values import show
 from .model import Claim, Fairness, Formula, bare_action, unfold
 from .names import Constant, Scope
 
-__all__ = [
-    "Always",
-    "Atom",
-    "Both",
-    "Either",
-    "Eventually",
-    "Ltl",
-    "Move",
-    "Parts",
-    "Reader",
-    "moves",
-    "together",
-]
+__all__ = ["Parts", "Reader"]
 
 
-# ---------------------------------------------------------------------------------- formulas
-@dataclass(frozen=True, slots=True)
-class Atom:
-    """Something said of a state, or of a step if ``of_step``; ``number`` is its place in a list."""
-
-    number: int
-    of_step: bool
-    true: bool = True
-
-
-@dataclass(frozen=True, slots=True)
-class Both:
-    parts: tuple[Ltl, ...]
-
-
-@dataclass(frozen=True, slots=True)
-class Either:
-    parts: tuple[Ltl, ...]
-
-
-@dataclass(frozen=True, slots=True)
-class Always:
-    of: Ltl
-
-
-@dataclass(frozen=True, slots=True)
-class Eventually:
-    of: Ltl
-
-
-Ltl = Atom | Both | Either | Always | Eventually
-
-
-def negated(f: Ltl) -> Ltl:
-    """The opposite, with negations at the atoms only."""
-    match f:
-        case Atom(number, of_step, true):
-            return Atom(number, of_step, not true)
-        case Both(parts):
-            return Either(tuple(map(negated, parts)))
-        case Either(parts):
-            return Both(tuple(map(negated, parts)))
-        case Always(of):
-            return Eventually(negated(of))
-        case Eventually(of):
-            return Always(negated(of))
-
-
-def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
-    """Formulas of which all must hold; those that hold ``from some time on`` are one, since there
-    is a time from which all do. Else each would double the ways to go on."""
-    found: dict[Ltl, None] = {}
-    settled: dict[Ltl, None] = {}
-    waiting = list(formulas)
-    for f in waiting:  # grows while it is read
-        match f:
-            case Both(parts):
-                waiting += parts
-            case Eventually(Always(of)):
-                settled[of] = None
-            case _:
-                found[f] = None
-    if settled:
-        of = next(iter(settled)) if len(settled) == 1 else Both(tuple(settled))
-        found[Eventually(Always(of))] = None
-    return frozenset(found)
-
-
-@dataclass(frozen=True, slots=True)
-class Move:
-    """One way to go on: the ``atoms`` hold here, the formulas ``after`` from the next state on, and
-    the ``postponed`` ones were put off once more, which must not be for ever."""
-
-    atoms: frozenset[Atom]
-    after: frozenset[Ltl]
-    postponed: frozenset[Ltl]
-
-
-@cache
-def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
-    """All ways to meet these formulas."""
-    found: dict[Move, None] = {}
-
-    def go(
-        left: tuple[Ltl, ...], atoms: frozenset[Atom], after: frozenset[Ltl], late: frozenset[Ltl]
-    ) -> None:
-        if not left:
-            found[Move(atoms, after, late)] = None
-            return
-        first, *others = left
-        rest = tuple(others)
-        match first:
-            case Atom(number, of_step, true):
-                if Atom(number, of_step, not true) not in atoms:
-                    go(rest, atoms | {first}, after, late)
-            case Both(parts):
-                go((*parts, *rest), atoms, after, late)
-            case Either(parts):
-                for part in parts:
-                    go((part, *rest), atoms, after, late)
-            case Always(of):
-                go((of, *rest), atoms, after | {first}, late)
-            case Eventually(of):
-                go((of, *rest), atoms, after, late)
-                go(rest, atoms, after | {first}, late | {first})
-
-    go(tuple(obliged), frozenset(), frozenset(), frozenset())
-    return tuple(found)
-
-
-# ----------------------------------------------------------------------------------- reading
 @dataclass(slots=True)
 class Parts:
     """A property by what its conjuncts speak of."""

@@ -13,11 +13,11 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof import Deadlocks, Holds, Model, Violated, asking, check, verify
-from ballotproof.model_check import examination
 from ballotproof.model_check.answers import verdict as verdicts
 from ballotproof.model_check.check import check as check_model
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore.system import NoEffect
+from ballotproof.model_check.languages import python
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.voting import MODELS
 
@@ -98,7 +98,7 @@ def test_it_prints_what_the_command_prints(tmp_path: Path) -> None:
 def test_what_had_no_effect_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
     """The front end tells; an answer shows it, and ``--strict`` ends with 15."""
     idle = NoEffect("believed is called by nobody", None, "leave it out")
-    monkeypatch.setattr(examination, "unused", lambda _: [idle])
+    monkeypatch.setattr(python, "unused", lambda _: [idle])
     assert check(Repaired, {Client: 2}).verdict.evidence.warnings == (idle,)
     target = ["check", f"{LOCKS}::Repaired", "--size", "Client=2"]
     told = CliRunner().invoke(main, target)
@@ -206,7 +206,7 @@ def test_what_cannot_be_saved_says_why(tmp_path: Path) -> None:
 def test_a_search_without_end_says_so_while_it_goes_on(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(examination, "LOOK_S", 0.0)
+    monkeypatch.setattr(python, "LOOK_S", 0.0)
     check(Repaired, {Client: 2})
     assert capsys.readouterr().err == ""
     check(Endless, {Client: 2}, max_states=5_000)
@@ -237,7 +237,7 @@ def test_resources_reach_machine_code(monkeypatch) -> None:
     def natively(*_, resources, **__):
         raise UsageError(f"{resources.threads} {resources.memory_bytes} {resources.forget_outside}")
 
-    monkeypatch.setattr("ballotproof.model_check.check.natively", natively)
+    monkeypatch.setattr("ballotproof.model_check.languages.python_search.natively", natively)
     with pytest.raises(UsageError, match=f"3 {1 << 30} True"):
         verify(Repaired, {Client: 2}, threads=3, memory="1GiB", forget_outside=True)
     for wrong in ({"threads": 0}, {"threads": "2"}, {"memory": "much"}, {"memory": 4}):

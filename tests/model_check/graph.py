@@ -29,6 +29,8 @@ class Graph:
     expanded.
     """
 
+    key = None
+
     def __init__(
         self,
         edges: Edges,

@@ -20,6 +20,7 @@ from ballotproof.model_check.explore.depth_first import depth_first
 from ballotproof.model_check.explore.random_walk import random_walks
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.languages import python_search
 
 from .graph import Graph
 
@@ -123,8 +124,8 @@ def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeyp
     def stopped(system, claims, _, report):
         return replace(breadth_first(system, claims, Limits(states=2)), stopped=why)
 
-    monkeypatch.setattr(checking, "natively", lambda *given, **_: breadth_first(*given))
-    monkeypatch.setattr(checking, "breadth_first", stopped)
+    monkeypatch.setattr(python_search, "natively", lambda *given, **_: breadth_first(*given))
+    monkeypatch.setattr(python_search, "breadth_first", stopped)
     verdict = checking.check(find(str(file))[0].model, engine=Engine.NATIVE)
     assert isinstance(verdict, Unknown)
     assert (verdict.why, verdict.evidence.unjudged) == (why, ("small",))

@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check import coverage as machine
-from ballotproof.model_check import examination
 from ballotproof.model_check.answers.summary import warnings
 from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.backends.run import PlainPython
@@ -19,6 +18,7 @@ from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.coverage import coverage_of, table, whole_coverage
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.languages import python
 from ballotproof.spec.lang import (
     BagNetwork,
     Const,
@@ -168,7 +168,7 @@ def test_states_outside_the_constraint_reach_nothing() -> None:
 
 def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(machine, "MOST_STATES", 2)
-    monkeypatch.setattr(examination, "STATES_FOR_GUARDS", 3)
+    monkeypatch.setattr(python, "STATES_FOR_GUARDS", 3)
     for engine in Engine.INTERPRET, Engine.PYTHON:
         verdict = check(TWO, coverage=True, engine=engine)
         assert verdict.evidence.warnings == ()

@@ -16,9 +16,9 @@ from ballotproof.model_check.backends.fol import counting, evaluate, execute, te
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.examination import Examination
 from ballotproof.model_check.induction import queries
 from ballotproof.model_check.induction.prover import ProverSettings
+from ballotproof.model_check.languages.python import LoadedProtocol
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
     Map,
@@ -65,7 +65,7 @@ def searched(name):
 @pytest.mark.parametrize("name", MUTANTS)
 def test_a_search_is_stopped(name):
     with MUTANTS[name].reverted():
-        with patch.object(Examination, "cross_check"):
+        with patch.object(LoadedProtocol, "cross_check"):
             assert is_green(lambda: searched(name)) is (name not in NEVER_GREEN)
         if name not in NEVER_GREEN | NOT_STOPPED:
             with pytest.raises(Disagreement):

@@ -28,9 +28,33 @@ from msgspec import Struct
 from ....spec.lang.classes import dataclass
 
 __all__ = [
-    "BOOL", "FALSE", "INT", "TRUE", "Function", "Pattern", "Term", "add", "app", "both", "compare",
-    "either", "equal", "exists", "forall", "fresh", "functions_in", "implies", "ite", "negate",
-    "number", "parts", "renamed", "subterms", "substitute", "times", "variable",
+    "BOOL",
+    "FALSE",
+    "INT",
+    "TRUE",
+    "Function",
+    "Pattern",
+    "Term",
+    "add",
+    "app",
+    "both",
+    "compare",
+    "either",
+    "equal",
+    "exists",
+    "forall",
+    "fresh",
+    "functions_in",
+    "implies",
+    "ite",
+    "negate",
+    "number",
+    "parts",
+    "renamed",
+    "substitute",
+    "subterms",
+    "times",
+    "variable",
 ]  # fmt: skip
 
 BOOL = "Bool"

@@ -22,7 +22,7 @@ import z3  # type: ignore[import-untyped]  # ships no types; all of it that is u
 from ....spec.lang.errors import UsageError
 from .circuit import TRUE, Circuit, Literal
 
-__all__ = ["Answer", "Cadical", "Name", "Solver", "Z3", "solver_of"]
+__all__ = ["Z3", "Answer", "Cadical", "Name", "Solver", "solver_of"]
 
 CLAUSES_AT_ONCE = 50_000
 CONFLICTS_A_LOOK = 100_000

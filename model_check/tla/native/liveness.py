@@ -13,11 +13,12 @@ from itertools import accumulate, islice
 from typing import Any
 
 from ....spec.lang.errors import Span
+from ...explore.temporal import Ltl, moves
 from ..evaluate.machine import State
 from ..evaluate.values import Value, same
 from ..model import Fairness
 from ..search import Found, Search
-from ..temporal import Ltl, Reader, moves
+from ..temporal import Reader
 from .heap import Unfit
 from .kernel import layout as at
 from .kernel.words import ld, ld32

@@ -10,9 +10,10 @@ from pathlib import Path
 from ....spec import lang
 from ....spec.lang.errors import Span
 from ....spec.lang.recursion import DEEPEST
+from ...check import check
 from ...explore.search import Limits
+from ...models import TlaModel
 from .. import syntax as s
-from ..check import check
 from ..errors import TlaError
 from ..evaluate.machine import Machine
 from ..evaluate.values import ModelValue, Value, in_order
@@ -83,7 +84,7 @@ def imported(model: Model, *, with_expectation: bool = True) -> Imported:
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
-    check(replace(model, symmetry=[]), limits=Limits(states=1))
+    check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
     machine, lessons = Machine(model), Lessons()
     with placed(model.next[0]), machine.explained():
         for _ in range(MOST_ATTEMPTS):

@@ -15,15 +15,13 @@ from ....spec import lang
 from ....spec.lang.errors import BallotproofError
 from ...answers.document import violations_of
 from ...answers.verdict import Verdict
-from ...check import check as check_ours
-from ...check import simulate
+from ...check import Walks, check, simulate
 from ...engine import Engine
-from ...examination import Walks
 from ...explore.claims import Kind
 from ...explore.search import Limits
 from ...frontend.discover import find
 from ...frontend.read import read
-from ..check import check
+from ...models import TlaModel
 from ..model import Claim, Model
 from .claims import Marked
 
@@ -77,9 +75,8 @@ class Trial:
             if c.name in claims or (c.name not in self.dropped | self.partly)
         ]
         deadlock = False if model.action_constraints else None
-        verdict = check(
-            model, limits=limits, keep_going=keep_going, safety=safety, deadlock=deadlock
-        ).verdict
+        settings = replace(TlaModel.from_parsed(model), safety_only=safety, deadlock=deadlock)
+        verdict = check(settings, limits=limits, keep_going=keep_going)
         if {v.name for v in violations_of(verdict)} & {c.name for c in self.owed}:
             raise Rejected("fairness of steps that Next does not have", code="fairness")
         return verdict
@@ -118,12 +115,12 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
         return "", NOT_COMPARED
     complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
     with loaded(trial.text) as (model, *variants):
-        others = [check_ours(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
-        mine = check_ours(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
+        others = [check(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
+        mine = check(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
         if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
             simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=COUNTED.seconds))
         first = (
-            check_ours(model, engine=Engine.INTERPRET, limits=limits)
+            check(model, engine=Engine.INTERPRET, limits=limits)
             if violations_of(mine)[1:]
             else mine
         )

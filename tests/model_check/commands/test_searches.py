@@ -6,7 +6,7 @@ from unittest.mock import Mock
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.commands import run, searches, tla
+from ballotproof.model_check.commands import run, searches
 
 
 def check(*arguments):
@@ -42,14 +42,21 @@ def test_advice_for_a_module(monkeypatch, tmp_path):
     file.with_suffix(".cfg").write_text("INIT I NEXT N", encoding="utf-8")
     result = check(file, "--symmetry")
     assert result.exit_code == 0
-    assert "has no SYMMETRY" in result.stderr
+    assert "has no SYMMETRY" in result.stdout
     full = Mock(side_effect=MemoryError)
-    monkeypatch.setattr("ballotproof.model_check.tla.check._Examination.long_run", full)
+    monkeypatch.setattr(
+        "ballotproof.model_check.languages.tla.LoadedModule._check_postcondition", full
+    )
     result = check(file)
     assert "try more --memory" in result.stdout
-    assert "warning" not in result.stderr
+    assert "warning" not in result.output
 
 
 def test_the_help_lists_what_a_module_refuses():
     listed = check("--help").output.split("Not for TLA+ modules:")[1].split("Examples:")[0]
-    assert listed.split() == [p.opts[0] for p in searches.check.params if p.name not in tla.TAKEN]
+    values = {"--size": "A=1", "--quorum": "Q=majority", "--network": "set", "--cluster": "local"}
+    takes_value = {p.opts[0] for p in searches.check.params if not getattr(p, "is_flag", False)}
+    assert len(listed.split()) == 8
+    for flag in listed.split():
+        result = check("Any.tla", flag, *[values.get(flag, "1")] * (flag in takes_value))
+        assert (result.exit_code, flag in result.stderr) == (64, True)

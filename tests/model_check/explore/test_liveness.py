@@ -17,7 +17,12 @@ import pytest
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims, Kind
 from ballotproof.model_check.explore.fairness import Demand, account_of
-from ballotproof.model_check.explore.liveness import breaks, judge_long_run, telling_state
+from ballotproof.model_check.explore.liveness import check_liveness
+from ballotproof.model_check.explore.predicate_liveness import (
+    PredicateProperties,
+    breaks,
+    telling_state,
+)
 from ballotproof.model_check.explore.search import NO_LIMITS, Exploration, Finding, Limits, Why
 from ballotproof.model_check.explore.system import Form, LongRun, State, Transition
 
@@ -50,7 +55,7 @@ def judged(graph: Graph, *demands: Demand, limits: Limits = NO_LIMITS) -> Explor
     graph.actions = tuple(sorted({name.partition(":")[0] for name in graph.actions}))
     claims = Claims(graph)
     found = breadth_first(graph, claims, limits)
-    judge_long_run(graph, claims, found, demands, limits)
+    check_liveness(PredicateProperties(graph, demands), claims.liveness, found, limits)
     return found
 
 
@@ -179,7 +184,9 @@ def test_a_time_limit_leaves_it_open() -> None:
     graph = drawn({0: [("go", 1)]}, Form.EVENTUALLY, {1})
     claims = Claims(graph)
     found = breadth_first(graph, claims)
-    judge_long_run(graph, claims, found, [weak("go")], Limits(seconds=0.0))
+    check_liveness(
+        PredicateProperties(graph, [weak("go")]), claims.liveness, found, Limits(seconds=0.0)
+    )
     assert (found.findings, found.stopped, found.long_run) == ([], Why.TIME, False)
 
 

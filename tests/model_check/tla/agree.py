@@ -22,11 +22,10 @@ from unittest.mock import patch
 
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import Found, find, shipped
-from ballotproof.model_check.tla.check import check
-from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.export.module import Exported, export
 from ballotproof.model_check.tla.export.names import camel
+from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.translate import trial
 from ballotproof.model_check.tla.translate.module import imported
@@ -34,6 +33,7 @@ from ballotproof.spec.lang.errors import BallotproofError, Unsupported
 from ballotproof.spec.lang.model import Deadlocks, Holds, Model, Violated
 
 from . import tlc
+from .checking import check_module, traces_of
 
 MOST_S = 600.0
 SIZES = (10_000, 60_000, 300_000, 3_000_000)
@@ -101,7 +101,7 @@ def way_back(module: Path) -> str:
     """``import`` itself compares the states and verdicts of what it writes with the module's."""
     try:
         with patch.multiple(trial, COMPARED=500, COUNTED=Limits(states=1)):
-            made = deeply(lambda: imported(load(module)))
+            made = with_large_stack(lambda: imported(load(module)))
     except TlaError as error:
         return f"not imported: {error.message.partition(', for a spec')[0]}"
     return " ".join(
@@ -118,12 +118,12 @@ def row(found: Found, most: int, left_s: float, folder: Path) -> Row | None:
     if made.left and isinstance(model.expect, Violated):
         raise Unsupported(made.left[0])
     module = put(made, folder)
-    ours = deeply(lambda: check(load(module), limits=Limits(states=most, seconds=left_s)))
-    evidence = ours.verdict.evidence
-    if not evidence.complete and not ours.traces:
+    ours = check_module(module, limits=Limits(states=most, seconds=left_s))
+    evidence = ours.evidence
+    if not evidence.complete and not traces_of(ours):
         return None
     if re.search(r"SF_vars\(.*_of_", made.module):
-        if bool(ours.traces) == isinstance(model.expect, Holds):
+        if bool(traces_of(ours)) == isinstance(model.expect, Holds):
             return Row(found.identity, "our own check of the module has another verdict", False, "")
         raise Unsupported("as expected by our check; TLC's work doubles with each SF of a message")
     try:
@@ -136,7 +136,7 @@ def row(found: Found, most: int, left_s: float, folder: Path) -> Row | None:
         )
     except subprocess.TimeoutExpired:
         return None
-    same = said.complete != bool(ours.traces) and (
+    same = said.complete != bool(traces_of(ours)) and (
         bool(said.broken) or said.states == evidence.states
     )
     back = way_back(module)

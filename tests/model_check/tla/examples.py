@@ -28,12 +28,13 @@ from pathlib import Path
 
 from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.command import Order, examine
+from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.tla.native.library import optimise
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
 from benchmarks.tla import by_tlc
 
 from . import tlc
+from .checking import check_module, traces_of
 
 FAILS = {"safety failure": ("invariant", "deadlock"), "liveness failure": ("liveness",)}
 BEGUN, BEGUN_S = 500, 2.0
@@ -88,24 +89,21 @@ def checked(folder: Path, row: Row, seconds: float) -> Row:
     whole = row.expected is not None or row.stated in FAILS
     fields = asdict(row)
     try:
-        order = Order(
-            module=folder / row.module,
-            configuration=folder / row.path,
-            limits=Limits(seconds=seconds, states=None if whole else BEGUN),
-            quiet=True,
-        )
-        answer = examine(order)
+        limits = Limits(seconds=seconds, states=None if whole else BEGUN)
+        verdict = check_module(TlaModel(folder / row.module, folder / row.path), limits=limits)
     except BallotproofError as error:
         span = error.span if isinstance(error, SpecError) else None
         where = "" if span is None else f"{Path(span.file).name}:{span.line}"
         message = error.message if isinstance(error, SpecError) else str(error)
         fields |= {"refused": message, "place": where}
     else:
-        verdict = answer.verdict
         broken = [v.kind.value for v in violations_of(verdict)]
         fields |= {"states": verdict.evidence.states, "verdict": type(verdict).__name__}
         fields |= {"broken": broken[0] if broken else ""}
-        fields |= {"slow": answer.slow, "claim": next(iter(answer.traces), "")}
+        fields |= {
+            "slow": verdict.evidence.engine_note,
+            "claim": next(iter(traces_of(verdict)), ""),
+        }
     fields["seconds"] = round(time.process_time() - start, 2)
     if row.stated == "safety failure" and tlc.found():
         said = tlc.BROKEN.search(by_tlc(folder / row.module, folder / row.path).output)

@@ -23,8 +23,8 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.translate import trial
 from ballotproof.model_check.tla.translate.module import imported
@@ -49,7 +49,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     note(refused="not done in time", left=[], native="")
     module = load(folder / row.module, folder / row.path)
     try:
-        made = deeply(lambda: imported(module))
+        made = with_large_stack(lambda: imported(module))
     except TlaError as error:
         note(refused=reason_of(error))
         return

@@ -14,40 +14,43 @@ from ballotproof.model_check.answers.verdict import (
     ExitCode,
     Holds,
     Unknown,
+    Verdict,
     Violated,
+    code_of,
 )
 from ballotproof.model_check.explore.claims import Kind
-from ballotproof.model_check.tla.check import Answer, check
-from ballotproof.model_check.tla.command import Order, check_file, deeply
+from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.model import load
+from ballotproof.spec.lang.errors import SpecError
+
+from .checking import check_module, report_of, traces_of
 
 MODULES = Path(__file__).parent / "modules"
 
 
 def answer(
     module: str, configuration: str | Path | None = None, *, deadlock: bool | None = None
-) -> Answer:
+) -> Verdict:
     made = None if configuration is None else MODULES / configuration
-    return deeply(lambda: check(load(MODULES / module, made), deadlock=deadlock))
+    return check_module(TlaModel(MODULES / module, made, deadlock=deadlock))
 
 
-def written(folder: Path, module: str, configuration: str = "") -> Answer:
+def written(folder: Path, module: str, configuration: str = "") -> Verdict:
     """Check a module that is written out here."""
     path = folder / "It.tla"
     path.write_text(f"---- MODULE It ----\n{module}\n====\n", encoding="utf-8")
     (folder / "It.cfg").write_text(configuration, encoding="utf-8")
-    return deeply(lambda: check(load(path)))
+    return check_module(path)
 
 
 def test_laws_of_expressions() -> None:
     found = answer("Expressions.tla")
-    assert isinstance(found.verdict, Holds)
-    assert found.verdict.evidence.states == 0
+    assert isinstance(found, Holds)
+    assert found.evidence.states == 0
 
 
 def test_ferry() -> None:
-    found = answer("Ferry.tla", deadlock=False).verdict
+    found = answer("Ferry.tla", deadlock=False)
     assert isinstance(found, Holds)
     assert (found.evidence.states, found.evidence.depth) == (99, 11)
     assert {(p.kind, p.name) for p in found.evidence.properties} >= {
@@ -58,8 +61,8 @@ def test_ferry() -> None:
 
 def test_deadlock_has_a_shortest_behaviour() -> None:
     found = answer("Ferry.tla")
-    assert isinstance(found.verdict, Deadlocked)
-    steps = [step.call for step in found.traces["deadlock"].steps]
+    assert isinstance(found, Deadlocked)
+    steps = [step.call() for step in traces_of(found)["deadlock"].steps]
     assert len(steps) == 10
     assert steps[0] == "Arrive(p1)"
 
@@ -68,8 +71,8 @@ def test_long_run_needs_what_nobody_promised(tmp_path: Path) -> None:
     text = (MODULES / "Ferry.cfg").read_text().replace("EveryoneCrosses", "EveryoneComes")
     (tmp_path / "Ferry.cfg").write_text(text)
     found = answer("Ferry.tla", tmp_path / "Ferry.cfg", deadlock=False)
-    assert isinstance(found.verdict, Violated)
-    trace = found.traces["EveryoneComes"]
+    assert isinstance(found, Violated)
+    trace = traces_of(found)["EveryoneComes"]
     assert trace.steps == ()  # nobody need come to the pier
     assert trace.loop == 0
 
@@ -98,7 +101,7 @@ def test_tlc_agrees(module: str, tmp_path: Path) -> None:
     said = run.stdout
     states = re.search(r"(\d+) distinct states found", said)
     assert states is not None, said
-    found = answer(f"{module}.tla", deadlock=False).verdict
+    found = answer(f"{module}.tla", deadlock=False)
     assert found.evidence.states == int(states[1])
     if found.evidence.states:
         assert f"search is {found.evidence.depth}." in said
@@ -115,7 +118,7 @@ Tick == hour' = IF hour = Hours THEN 1 ELSE hour + 1
 
 def test_constants_may_be_expressions(tmp_path: Path) -> None:
     found = written(tmp_path, CLOCK, "CONSTANT Hours = 2 * 6\nINIT Init NEXT Tick")
-    assert found.verdict.evidence.states == 12
+    assert found.evidence.states == 12
 
 
 @pytest.mark.parametrize("change", [
@@ -128,8 +131,8 @@ def test_files_as_people_save_them(tmp_path: Path, change: Callable[[str], str])
     path = tmp_path / "It.tla"
     path.write_bytes(change(f"---- MODULE It ----\n{CLOCK}====\n").encode())
     (tmp_path / "It.cfg").write_text("CONSTANT Hours = 12 INIT Init NEXT Tick")
-    found = check(load(path))
-    assert found.verdict.evidence.states == 12
+    found = check_module(path)
+    assert found.evidence.states == 12
 
 
 @pytest.mark.parametrize(("module", "configuration", "says", "line"), [
@@ -147,16 +150,17 @@ def test_files_as_people_save_them(tmp_path: Path, change: Callable[[str], str])
 def test_mistakes_have_their_line(
     tmp_path: Path, module: str, configuration: str, says: str, line: int
 ) -> None:
-    with pytest.raises(TlaError, match=re.escape(says)) as raised:
+    with pytest.raises(SpecError, match=re.escape(says)) as raised:
         written(tmp_path, module, configuration)
+    assert raised.value.code.startswith("TLA")
     assert raised.value.span is not None
     assert raised.value.span.line == line
 
 
 def test_text_for_people() -> None:
-    lines, code = check_file(Order(module=MODULES / "Ferry.tla", quiet=True))
-    assert code is ExitCode.DEADLOCK
-    text = "\n".join(lines)
+    verdict = check_module(MODULES / "Ferry.tla")
+    assert code_of(verdict) is ExitCode.DEADLOCK
+    text = report_of(verdict)
     assert 'place[p1]: "home" -> "pier"' in text
     assert "deadlock in 10 steps for Passenger={p1, p2, p3}; Room=2" in text
 
@@ -178,16 +182,16 @@ Turns == turn
 def test_the_long_run_is_judged_on_all_states_whatever_symmetry_merges(tmp_path: Path) -> None:
     config = "CONSTANT Who = {a, b} SPECIFICATION Spec PROPERTY All SYMMETRY Some"
     found = written(tmp_path, TURNS, config)
-    assert isinstance(found.verdict, Holds)
-    assert found.verdict.evidence.states == 12  # of 18
+    assert isinstance(found, Holds)
+    assert found.evidence.states == 12  # of 18
 
 
 def test_a_view_leaves_the_long_run_open(tmp_path: Path) -> None:
     config = "CONSTANT Who = {a, b} SPECIFICATION Spec PROPERTY All VIEW Turns"
     found = written(tmp_path, TURNS, config)
-    assert isinstance(found.verdict, Unknown)
-    assert found.verdict.evidence.states == 9
-    assert found.verdict.evidence.unjudged == ("All",)
+    assert isinstance(found, Unknown)
+    assert found.evidence.states == 9
+    assert found.evidence.unjudged == ("All",)
 
 
 def test_enabled_is_asked_of_the_abstract_module_by_itself(tmp_path: Path) -> None:
@@ -207,8 +211,8 @@ def test_enabled_is_asked_of_the_abstract_module_by_itself(tmp_path: Path) -> No
     Counts == C!Spec
     """
     found = written(tmp_path, two, "SPECIFICATION Spec PROPERTY Counts CHECK_DEADLOCK FALSE")
-    assert isinstance(found.verdict, Holds)
-    assert Kind.LIVENESS in {p.kind for p in found.verdict.evidence.properties}
+    assert isinstance(found, Holds)
+    assert Kind.LIVENESS in {p.kind for p in found.evidence.properties}
 
 
 def test_what_must_hold_from_some_time_on_is_one_time_for_all(tmp_path: Path) -> None:
@@ -222,7 +226,7 @@ def test_what_must_hold_from_some_time_on_is_one_time_for_all(tmp_path: Path) ->
     Never == []<>(x = 5)
     """
     found = written(tmp_path, module, "SPECIFICATION Spec PROPERTY Never")
-    assert isinstance(found.verdict, Holds)  # no behaviour keeps both promises
+    assert isinstance(found, Holds)  # no behaviour keeps both promises
 
 
 def test_symmetry_counts_orbits(tmp_path: Path) -> None:
@@ -241,10 +245,10 @@ def test_symmetry_counts_orbits(tmp_path: Path) -> None:
     """
     config = "CONSTANT P = {a, b, c} CONSTANT Q = {x, y, z} INIT Init NEXT Next SYMMETRY All"
     config += " CHECK_DEADLOCK FALSE"
-    quick = written(tmp_path, module, config).verdict.evidence
-    plain = written(tmp_path, module, f"{config} VIEW Same").verdict.evidence
+    quick = written(tmp_path, module, config).evidence
+    plain = written(tmp_path, module, f"{config} VIEW Same").evidence
     assert (quick.states, quick.depth) == (plain.states, plain.depth)
-    whole = written(tmp_path, module, config.replace("SYMMETRY All", "")).verdict.evidence
+    whole = written(tmp_path, module, config.replace("SYMMETRY All", "")).evidence
     assert quick.states < whole.states / 15
 
 
@@ -265,11 +269,11 @@ def test_a_log_is_replayed_as_trace_specifications_do(tmp_path: Path) -> None:
     config = "SPECIFICATION Spec VIEW Seen ACTION_CONSTRAINT Fits"
     config += " POSTCONDITION Explained ALIAS Shown"
     log.write_text('{"x": 1}\n{"x": 1}\n{"x": 2}\n')
-    assert isinstance(written(tmp_path, module, config).verdict, Holds)
+    assert isinstance(written(tmp_path, module, config), Holds)
     log.write_text('{"x": 1}\n{"x": 3}\n')
     found = written(tmp_path, module, config)
-    assert isinstance(found.verdict, Violated)
-    assert [dict(s.state) for s in found.traces["Explained"].steps] == [{"now": 1, "line": 1}]
+    assert isinstance(found, Violated)
+    assert [dict(s.state) for s in traces_of(found)["Explained"].steps] == [{"now": 1, "line": 1}]
 
 
 def test_a_cycle_that_only_a_view_sees(tmp_path: Path) -> None:
@@ -283,15 +287,15 @@ def test_a_cycle_that_only_a_view_sees(tmp_path: Path) -> None:
     Seen == up
     """
     found = written(tmp_path, module, "SPECIFICATION Spec VIEW Seen PROPERTY Ends")
-    assert isinstance(found.verdict, Violated)
-    assert found.traces["Ends"].loop == 0
+    assert isinstance(found, Violated)
+    assert traces_of(found)["Ends"].loop == 0
 
 
 def test_an_operator_that_runs_a_program_is_refused(tmp_path):
     path = tmp_path / "It.tla"
     path.write_text('---- MODULE It ----\nEXTENDS IOUtils\nASSUME IOExec(<<"true">>) = 0\n====')
     with pytest.raises(TlaError, match="reaches outside"):
-        check_file(Order(module=path))
+        check_module(path)
 
 
 @pytest.mark.parametrize(("name", "inner", "outer"), [
@@ -314,4 +318,4 @@ Inv == x \in {name}
 All == {{0, 1, 2, 3, 4}}
 ====""")
     (tmp_path / "M.cfg").write_text(f"INIT Init NEXT Next INVARIANT Inv CONSTANT {name} <- Few")
-    assert isinstance(answer(str(tmp_path / "M.tla")).verdict, Violated)
+    assert isinstance(answer(str(tmp_path / "M.tla")), Violated)

@@ -42,8 +42,8 @@ def test_import_prints_a_specification() -> None:
 
 
 @pytest.mark.parametrize(("arguments", "code", "says"), [
-    (["Ferry.tla", "--disk", "here"], 64, "--disk is for specifications in Python"),
-    (["Ferry.tla", "voting"], 64, "check voting by itself"),
+    (["Ferry.tla", "--size", "A=2"], 64, "--size is for specifications in Python"),
+    (["Ferry.tla", "voting", "--config", "Ferry.cfg"], 64, "are for one module"),
     (["Ferry.tla", "--invariant", "Nope"], 65, "error[TLA112]: Ferry does not define Nope"),
     (["Ferries.tla"], 64, "there is no file"),
     (["Ferry.tla", "--config", "nowhere.cfg"], 64, "nowhere.cfg: No such file"),
@@ -73,7 +73,7 @@ def test_random_walks() -> None:
     stuck = run("simulate", f"{MODULES}/Ferry.tla", "--seed", "3", "--json")
     assert stuck.exit_code == 11
     (model,) = json.loads(stuck.stdout)["models"]
-    assert model["violations"][0]["steps"] == model["states"] - 1
+    assert 10 <= model["violations"][0]["steps"] <= model["states"] - 1
 
 
 def test_a_module_without_configuration_does_not_hold(tmp_path: Path) -> None:

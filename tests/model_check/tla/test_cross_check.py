@@ -60,7 +60,7 @@ def test_a_wrong_subtraction_is_found(configuration, op, says, tmp_path):
     path = put(tmp_path, module, configuration)
     with fault(operator.sub, op):
         with patch.object(CrossCheck, "run"):
-            assert isinstance(checked(path, "native")[0].verdict, Holds)
+            assert isinstance(checked(path, "native")[0], Holds)
         with pytest.raises(InternalError, match=says):
             checked(path, "native")
 
@@ -70,7 +70,7 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
     path = put(tmp_path, GRID, STEPS)
     with mode(), patch.object(search, "WIDE", 512 if mode is nullcontext else 2):
         answer, done = checked(path, "native", threads=2)
-        assert (answer.verdict.evidence.states, done.found.cross_checked) == (1681, 50)
+        assert (answer.evidence.states, done.found.cross_checked) == (1681, 50)
         assert isinstance(done.probe(), PackedProbe) == (mode is packing_at_once)
         with fault(operator.lt, "at_most"), pytest.raises(InternalError, match="only native code"):
             checked(path, "native", threads=2)
@@ -79,7 +79,7 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
 @pytest.mark.parametrize("more", ["SYMMETRY All", "VIEW View", "SYMMETRY All VIEW View"])
 def test_a_key_that_merges_too_much_is_found(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
-    assert checked(path, "native")[0].verdict.evidence.cross_checked > 5
+    assert checked(path, "native")[0].evidence.cross_checked > 5
     key_of = search.key_of
 
     def forgetful(t, parts, *args):
@@ -92,7 +92,7 @@ def test_a_key_that_merges_too_much_is_found(more, tmp_path):
 @pytest.mark.parametrize("limits", [Limits(states=700), Limits(depth=30)])
 def test_a_search_that_stops_early_is_validated(limits, tmp_path):
     path = put(tmp_path, GRID, STEPS)
-    verdict = checked(path, "native", limits=limits)[0].verdict
+    verdict = checked(path, "native", limits=limits)[0]
     assert isinstance(verdict, Unknown)
     assert verdict.evidence.cross_checked == 50
 

@@ -8,17 +8,15 @@ from click.testing import CliRunner
 from ballotproof.model_check.check import check as check_ours
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.tla.check import check
-from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.export.layout import definition, flat
 from ballotproof.model_check.tla.export.module import export
 from ballotproof.model_check.tla.export.tidy import tidy
-from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.parse import parse_definitions, parse_expression
 from ballotproof.spec.lang.model import Holds
 
 from ...agree.two_engines import loaded
 from .agree import as_expected, put
+from .checking import check_module, traces_of
 from .tlc import found, run
 
 
@@ -31,7 +29,7 @@ from .tlc import found, run
 def test_the_module_has_the_same_states(name: str, tmp_path: Path) -> None:
     model = find(name)[0].model
     made = export(model)
-    verdict = deeply(lambda: check(load(put(made, tmp_path)))).verdict
+    verdict = check_module(put(made, tmp_path))
     assert made.left == ()
     assert isinstance(verdict, Holds)
     assert isinstance(model.expect, Holds)
@@ -96,7 +94,7 @@ def test_fairness_for_each_message_is_exported(tmp_path: Path) -> None:
     (found,) = find("broken.raft_prevote_lower_term_reply_dropped/2-of-3-servers-go-on")
     made = export(found.model)
     assert not made.left
-    assert len(deeply(lambda: check(load(put(made, tmp_path)))).traces) == 1
+    assert len(traces_of(check_module(put(made, tmp_path)))) == 1
 
 
 def test_where_it_may_end_is_defined_before_next() -> None:
@@ -144,7 +142,7 @@ def test_loops_in_order_and_fairness_for_messages_with_numbers(tmp_path: Path) -
     with loaded(LOOPS) as (model,):
         made, states = export(model), check_ours(model).evidence.states
     assert "PROPERTY Done" in made.configuration
-    verdict = deeply(lambda: check(load(put(made, tmp_path)))).verdict
+    verdict = check_module(put(made, tmp_path))
     assert isinstance(verdict, Holds)
     assert verdict.evidence.states == states > 16
     if found():

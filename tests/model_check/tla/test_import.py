@@ -12,13 +12,12 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import check
+from ballotproof.model_check.check import Mistake, check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.tla.check import MistakeInState
-from ballotproof.model_check.tla.command import deeply
 from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.translate import library, trial
 from ballotproof.model_check.tla.translate.layout import laid_out
@@ -43,7 +42,7 @@ SMALL = {
 
 @cache
 def imported(path):
-    return deeply(lambda: write(load(path, None, SMALL[path])))
+    return with_large_stack(lambda: write(load(path, None, SMALL[path])))
 
 
 def test_imports_pass_mypy(tmp_path):
@@ -60,7 +59,7 @@ def test_python_itself_finds_the_states_of_the_module(tmp_path):
     path = tmp_path / "imported_turns.py"
     path.write_text(imported(MODULES / "Turns.tla"), encoding="utf-8")
     mine = check(find(str(path))[0].model, engine=Engine.PYTHON).evidence
-    theirs = checked(MODULES / "Turns.tla", "interpret")[0].verdict.evidence
+    theirs = checked(MODULES / "Turns.tla", "interpret")[0].evidence
     assert mine.complete
     assert (mine.states, mine.depth) == (theirs.states, theirs.depth)
 
@@ -118,7 +117,7 @@ def made_of(folder, module, configuration="INIT Init NEXT Next"):
     """`import` itself compares counts and verdicts; what it had to leave out is asked here."""
     module = f"EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs\n{module}"
     path = put(folder, module, f"{configuration} CHECK_DEADLOCK FALSE")
-    return deeply(lambda: with_omissions(load(path)))
+    return with_large_stack(lambda: with_omissions(load(path)))
 
 
 # What the text must hold: the first values of x, and its steps for an n of the set N.
@@ -184,7 +183,7 @@ def test_the_library_says_what_the_built_in_operators_do(tmp_path):
     module += "Init == \\E n \\in 1..3 : x \\in [1..n -> 1..2]\n"
     module += "\n".join(f"{name} == {claim}" for name, claim in claims)
     path = put(tmp_path, module, f"INIT Init NEXT Next INVARIANTS {' '.join(dict(claims))}")
-    verdict = checked(path, "interpret", keep_going=True)[0].verdict
+    verdict = checked(path, "interpret", keep_going=True)[0]
     assert ([v.name for v in violations_of(verdict)], verdict.evidence.states) == ([], 14)
 
 
@@ -245,8 +244,8 @@ def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
     model = load(put(tmp_path, *draw(seed)))
     try:
         with patch.multiple(trial, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
-            said = deeply(lambda: with_omissions(model)).warnings
-    except (TlaError, MistakeInState) as error:
+            said = with_large_stack(lambda: with_omissions(model)).warnings
+    except (TlaError, Mistake) as error:
         said = [str(error)]
     assert not [x for x in said if "whose translation" in x]
 
@@ -327,7 +326,7 @@ def counter(tmp_path, definitions):
         f"Init == x = 1\nNext == x' = 3 - x\n{definitions}\n====\n",
         encoding="utf-8",
     )
-    return deeply(lambda: write(load(tmp_path / "M.tla", None, ())))
+    return with_large_stack(lambda: write(load(tmp_path / "M.tla", None, ())))
 
 
 def test_a_fold_of_a_bag_takes_the_result_first(tmp_path):

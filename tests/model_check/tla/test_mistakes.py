@@ -15,12 +15,13 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.command import Order, check_file, deeply
-from ballotproof.model_check.tla.engines import Engine
+from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.model_check.tla.translate import trial
 from ballotproof.model_check.tla.translate.module import write
 from ballotproof.spec.lang.errors import BallotproofError
+
+from .checking import check_module, report_of
 
 MODULES = Path(__file__).parent / "modules"
 TOKEN = re.compile(r"\w+|\s+|<<|>>|[|]->|==|/\\|\\/|\\\w+|.")
@@ -63,14 +64,12 @@ def run(seed: int, folder: Path) -> None:
         mine = file.stem == name and (file.suffix == ".tla") == bool(seed % 5)
         (folder / file.name).write_text(changed(text, seed) if mine else text, encoding="utf-8")
     with contextlib.suppress(BallotproofError):
-        check_file(Order(module=folder / f"{name}.tla", limits=A_FEW, quiet=True))
+        path = folder / f"{name}.tla"
+        report_of(check_module(path, limits=A_FEW))
         if name != "Expressions" and seed % 4 == 0:
-            order = Order(
-                module=folder / f"{name}.tla", limits=A_FEW, quiet=True, engine=Engine("native")
-            )
-            check_file(order)
+            report_of(check_module(path, "native", limits=A_FEW))
             with patch.multiple(trial, COMPARED=20, COUNTED=A_FEW):
-                deeply(lambda: write(load(order.module)))
+                with_large_stack(lambda: write(load(path)))
 
 
 @pytest.mark.parametrize("seed", [*range(SEEDS), *FOUND])
@@ -86,7 +85,7 @@ def test_no_mistake_ends_in_a_traceback(seed: int, tmp_path: Path) -> None:
 def test_what_is_missing_is_named(rest, line, advice, tmp_path):
     (tmp_path / "M.tla").write_text(f"---- MODULE M ----\n{rest}", encoding="utf-8")
     with pytest.raises(BallotproofError) as raised:
-        check_file(Order(module=tmp_path / "M.tla", quiet=True))
+        check_module(tmp_path / "M.tla")
     assert (raised.value.span.line, raised.value.advice[: len(advice)]) == (line, advice)
 
 

@@ -12,18 +12,17 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.document import violations_of
-from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.tla.check import MistakeInState, check
-from ballotproof.model_check.tla.command import deeply, text_of
-from ballotproof.model_check.tla.engines import Engine
-from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.liveness import LongRun
-from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.check import Mistake
+from ballotproof.model_check.explore.breadth_first import BreadthFirst
+from ballotproof.model_check.explore.liveness import _LivenessChecker
+from ballotproof.model_check.explore.search import Limits, Stopped, Why
+from ballotproof.model_check.languages.tla import LoadedModule
 from ballotproof.model_check.tla.native import library, liveness, runner, specialise
 from ballotproof.model_check.tla.native.search import NativeSearch
 from ballotproof.model_check.tla.search import Search
-from ballotproof.spec.lang.errors import Unsupported
+from ballotproof.spec.lang.errors import SpecError, Unsupported
 
+from .checking import check_module, report_of, traces_of
 from .drawn import of_behaviours, of_values
 
 
@@ -34,34 +33,54 @@ def put(folder, module, configuration):
 
 
 def checked(path, engine, memory=1 << 28, threads=None, **settings):
-    """The answer, and the search that gave it."""
+    """The verdict, and the last native search; None if there was none."""
     with patch.object(Search, "run", autospec=True, side_effect=Search.run) as run:
-        answer = deeply(
-            lambda: check(load(path), engine=Engine(engine, memory, threads), **settings)
-        )
-    return answer, run.call_args.args[0]
+        verdict = check_module(path, engine, memory, threads, **settings)
+    return verdict, run.call_args and run.call_args.args[0]
 
 
 def outcome(path, engine, *, states=True, **settings):
     """All that does not depend on the order within a level."""
+    searches, search, expand = [], LoadedModule.search, BreadthFirst._expand
+
+    def recorded(loaded):
+        searches.append(search(loaded))
+        return searches[-1]
+
+    def expand_above_the_last_level(bfs, number):
+        """How much of the last level is expanded before the limit is met depends on the order."""
+        if bfs.result.depth == bfs.limits.depth:
+            bfs._expanded = len(bfs._store)
+            raise Stopped(Why.DEPTH)
+        expand(bfs, number)
+
     try:
-        answer, search = checked(path, engine, keep_going=True, **settings)
-    except MistakeInState:
+        with (
+            patch.object(LoadedModule, "search", recorded),
+            patch.object(BreadthFirst, "_expand", expand_above_the_last_level),
+        ):
+            verdict, _ = checked(path, engine, keep_going=True, **settings)
+    except Mistake:
         return None
-    found = search.found
+    evidence = verdict.evidence
     broken = {
         v.name: v.counterexample.steps if v.kind.value != "liveness" else 0
-        for v in violations_of(answer.verdict)
+        for v in violations_of(verdict)
     }
     return (
         broken,
-        found.levels,
-        found.taken,
-        found.enabled,
-        found.discovered,
-        found.outside,
-        states and set(found.states),
+        evidence.levels,
+        [action.transitions for action in evidence.actions],
+        [action.enabled_in for action in evidence.actions],
+        sum(action.discovered for action in evidence.actions),
+        evidence.outside,
+        states and set(searches[0].expanded),
     )
+
+
+def counting_liveness_searches():
+    find = _LivenessChecker.find_violation
+    return patch.object(_LivenessChecker, "find_violation", autospec=True, side_effect=find)
 
 
 def values_agree(seed, folder):
@@ -96,7 +115,7 @@ def test_random_expressions(tmp_path):
 def test_random_claims_about_the_long_run(seed, tmp_path):
     path = put(tmp_path, *of_behaviours(seed))
     slow = outcome(path, "interpret")
-    with patch.object(LongRun, "broken", autospec=True, side_effect=LongRun.broken) as asked:
+    with counting_liveness_searches() as asked:
         assert outcome(path, "native") == slow
     assert asked.call_count == len(slow[0])  # the kernel has ruled out all the others
     with patch.object(liveness, "FEW_STATES", 0):
@@ -109,9 +128,9 @@ VARIABLE x
 Next == \E i \in 1..12 : x' = x \cup {i}
 Spec == x = {} /\ [][Next]_x /\ WF_x(Next)
 Empty == []<>(x = {})"""
-    with patch.object(LongRun, "broken", autospec=True, side_effect=LongRun.broken) as asked:
+    with counting_liveness_searches() as asked:
         answer, _ = checked(put(tmp_path, module, "SPECIFICATION Spec PROPERTY Empty"), "native")
-    assert [len(state["x"]) for state in answer.traces["Empty"].states] == list(range(13))
+    assert [len(state["x"]) for state in traces_of(answer)["Empty"].states()] == list(range(13))
     assert [len(call.args[0].states) for call in asked.call_args_list] == [13]
 
 
@@ -145,7 +164,7 @@ Inv == x \in [a : BOOLEAN]"""
         return outcome(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
 
     assert broken(1)[0] == {"Inv": 1}
-    assert broken(0) is None if engine == "interpret" else broken(0)[0] == {"Inv": 1}
+    assert broken(0)[0] == {"Inv": 1}
 
 
 GOSSIP = r"""EXTENDS Naturals, TLC, FiniteSets
@@ -191,10 +210,11 @@ Inv == {claim}"""
     constants = "CONSTANTS P = {one, two, three} c = three"
     path = put(tmp_path, module, f"{constants} INIT Init NEXT Next SYMMETRY All INVARIANT Inv")
     answer, _ = checked(path, engine)
-    assert (answer.doubt.endswith("It.tla:8"), type(answer.verdict).__name__) == (doubted, verdict)
+    assert ("It.tla:8 may tell" in report_of(answer), type(answer).__name__) == (doubted, verdict)
     if verdict == "Holds":
-        assert (answer.verdict.evidence.states, answer.unreduced) == (4, 8 * doubted)
-        said = text_of(checked(path, engine, trusting=True)[0])[2]
+        assert answer.evidence.states == 4
+        assert ("so 8 states were searched without it" in report_of(answer)) == doubted
+        said = report_of(checked(path, engine, symmetry=True)[0]).splitlines()[2]
         assert said.startswith("  holds, if SYMMETRY is sound," if doubted else "  holds for")
 
 
@@ -217,7 +237,7 @@ Inv == {claim}"""
     'one = "a"', '1 # "a"', "{one} # <<one>>", '"a" # [a |-> one]',
 ])  # fmt: skip
 def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
-    with pytest.raises(TlaError) as raised:
+    with pytest.raises(SpecError) as raised:
         checked(claimed(tmp_path, claim), engine)
     assert raised.value.span.line == 9
 
@@ -234,16 +254,19 @@ def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
 ])  # fmt: skip
 def test_what_holds(engine, claim, tmp_path):
     answer, _ = checked(claimed(tmp_path, claim), engine)
-    assert (type(answer.verdict).__name__, answer.unused) == ("Holds", ("stale",))
+    assert type(answer).__name__ == "Holds"
+    assert [w.message for w in answer.evidence.warnings] == [
+        "in the configuration, and not in the module: stale"
+    ]
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 def test_implications_give_values(engine, tmp_path):
     step = r"(x > 1 => x' = 0) /\ (x {} 1 => x' = x + 1) /\ x' # x"
-    assert len(checked(counter(tmp_path, step.format("<=")), engine)[1].found.states) == 3
-    with pytest.raises(MistakeInState, match="x' is used before"):
+    assert checked(counter(tmp_path, step.format("<=")), engine)[0].evidence.states == 3
+    with pytest.raises(Mistake, match="x' is used before"):
         checked(counter(tmp_path, step.format("<")), engine)
-    with pytest.raises(MistakeInState, match="used before"):
+    with pytest.raises(Mistake, match="used before"):
         checked(counter(tmp_path, r"Zero' /\ x' = 0", "Zero == x = 0"), engine)
 
 
@@ -254,9 +277,9 @@ def test_implications_give_values(engine, tmp_path):
     ("interpret", r"\A s \in SUBSET (1..40) : 0 \notin s", "Unknown"),
 ])  # fmt: skip
 def test_long_assumptions(engine, assumed, verdict, tmp_path):
-    model = load(put(tmp_path, f"EXTENDS Integers\nASSUME {assumed}", ""))
+    path = put(tmp_path, f"EXTENDS Integers\nASSUME {assumed}", "")
     limits = Limits(seconds=0.05 if verdict == "Unknown" else None)
-    assert type(check(model, engine=Engine(engine), limits=limits).verdict).__name__ == verdict
+    assert type(check_module(path, engine, limits=limits)).__name__ == verdict
 
 
 def counter(folder, step, more="", start="x = 0"):
@@ -276,7 +299,7 @@ def test_a_large_model_reaches_machine_code_and_its_tables_grow(tmp_path):
         answer, search = checked(path, "auto", threads=1)
     assert not search.specialiser.rolled
     assert not search.program.nodes
-    evidence = answer.verdict.evidence
+    evidence = answer.evidence
     assert (evidence.engine, evidence.states, evidence.depth) == ("native", 1 << 16, 17)
     assert search.asked == 0
 
@@ -287,7 +310,7 @@ def test_a_large_constant_is_left_to_machine_code(tmp_path):
     answer, search = checked(
         counter(tmp_path, step.replace("300", "294 + Len(x)"), rising, r"x \in S"), "auto"
     )
-    assert (answer.verdict.evidence.states, search.found.transitions, search.asked) == (924, 924, 0)
+    assert (answer.evidence.states, search.found.transitions, search.asked) == (924, 924, 0)
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
@@ -296,24 +319,24 @@ def test_a_large_constant_is_left_to_machine_code(tmp_path):
     'x + "a"', "CASE x = 0 -> 1", 'Assert(x = 0, "no")', "x.field",
 ])  # fmt: skip
 def test_a_mistake_comes_with_its_line_and_behaviour(engine, wrong, tmp_path):
-    with pytest.raises(MistakeInState) as raised:
+    with pytest.raises(Mistake) as raised:
         checked(counter(tmp_path, f"x' = IF x < 3 THEN x + 1 ELSE {wrong}"), engine)
     assert raised.value.span.line == 6
-    assert [state["x"] for state in raised.value.trace.states] == [0, 1, 2, 3]
+    assert [state["x"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 def test_an_initial_state_can_break_an_invariant(engine, tmp_path):
     module = "VARIABLE x\nInit == x \\in BOOLEAN\nNext == x' = x\nInv == x"
     answer, _ = checked(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
-    assert answer.traces["Inv"].states == ({"x": False},)
+    assert traces_of(answer)["Inv"].states() == [{"x": False}]
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 def test_the_depth_at_a_violation_counts_its_level(engine, tmp_path):
     module = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x < 2"
     answer, _ = checked(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
-    assert (answer.verdict.evidence.depth, answer.verdict.evidence.levels) == (3, (1, 1, 1))
+    assert (answer.evidence.depth, answer.evidence.levels) == (3, (1, 1, 1))
 
 
 EDGES = r"""EXTENDS Naturals
@@ -342,7 +365,7 @@ Bits == (\A b \in BOOLEAN : b \/ x >= 0) /\ \A i \in {0, 1} : x >= 0 /\ i \in Na
 ])  # fmt: skip
 def test_constraints_hide_nothing_and_bits_are_no_truths(engine, more, verdict, tmp_path):
     answer, _ = checked(put(tmp_path, EDGES, f"SPECIFICATION Spec {more}"), engine)
-    assert type(answer.verdict).__name__ == verdict
+    assert type(answer).__name__ == verdict
 
 
 def test_enabled_speaks_of_the_variables_of_its_own_module(tmp_path):
@@ -376,8 +399,8 @@ def test_deep_recursion_is_the_evaluators(tmp_path):
 def test_what_machine_code_cannot_take(step, why, tmp_path):
     path = counter(tmp_path, step)
     answer, _ = checked(path, "auto")
-    assert answer.verdict.evidence.states == 1001
-    assert why in answer.slow
+    assert answer.evidence.states == 1001
+    assert why in answer.evidence.engine_note
     with pytest.raises(Unsupported, match=why):
         checked(path, "native")
 

@@ -13,8 +13,8 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.tla.check import MistakeInState
 from ballotproof.model_check.tla.native import grouping, library, packed, packing
 
 from .drawn import of_processes, of_values
@@ -156,9 +156,9 @@ Init == x \in 1..100
 Next == x' = x + 100
 Fine == 0 \div (x - 277) = 0
 Risky == Fine /\ Next"""
-    with packing_at_once(batch=2), without_room_to_unpack(), pytest.raises(MistakeInState) as error:
+    with packing_at_once(batch=2), without_room_to_unpack(), pytest.raises(Mistake) as error:
         checked(put(tmp_path, module, f"INIT Init {given}"), "native", threads=2)
-    assert [state["x"] for state in error.value.trace.states] == [77, 177, 277]
+    assert [state["x"] for state in error.value.behaviour.states()] == [77, 177, 277]
 
 
 def test_little_memory_is_not_spent_on_threads_or_on_unpacking_in_vain(tmp_path):
@@ -172,9 +172,9 @@ def test_little_memory_is_not_spent_on_threads_or_on_unpacking_in_vain(tmp_path)
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x' = x + 100 + 0 \div (x - 277)"
-    with packing_at_once(), pytest.raises(MistakeInState) as raised:
+    with packing_at_once(), pytest.raises(Mistake) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..100"), "native", threads=2)
-    assert [state["x"] for state in raised.value.trace.states] == [77, 177, 277]
+    assert [state["x"] for state in raised.value.behaviour.states()] == [77, 177, 277]
 
 
 if __name__ == "__main__":

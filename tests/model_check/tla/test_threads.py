@@ -12,8 +12,8 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.tla.check import MistakeInState
 from ballotproof.model_check.tla.native import crew, library, search
 
 from .drawn import of_behaviours, of_values
@@ -131,9 +131,9 @@ def test_limits(settings, why, tmp_path):
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x < 2000 /\ x' = x + 1000 + 0 \div (x - 1777)"
-    with eager(50), pytest.raises(MistakeInState) as raised:
+    with eager(50), pytest.raises(Mistake) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..1000"), "native", threads=2)
-    assert [state["x"] for state in raised.value.trace.states] == [777, 1777]
+    assert [state["x"] for state in raised.value.behaviour.states()] == [777, 1777]
 
 
 if __name__ == "__main__":

@@ -2,12 +2,12 @@
 
 import pytest
 
-from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.tla.command import Order, check_file
-from ballotproof.model_check.tla.engines import Engine
+from ballotproof.model_check.answers.verdict import ExitCode, code_of
+from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import Unsupported
 
+from .checking import check_module
 from .test_command import run
 from .verdicts import BASE, CASES, EVALUATION, INV, LEVEL, REGISTERS, Case
 
@@ -22,7 +22,12 @@ def written(case, folder):
 
 
 def code(path, engine="auto"):
-    return check_file(Order(module=path, quiet=True, engine=Engine(engine, 1 << 28)))[1]
+    try:
+        return code_of(check_module(path, engine, 1 << 28))
+    except Mistake as error:
+        if error.behaviour is None:
+            raise error.__cause__.error from None
+        return ExitCode.SPEC
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.text[-40:])

@@ -7,7 +7,6 @@ from unittest.mock import patch
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check import check as checking
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3 import unroll
 from ballotproof.model_check.bound import check_bounded
@@ -15,6 +14,7 @@ from ballotproof.model_check.check import Order, Walks, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.kernels import kernel_functions
 from ballotproof.model_check.native.program import builder, liveness
 from ballotproof.model_check.validation.disagreement import Disagreement
@@ -210,7 +210,7 @@ class Stalling(Grid):
 
 def test_native_liveness_with_wrong_truth_values():
     model = replace(grid(9, fairness=[weakly_fair("right")]), protocol=Stalling)
-    with patch.object(checking, "WORTH_SIFTING", 0):
+    with patch.object(python_search, "WORTH_SIFTING", 0):
         assert not natively(model)
         always = rewritten(
             liveness, "_truth_value_expression", "(p.value, 3, 1)", "(p.value, 3, 3)"

@@ -11,9 +11,11 @@ from ballotproof.model_check.explore import takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.fairness import demands_of
-from ballotproof.model_check.explore.liveness import judge_long_run
+from ballotproof.model_check.explore.liveness import check_liveness
+from ballotproof.model_check.explore.predicate_liveness import PredicateProperties
 from ballotproof.model_check.explore.search import Limits, MistakeFound
 from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.machine import Interpreted
 from ballotproof.model_check.native.program import liveness
@@ -59,7 +61,14 @@ def agree(model, code=Interpreted, most=150):
     def judged(sift):
         mine = replace(found, findings=[])
         try:
-            judge_long_run(system, claims, mine, demands, Limits(), keep_going=True, sift=sift)
+            check_liveness(
+                PredicateProperties(system, demands),
+                claims.liveness,
+                mine,
+                Limits(),
+                keep_going=True,
+                sift=sift,
+            )
         except MistakeFound:
             return "a mistake"
         return tuple(f.name for f in mine.findings), mine.vacuous, mine.stopped
@@ -160,9 +169,9 @@ def test_shipped_models_by_machine_code():
 
 
 def test_the_default_engine_does_not_list_the_states_again(monkeypatch):
-    monkeypatch.setattr(checking, "WORTH_SIFTING", 0)
+    monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
     monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
-    monkeypatch.delattr(checking, "states_again")
+    monkeypatch.delattr(python_search, "_interpret_all_states")
     fairness = [weakly_fair("enter", "ask", each="a")]
     model = assorted.model(assorted.Queue, {assorted.Node: 2}, fairness=fairness)
     verdict = checking.check(model)

@@ -12,6 +12,7 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Search, Why
+from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.machine import machine
 from ballotproof.model_check.native.search import long_run, memory, search
 
@@ -20,7 +21,7 @@ from ... import fair_lock
 
 @pytest.fixture(autouse=True)
 def _without_llvm(monkeypatch, tmp_path):
-    monkeypatch.setattr(checking, "WORTH_SIFTING", 0)
+    monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
     monkeypatch.setattr(machine, "Compiled", lambda text, **_: machine.Interpreted(text))
     monkeypatch.setattr(memory, "process_bytes", lambda: 100 << 20)
     monkeypatch.chdir(tmp_path)
@@ -39,7 +40,7 @@ def interrupt(*_):
 
 def test_an_interrupted_judgement_is_resumed_elsewhere_with_new_time(monkeypatch, tmp_path):
     with monkeypatch.context() as patch:
-        patch.setattr(liveness._Judge, "look", interrupt)
+        patch.setattr(liveness._LivenessChecker, "poll", interrupt)
         patch.setattr(Search, "elapsed_s", lambda _: 7200.0)
         assert "resume c" in run("check own_lock.py/strong --checkpoint c --threads 2", 130)
     monkeypatch.chdir("c")
@@ -62,14 +63,14 @@ def test_the_limit_that_is_advised_will_do(monkeypatch):
 
 @pytest.mark.parametrize("worth", [0, 1000], ids=["native", "interpreted"])
 def test_the_peak_counts_the_long_run(monkeypatch, worth):
-    claim = liveness._Judge.claim
+    claim = liveness._LivenessChecker.check_property
 
     def swollen(*given):
         monkeypatch.setattr(memory, "process_bytes", lambda: 1 << 40)
         return claim(*given)
 
-    monkeypatch.setattr(checking, "WORTH_SIFTING", worth)
-    monkeypatch.setattr(liveness._Judge, "claim", swollen)
+    monkeypatch.setattr(python_search, "WORTH_SIFTING", worth)
+    monkeypatch.setattr(liveness._LivenessChecker, "check_property", swollen)
     resources = Resources(memory_bytes=1 << 30) if worth else Resources(memory_bytes=1 << 41)
     verdict = checking.check(fair_lock.MODELS[2], resources=resources)
     assert verdict.evidence.memory_bytes == 1 << 40

@@ -12,6 +12,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
+from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower import canonical, marks
 from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
@@ -172,7 +173,7 @@ def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
     evidence = checking.check(three).evidence
     assert (evidence.states, evidence.permutations) == (7, 6)
     assert "one state of each orbit" in evidence.search
-    monkeypatch.setattr(checking, "MOST_EXCHANGED", 2)
+    monkeypatch.setattr(python_search, "MOST_EXCHANGED", 2)
     assert checking.check(three).states == states
 
 

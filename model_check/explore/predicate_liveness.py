@@ -1,0 +1,85 @@
+"""The liveness properties of a specification in Python, as obligations for :mod:`.liveness`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from .fairness import Demand
+from .graph import Graph, graph_of
+from .liveness import Obligation
+from .search import Path
+from .system import Form, LongRun, PredicateLiveness, State, System
+from .temporal import Always, Atom, Both, Eventually, Ltl
+
+__all__ = ["PredicateProperties", "breaks", "telling_state"]
+
+# Atoms are numbered by their position in the result of `PredicateLiveness.judge`.
+PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
+VIOLATIONS: dict[Form, Ltl] = {
+    Form.EVENTUALLY: Always(NOT_CONCLUSION),
+    Form.LEADS_TO: Eventually(Both((PREMISE, Always(NOT_CONCLUSION)))),
+    Form.ALWAYS_EVENTUALLY: Eventually(Always(NOT_CONCLUSION)),
+    Form.EVENTUALLY_ALWAYS: Always(Eventually(NOT_CONCLUSION)),
+}
+
+
+class PredicateProperties:
+    """Implements :class:`.liveness.TemporalProperties`, with fairness given by action names."""
+
+    atoms_are_total = True
+
+    def __init__(self, system: PredicateLiveness, demands: Sequence[Demand]) -> None:
+        self.system: System = system
+        self._predicates = system
+        self._demands = demands
+
+    def obligations(self, name: str) -> Sequence[Obligation]:
+        return [
+            Obligation(frozenset({VIOLATIONS[each.form]}), each, may_be_vacuous=True)
+            for each in self._predicates.long_run(name)
+        ]
+
+    def evaluate(
+        self, obligation: Obligation, atoms: Sequence[int], state: State, target: State
+    ) -> Sequence[bool]:
+        assert isinstance(obligation.subject, LongRun)
+        values = self._predicates.judge(obligation.subject, state)
+        return [bool(values[atom]) for atom in atoms]
+
+    def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
+        return graph_of(self.system, states, self._demands, look=lambda _: poll())
+
+
+def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> bool:
+    """Whether a behaviour that goes on for ever breaks a claim, be it fair or not.
+
+    After its last step, it goes on from the state with the number ``loop``.
+    """
+    truth = [system.judge(claim, state) for state in path.states()]
+    conclusions = [conclusion for _, conclusion in truth]
+    for_ever = conclusions[loop:]
+    match claim.form:
+        case Form.EVENTUALLY:
+            return not any(conclusions)
+        case Form.LEADS_TO:
+            return telling_state(system, claim, path, loop) is not None
+        case Form.ALWAYS_EVENTUALLY:
+            return not any(for_ever)
+        case Form.EVENTUALLY_ALWAYS:
+            return not all(for_ever)
+
+
+def telling_state(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> int | None:
+    """Of a behaviour that breaks a claim, the number of the first state that shows why: where a
+    premise is true that is never met, or where what should be true for ever is false. None where
+    all states say the same."""
+    truth = [system.judge(claim, state) for state in path.states()]
+    match claim.form:
+        case Form.LEADS_TO:
+            later = (any(c for _, c in truth[min(i, loop) :]) for i in range(len(truth)))
+            found = (i for i, met in enumerate(later) if truth[i][0] and not met)
+            return next(found, None)
+        case Form.EVENTUALLY_ALWAYS:
+            return next((i for i in range(loop, len(truth)) if not truth[i][1]), None)
+        case Form.EVENTUALLY | Form.ALWAYS_EVENTUALLY:
+            return None

@@ -1,0 +1,130 @@
+"""Find a fair behaviour that satisfies an LTL formula, in the product of two graphs.
+
+A node of the product pairs a state of the model with a state of the formula's automaton
+(:mod:`.temporal`). The acceptance conditions of the automaton become weak fairness conditions of
+the product, so the ordinary search for a fair lasso (:mod:`.lasso`) finds an accepting run.
+
+**Source** M. Y. Vardi, P. Wolper, "An Automata-Theoretic Approach to Automatic Program
+Verification" (LICS 1986).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from .graph import NOT_YET, Concerns, Graph
+from .lasso import Lasso, find_lasso
+from .temporal import Atom, Ltl, Move, moves
+
+__all__ = ["find_accepted_lasso"]
+
+POLL_EVERY_NODES = 256
+
+Node = tuple[int, frozenset[Ltl]]
+AtomValue = Callable[[int, int, int], bool]
+"""The value of the atom with a number on the step between two states, also given by number."""
+
+
+def find_accepted_lasso(
+    graph: Graph, formulas: frozenset[Ltl], evaluate: AtomValue, poll: Callable[[], None]
+) -> Lasso | None:
+    """Return a fair behaviour of the graph that satisfies all the formulas, or None.
+
+    An atom is evaluated only where the automaton needs it. ``poll`` is called periodically.
+    """
+    builder = _ProductBuilder(graph, formulas, evaluate)
+    product = builder.build(poll)
+    lasso = find_lasso(product, product.initial, bytearray(b"\x01") * len(product))
+    if lasso is None:
+        return None
+    path = _without_stuttering([builder.nodes[n][0] for n in lasso.path])
+    cycle = _without_stuttering([path[-1], *(builder.nodes[n][0] for n in lasso.cycle)])
+    return Lasso(path, cycle[1:])
+
+
+def _without_stuttering(states: Sequence[int]) -> tuple[int, ...]:
+    return tuple(v for i, v in enumerate(states) if i == 0 or states[i - 1] != v)
+
+
+class _ProductBuilder:
+    """Builds the reachable part of the product.
+
+    The fairness conditions of the graph keep their numbers. ``must_move`` is one more, which is
+    enabled at the nodes where a behaviour cannot stutter for ever; each ``<>`` gets one after that.
+    """
+
+    def __init__(self, graph: Graph, start: frozenset[Ltl], evaluate: AtomValue) -> None:
+        self.graph, self.evaluate = graph, evaluate
+        self.nodes: list[Node] = [(v, start) for v in graph.initial]
+        self.numbers = {node: n for n, node in enumerate(self.nodes)}
+        self.product = Graph(self.nodes)
+        self.must_move = 1 + max((max(each) for each in graph.sets if each), default=0)
+        self._eventualities: dict[Ltl, int] = {}
+        self._moves: dict[frozenset[Ltl], tuple[Concerns, list[tuple[Move, Concerns]]]] = {}
+        self._values: dict[tuple[int, int, int], bool] = {}
+
+    def build(self, poll: Callable[[], None]) -> Graph:
+        product = self.product
+        product.strong = self.graph.strong
+        product.initial = list(range(len(self.nodes)))
+        product.depth.extend([0] * len(self.nodes))
+        product.parent.extend([NOT_YET] * len(self.nodes))
+        for number, (v, formulas) in enumerate(self.nodes):  # grows while it is read
+            if not number % POLL_EVERY_NODES:
+                poll()
+            self.add_edges(number, v, formulas)
+        return product
+
+    def add_edges(self, number: int, v: int, formulas: frozenset[Ltl]) -> None:
+        graph, product = self.graph, self.product
+        eventualities, all_moves = self.moves_from(formulas)
+        possible = [
+            (move, fulfilled)
+            for move, fulfilled in all_moves
+            if all(self.holds(a, v, v) for a in move.atoms if not a.of_step)
+        ]
+        edges = [(graph.targets[e], graph.sets[graph.taken[e]]) for e in graph.steps(v)]
+        pending = {*eventualities, self.must_move}  # what stuttering here does not fulfil
+        targets: dict[int, set[int]] = {}
+        for w, taken in ((v, frozenset[int]()), *edges):
+            for move, fulfilled in possible:
+                if not all(self.holds(a, v, w) for a in move.atoms if a.of_step):
+                    continue
+                if w == v and move.after == formulas:
+                    pending -= {*fulfilled, self.must_move}
+                else:
+                    target = self.number_of((w, move.after), number)
+                    targets.setdefault(target, set()).update(taken, fulfilled, (self.must_move,))
+        product.enabled.append(product.intern(graph.sets[graph.enabled[v]] | pending))
+        product.targets.extend(targets)
+        product.taken.extend(product.intern(frozenset(taken)) for taken in targets.values())
+        product.first.append(len(product.targets))
+
+    def number_of(self, node: Node, parent: int) -> int:
+        number = self.numbers.get(node)
+        if number is None:
+            number = self.numbers[node] = len(self.nodes)
+            self.nodes.append(node)
+            self.product.depth.append(self.product.depth[parent] + 1)
+            self.product.parent.append(parent)
+        return number
+
+    def holds(self, atom: Atom, v: int, w: int) -> bool:
+        key = atom.number, v, w
+        value = self._values.get(key)
+        if value is None:
+            value = self._values[key] = self.evaluate(*key)
+        return value is atom.true
+
+    def moves_from(self, formulas: frozenset[Ltl]) -> tuple[Concerns, list[tuple[Move, Concerns]]]:
+        """Return the eventualities that can be postponed, and each move with those it fulfils."""
+        if formulas not in self._moves:
+            found = moves(formulas)
+            every = self.number_eventualities(frozenset(f for m in found for f in m.postponed))
+            fulfilled = [(m, every - self.number_eventualities(m.postponed)) for m in found]
+            self._moves[formulas] = every, fulfilled
+        return self._moves[formulas]
+
+    def number_eventualities(self, formulas: frozenset[Ltl]) -> Concerns:
+        known = self._eventualities
+        return frozenset(known.setdefault(f, self.must_move + 1 + len(known)) for f in formulas)

@@ -1,0 +1,139 @@
+"""Linear temporal logic with ``[]`` and ``<>``, and its translation to an automaton by tableau.
+
+A state of the automaton is a set of formulas that must hold from the current position on. A
+:class:`Move` splits that set into atoms about the current state and step, and formulas about the
+rest of the behaviour. A run is accepting if it postpones no ``<>`` for ever (a generalised Büchi
+condition).
+
+**Source** R. Gerth, D. Peled, M. Y. Vardi, P. Wolper, "Simple On-the-fly Automatic Verification of
+Linear Temporal Logic" (PSTV 1995), restricted to the two operators that TLA+ has.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cache
+
+from ...spec.lang.classes import dataclass
+
+__all__ = [
+    "Always",
+    "Atom",
+    "Both",
+    "Either",
+    "Eventually",
+    "Ltl",
+    "Move",
+    "moves",
+    "negated",
+    "together",
+]
+
+
+@dataclass(frozen=True, slots=True)
+class Atom:
+    """Something said of a state, or of a step if ``of_step``; ``number`` is its place in a list."""
+
+    number: int
+    of_step: bool
+    true: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class Both:
+    parts: tuple[Ltl, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Either:
+    parts: tuple[Ltl, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Always:
+    of: Ltl
+
+
+@dataclass(frozen=True, slots=True)
+class Eventually:
+    of: Ltl
+
+
+Ltl = Atom | Both | Either | Always | Eventually
+
+
+def negated(f: Ltl) -> Ltl:
+    """The opposite, with negations at the atoms only."""
+    match f:
+        case Atom(number, of_step, true):
+            return Atom(number, of_step, not true)
+        case Both(parts):
+            return Either(tuple(map(negated, parts)))
+        case Either(parts):
+            return Both(tuple(map(negated, parts)))
+        case Always(of):
+            return Eventually(negated(of))
+        case Eventually(of):
+            return Always(negated(of))
+
+
+def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
+    """Formulas of which all must hold; those that hold ``from some time on`` are one, since there
+    is a time from which all do. Else each would double the ways to go on."""
+    found: dict[Ltl, None] = {}
+    settled: dict[Ltl, None] = {}
+    waiting = list(formulas)
+    for f in waiting:  # grows while it is read
+        match f:
+            case Both(parts):
+                waiting += parts
+            case Eventually(Always(of)):
+                settled[of] = None
+            case _:
+                found[f] = None
+    if settled:
+        of = next(iter(settled)) if len(settled) == 1 else Both(tuple(settled))
+        found[Eventually(Always(of))] = None
+    return frozenset(found)
+
+
+@dataclass(frozen=True, slots=True)
+class Move:
+    """One way to go on: the ``atoms`` hold here, the formulas ``after`` from the next state on, and
+    the ``postponed`` ones were put off once more, which must not be for ever."""
+
+    atoms: frozenset[Atom]
+    after: frozenset[Ltl]
+    postponed: frozenset[Ltl]
+
+
+@cache
+def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
+    """All ways to meet these formulas."""
+    found: dict[Move, None] = {}
+
+    def go(
+        left: tuple[Ltl, ...], atoms: frozenset[Atom], after: frozenset[Ltl], late: frozenset[Ltl]
+    ) -> None:
+        if not left:
+            found[Move(atoms, after, late)] = None
+            return
+        first, *others = left
+        rest = tuple(others)
+        match first:
+            case Atom(number, of_step, true):
+                if Atom(number, of_step, not true) not in atoms:
+                    go(rest, atoms | {first}, after, late)
+            case Both(parts):
+                go((*parts, *rest), atoms, after, late)
+            case Either(parts):
+                for part in parts:
+                    go((part, *rest), atoms, after, late)
+            case Always(of):
+                go((of, *rest), atoms, after | {first}, late)
+            case Eventually(of):
+                go((of, *rest), atoms, after, late)
+                go(rest, atoms, after | {first}, late | {first})
+
+    go(tuple(obliged), frozenset(), frozenset(), frozenset())
+    return tuple(found)

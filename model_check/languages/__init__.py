@@ -1,0 +1,1 @@
+"""What each input language contributes to the stages of :func:`..check.check`."""

@@ -1,0 +1,259 @@
+"""Choose the engine and the symmetry reduction for a model in Python, and run the search."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from ...spec.lang.errors import InternalError, Unsupported, UsageError
+from ...spec.lang.model import Holds as ExpectHolds
+from ...spec.lang.model import Model
+from ...spec.lang.model import Violated as ExpectViolated
+from ..answers.bounds import claims_of_long_run
+from ..engine import Engine
+from ..explore.breadth_first import breadth_first
+from ..explore.claims import Claims
+from ..explore.resources import Resources
+from ..explore.search import Exploration, Limits, Report
+from ..explore.system import PythonSystem, System
+from ..explore.takeover import with_takeover
+from ..plan import Order
+from .base import LoadedModel
+
+if TYPE_CHECKING:
+    from ..backends.symmetry import Symmetry
+
+__all__ = ["SearchableProtocol", "by_orbits", "natively"]
+
+WORTH_SIFTING = 10_000
+"""From this many transitions on, native code checks liveness too, if it did the search."""
+
+MOST_EXCHANGED = 200
+"""With more elements in a sort, AUTO uses no symmetry reduction: sorting them costs too much."""
+
+
+class SearchableProtocol(LoadedModel[PythonSystem]):
+    """The search stage of :class:`.python.LoadedProtocol`."""
+
+    model: Model
+    permutations: int | None = None
+    """The order of the symmetry group, if the search explores one state of each orbit."""
+
+    def search(self) -> Exploration:
+        return _search_protocol(self)
+
+    def check_behaviours(self, found: Exploration) -> Exploration:
+        return _check_liveness(self, found) if self.claims.liveness else found
+
+
+def _search_protocol(loaded: SearchableProtocol) -> Exploration:
+    """Check the safety properties in every reachable state. **Errors** MistakeFound."""
+    model, plan, system = loaded.model, loaded.plan, loaded.system
+    symmetry = symmetry_of(system) if by_orbits(model, plan.engine, plan.order) else None
+    if symmetry is not None and (model.symmetry or symmetry.order > 1):
+        loaded.permutations = symmetry.order
+    if plan.engine is Engine.NATIVE:
+        return natively(
+            system,
+            loaded.claims,
+            plan.limits,
+            keep_going=plan.keep_going,
+            cache=plan.cache,
+            checked=plan.checked,
+            report=loaded.report,
+            symmetry=symmetry,
+            resources=plan.resources,
+        )
+    if plan.engine is Engine.AUTO and plan.is_breadth_first and not expects_a_lasso(model):
+        return _search_with_takeover(loaded, symmetry)
+    orbit = None if symmetry is None else symmetry.orbit
+    return loaded.search_interpreted(system, loaded.claims, plan.limits, orbit)
+
+
+def _search_with_takeover(loaded: SearchableProtocol, symmetry: Symmetry | None) -> Exploration:
+    """Search with the interpreter until the engine native takes over."""
+    expect, expected = loaded.model.expect, None
+    if isinstance(expect, ExpectHolds):
+        expected = expect.states if symmetry is None else expect.orbits or expect.states
+    outcome = with_takeover(
+        loaded.system,
+        loaded.claims,
+        partial(_restart_natively, loaded, symmetry),
+        loaded.plan.limits,
+        expected_states=expected,
+        to_the_end=expect is None or isinstance(expect, ExpectHolds),
+        keep_going=loaded.plan.keep_going,
+        report=loaded.report,
+        orbit=None if symmetry is None else symmetry.orbit,
+    )
+    if outcome.taken_over:
+        loaded.engine = "interpret, then native"
+    elif outcome.refused is not None:
+        loaded.engine_note = f"native cannot run it: {outcome.refused}"
+    if symmetry is None and not outcome.taken_over:  # the interpreter has counted states
+        loaded.permutations = None
+    return outcome.result
+
+
+def _restart_natively(
+    loaded: SearchableProtocol, symmetry: Symmetry | None, limits: Limits
+) -> Exploration:
+    """Search again in native code. If no exact count is needed, symmetry reduction may be added."""
+    model, plan = loaded.model, loaded.plan
+
+    def search(symmetry: Symmetry | None, limits: Limits, report: Report | None) -> Exploration:
+        return natively(
+            loaded.system,
+            loaded.claims.anew(),
+            limits,
+            keep_going=plan.keep_going,
+            cache=plan.cache,
+            report=report,
+            symmetry=symmetry,
+            resources=plan.resources,
+        )
+
+    wanted = model.expect if isinstance(model.expect, ExpectHolds) else ExpectHolds()
+    exact = (wanted.states, wanted.depth, limits.states) != (None, None, None)
+    if exact or model.symmetry is not None or loaded.claims.liveness:
+        return search(symmetry, limits, loaded.report)
+    from ..explore.outgrowing import by_states_or_orbits  # noqa: PLC0415  # only after a takeover
+
+    orbits = symmetry_of(loaded.system)
+    found, reduced = by_states_or_orbits(
+        partial(search, None),
+        partial(search, orbits),
+        lambda: orbits.most_elements <= MOST_EXCHANGED and orbits.order > 1,
+        limits,
+        loaded.report,
+    )
+    loaded.permutations = orbits.order if reduced else None
+    return found
+
+
+def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Exploration:
+    """Check the liveness properties after a complete search. **Errors** MistakeFound."""
+    from ..explore.fairness import demands_of  # noqa: PLC0415  # only for liveness
+    from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
+    from ..explore.predicate_liveness import PredicateProperties  # noqa: PLC0415  # likewise
+
+    plan, names, report = loaded.plan, loaded.claims.liveness, loaded.report
+    if found.sifter:
+        from ..native.search.memory import watching_long_run  # noqa: PLC0415  # loaded by now
+
+        report = watching_long_run(plan.resources.memory_bytes, report)
+    properties = PredicateProperties(loaded.system, demands_of(loaded.model))
+    check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
+    if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(loaded.model):
+        checked = replace(found, findings=list(found.findings))
+        try:
+            check(checked, plan.limits, sift=found.sifter(found, names))
+        except Unsupported as reason:
+            loaded.engine_note = f"native cannot judge the long run: {reason}"
+        else:
+            return checked
+    if found.sifter or plan.engine is Engine.NATIVE:
+        again = _interpret_all_states(loaded.system, found, plan.limits, report)
+        found.memory_bytes = max(found.memory_bytes, again.memory_bytes)
+        if again.stopped is not None:  # liveness cannot be checked on a part of the graph
+            return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
+        found.expanded = again.expanded
+    check(found, plan.limits)
+    return found
+
+
+def _interpret_all_states(
+    system: System, found: Exploration, limits: Limits, report: Report | None
+) -> Exploration:
+    """Repeat a native search with the interpreter, since native code returns only a sample of its
+    states. **Errors** InternalError if the counts differ."""
+    again = breadth_first(system, Claims(system, ()), limits, report=report)
+    if again.stopped is None and again.states != found.states:
+        raise InternalError(
+            f"engines disagree: {found.states:,} states in native code, and {again.states:,} in "
+            "the interpreter"
+        )
+    return again
+
+
+def expects_a_lasso(model: Model) -> bool:
+    """Whether the model expects a liveness counterexample of a given length.
+
+    That is not the least possible length, but the one that the interpreter finds among all states.
+    """
+    match model.expect:
+        case ExpectViolated(name, steps, cycle):
+            return (steps, cycle) != (None, None) and name in claims_of_long_run(model)
+        case _:
+            return False
+
+
+def by_orbits(model: Model, engine: Engine, order: Order) -> bool:
+    """Whether one state of each orbit is explored.
+
+    Where the model leaves it open, the native engine does so, unless only a number of all states is
+    expected, which could then not be compared, or something is claimed of the long run.
+    """
+    if model.symmetry is not None:
+        return model.symmetry
+    if engine is not Engine.NATIVE or order is not Order.BREADTH_FIRST:
+        return False
+    if claims_of_long_run(model):
+        return False
+    expect = model.expect
+    return not isinstance(expect, ExpectHolds) or expect.states is None or expect.orbits is not None
+
+
+def natively(
+    system: System,
+    claims: Claims,
+    limits: Limits,
+    *,
+    keep_going: bool,
+    cache: bool,
+    checked: bool = False,
+    report: Report | None,
+    symmetry: Symmetry | None,
+    resources: Resources,
+) -> Exploration:
+    """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
+    from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
+    from ..native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
+    from ..native.machine.machine import Compiled  # noqa: PLC0415  # likewise
+    from ..native.search.search import native  # noqa: PLC0415  # likewise
+
+    assert isinstance(system, Interpreter)
+    # The optimiser needs memory too: under a limit it runs before the rest is given to states.
+    quick = resources.memory_bytes is None
+    code = partial(Compiled, cache=cache, checked=checked, quick=quick)
+    make = None
+    if resources.cluster is not None:
+        from ..native.search.cluster import Clustered, Spread  # noqa: PLC0415  # only when it is asked for
+
+        spread = Spread(
+            resources.workers, resources.cluster, every_s=resources.every_s, cache=cache
+        )
+        make = partial(Clustered, spread=spread)
+    return native(
+        system,
+        claims,
+        limits,
+        keep_going=keep_going,
+        report=report,
+        code=code,
+        symmetry=symmetry,
+        resources=resources,
+        checked=checked,
+        make=make,
+        kept=Cache(folder() if cache else None, kind=PROGRAM),
+    )
+
+
+def symmetry_of(system: System) -> Symmetry:
+    """The symmetry of a model. **Errors** UsageError for an engine that does not know it."""
+    from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
+
+    if not isinstance(system, Interpreter):
+        raise UsageError("symmetry is for the engine interpret; leave out --engine python")
+    return system.symmetry()

@@ -1,0 +1,432 @@
+"""A TLA+ model during a check: the choice of engine, SYMMETRY, POSTCONDITION and its warnings."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from ...spec.lang.errors import SpecError, Unsupported
+from ..answers.counterexample import Claim, Counterexample, behaviour_of
+from ..answers.evidence import DeadAction, Evidence, Property, Remarks, versions
+from ..answers.verdict import Holds, Unknown, Verdict, Violation
+from ..engine import Engine
+from ..explore.claims import Claims, Kind
+from ..explore.resources import Resources
+from ..explore.search import Exploration, Finding, Limits, Path, Stopped, Why
+from ..explore.system import NoEffect
+from ..explore.takeover import search_if_small
+from ..models import TlaModel
+from ..plan import Order, Plan, refuse_fingerprints_for_liveness
+from ..tla.assumptions import (
+    Assumption,
+    find_false_assumption,
+    no_behaviours_error,
+    reset_registers,
+)
+from ..tla.evaluate.haste import Outgrown, Overdue, hastily, within
+from ..tla.evaluate.machine import Machine
+from ..tla.evaluate.registers import REGISTERS
+from ..tla.evaluate.values import Function, Value
+from ..tla.system import TlaSystem, unwrap
+from .base import LoadedModel, discard_checkpoint
+from .tla_bounds import bounds_of_module
+
+__all__ = ["LoadedModule"]
+
+SMALL_STATES, SMALL_CPU_S = 64, 0.02
+"""AUTO starts again in native code after this many states, or this much processor time."""
+
+EVALUATOR = "evaluate"
+NO_SYMMETRY = NoEffect(
+    "--symmetry has no effect, as the configuration has no SYMMETRY",
+    advice="for a set S of model values, define `Perms == Permutations(S)` (EXTENDS TLC) and add "
+    "`SYMMETRY Perms` to the .cfg",
+)
+MORE_MEMORY = "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY"
+
+
+class LoadedModule(LoadedModel[TlaSystem]):
+    """A TLA+ module with its configuration. Use it on a large stack.
+
+    A SYMMETRY that cannot be shown sound is followed by a search without it, unless the settings
+    trust it. **Errors** TlaError, UsageError.
+    """
+
+    walks_check_all_initial_states = True
+
+    def __init__(self, settings: TlaModel, plan: Plan) -> None:
+        super().__init__(plan, EVALUATOR)
+        self.settings = settings
+        self.model = settings.load()
+        self.machine = Machine(self.model)
+        configured = self.model.configuration.deadlock
+        self.deadlock = configured if settings.deadlock is None else settings.deadlock
+        self.asymmetric_line = ""
+        """The first line that may distinguish the values that SYMMETRY permutes."""
+        self.unreduced: tuple[TlaSystem, Exploration] | None = None
+        """The search without SYMMETRY that such a line has made necessary."""
+        self._start_s = time.monotonic()
+        self._after_assumptions: dict[Value, Value] = {}  # the registers
+        self._after_search: dict[Value, Value] = {}
+
+    @property
+    def limits(self) -> Limits:
+        """The planned limits, with the time that is left."""
+        limits = self.plan.limits
+        if limits.seconds is None:
+            return limits
+        return replace(limits, seconds=max(0.0, limits.seconds - self._elapsed_s()))
+
+    def _elapsed_s(self) -> float:
+        return time.monotonic() - self._start_s
+
+    # ------------------------------------------------------------------------------------ load
+    def check_assumptions(self) -> Verdict | None:
+        model = self.model
+        reset_registers(deadlock=self.deadlock, walks=self.plan.walks)
+        may_compile = self.plan.engine is not Engine.INTERPRET
+        try:
+            with within(self.limits.seconds):
+                confirm = self._confirm_natively if may_compile else None
+                false = find_false_assumption(self.machine, confirm)
+        except Overdue:
+            return Unknown(self.describe_instance(), Why.TIME)
+        if false is not None:
+            name, place = false
+            return self.assumption_false(name, f"It is false of these constants ({place}).")
+        if model.next is not None:
+            self._after_assumptions = dict(REGISTERS)
+            return None
+        checks = model.invariants or model.properties or model.postcondition
+        if model.root.variables or model.initial or checks:
+            raise no_behaviours_error(model)
+        evidence = self.describe_instance()
+        remarks = replace(evidence.remarks, assumptions_only=True)
+        return Holds(replace(evidence, complete=True, remarks=remarks))
+
+    def _confirm_natively(self, assumption: Assumption) -> bool:
+        from ..tla.native.entry import confirm_natively  # noqa: PLC0415  # loads the kernel
+
+        return confirm_natively(self.machine, assumption, self.plan.resources)
+
+    def compile(self) -> None:
+        self.system = self._build_system(symmetry=self.plan.walks is None)
+        self.claims = self._select_properties(self.system)
+        refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
+        if self.plan.order is Order.DEPTH_FIRST:
+            self._refuse_depth_first()
+
+    def _build_system(self, *, symmetry: bool) -> TlaSystem:
+        with self.machine.explained():
+            system = TlaSystem(
+                self.machine,
+                symmetry=symmetry,
+                safety_only=self.settings.safety_only,
+                reports_all=self.plan.keep_going,
+                sampling=self.plan.walks is not None,
+            )
+        REGISTERS.update(self._after_assumptions)
+        return system
+
+    def _select_properties(self, system: TlaSystem) -> Claims:
+        return Claims(system, deadlock=self.deadlock, skip_violated=True)
+
+    def _refuse_depth_first(self) -> None:
+        needs_order = {
+            'TLCGet("level")': self.machine.x.asks_level,
+            "TLCSet in an invariant or a constraint": self.system.reevaluates,
+            "a POSTCONDITION": self.model.postcondition is not None,
+        }
+        for what, is_used in needs_order.items():
+            if is_used:
+                raise Unsupported(f"{what} needs breadth-first search; leave out --search dfs")
+
+    # ---------------------------------------------------------------------------------- search
+    def search(self) -> Exploration:
+        system, resources = self.system, self.plan.resources
+        found = self._run_engine(system, self.claims, resources)
+        self._after_search = dict(REGISTERS)
+        if not (system.formulas.group and found.complete):
+            return found
+        from ..tla.symmetry import doubt  # noqa: PLC0415  # only with SYMMETRY
+
+        self.asymmetric_line = doubt(system.formulas)
+        if self.asymmetric_line and self.settings.symmetry is not True:
+            discard_checkpoint(self.plan, found)
+            return self._confirm_without_symmetry(found, replace(resources, resume=False))
+        return found
+
+    def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
+        """Search again without SYMMETRY, for the verdict. Unless that finds a violation, the counts
+        stay those with SYMMETRY, which are TLC's."""
+        system = self._build_system(symmetry=False)
+        again = self._run_engine(system, self._select_properties(system), resources)
+        self.unreduced = system, again
+        result = replace(again if again.findings else found, checkpoint=again.checkpoint)
+        result.stopped, result.stopped_by = again.stopped, again.stopped_by
+        result.seconds = found.seconds + again.seconds
+        _merge_validation(result, found, again)
+        return result
+
+    def _run_engine(self, system: TlaSystem, claims: Claims, resources: Resources) -> Exploration:
+        """Search with the evaluator while the model is small, and otherwise in native code."""
+        engine, start_s = self.plan.engine, time.monotonic()
+        self.engine = EVALUATOR
+        with within(self.limits.seconds):
+            try:
+                if engine is Engine.NATIVE:
+                    found = self._search_natively(system, claims, resources)
+                elif engine is Engine.AUTO and self.plan.is_breadth_first:
+                    found = self._search_automatically(system, claims, resources)
+                else:
+                    found = self.search_interpreted(system, claims, self.limits)
+            except (Overdue, Stopped):  # while compiling, or while rebuilding a path
+                found = Exploration(stopped=Why.TIME)
+        found.seconds = max(found.seconds, time.monotonic() - start_s)
+        return found
+
+    def _search_automatically(
+        self, system: TlaSystem, claims: Claims, resources: Resources
+    ) -> Exploration:
+        if not (system.reevaluates or self.machine.x.impure):
+            with suppress(Outgrown), hastily():
+                small = search_if_small(
+                    system,
+                    claims.anew(),
+                    self.limits,
+                    most_states=SMALL_STATES,
+                    most_cpu_s=SMALL_CPU_S,
+                    keep_going=self.plan.keep_going,
+                    report=self.report,
+                )
+                if small is not None:
+                    return small
+        try:
+            return self._search_natively(system, claims.anew(), resources)
+        except Unsupported as reason:
+            self.engine_note = str(reason).removesuffix("; the engine interpret can")
+        return self.search_interpreted(system, claims.anew(), self.limits)
+
+    def _search_natively(
+        self, system: TlaSystem, claims: Claims, resources: Resources
+    ) -> Exploration:
+        self._refuse_side_effects(system)
+        from ..tla.native.entry import search_natively  # noqa: PLC0415  # loads the kernel
+
+        found = search_natively(
+            system,
+            claims,
+            self.limits,
+            keep_going=self.plan.keep_going,
+            report=self.report,
+            resources=resources,
+            cache=self.plan.cache,
+            liveness=bool(system.liveness) and not system.formulas.group,
+        )
+        self.engine = Engine.NATIVE.value
+        return found
+
+    def walk_natively(self) -> Exploration:
+        plan = self.plan
+        assert plan.walks is not None
+        self._refuse_side_effects(self.system)
+        from ..tla.native.entry import walk_natively  # noqa: PLC0415  # loads the kernel
+
+        found = walk_natively(
+            self.system,
+            self.claims.anew(),
+            plan.walks,
+            self.limits,
+            keep_going=plan.keep_going,
+            report=self.report,
+            cache=plan.cache,
+        )
+        self.engine = Engine.NATIVE.value
+        return found
+
+    def _refuse_side_effects(self, system: TlaSystem) -> None:
+        what = self.machine.x.impure
+        if system.reevaluates:
+            what = "TLCGet or TLCSet in a constraint or an invariant"
+        if what:
+            raise Unsupported(f"native code cannot take {what}; the engine interpret can")
+
+    def validate(self, found: Exploration) -> None:
+        """The evaluator is the reference, and a native search validates itself before it ends."""
+
+    # ------------------------------------------------------------------------ after the search
+    def check_behaviours(self, found: Exploration) -> Exploration:
+        try:
+            with within(self.limits.seconds), self.machine.explained():
+                found.findings += self._check_initial_predicates()
+                if self.claims.liveness and (self.plan.keep_going or not found.findings):
+                    found = self._check_liveness(found)
+                self._check_postcondition(found)
+        except (Overdue, Stopped):
+            found.stopped = Why.TIME
+        except MemoryError:
+            found.stopped = Why.MEMORY
+        return found
+
+    def _check_initial_predicates(self) -> Iterator[Finding]:
+        """Check the conjuncts of each PROPERTY that constrain only the initial state."""
+        system = self.system
+        for name, parts in system.parts.items():
+            for formula in parts.initial:
+                holds = self.machine.function(formula)
+                states = map(unwrap, system.initial())
+                bad = next(
+                    (s for s in states if system.evaluate(holds, 1, s.values) is not True), None
+                )
+                if bad is not None:
+                    yield Finding(Kind.REFINEMENT, name, Path(bad))
+                    if not self.plan.keep_going:
+                        return
+                    break
+
+    def _check_liveness(self, found: Exploration) -> Exploration:
+        from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
+        from ..tla.liveness import TlaProperties  # noqa: PLC0415  # likewise
+
+        system, graph = self._search_whole_graph(found)
+        if graph.stopped is not None:
+            return replace(found, stopped=graph.stopped, stopped_by=graph.stopped_by)
+        properties, names = TlaProperties(system, cut=graph.cut), self.claims.liveness
+        result = replace(found, expanded=graph.expanded, cut=found.cut or graph.cut)
+        check_liveness(
+            properties,
+            names,
+            result,
+            self.plan.limits,
+            keep_going=self.plan.keep_going,
+            report=self.report,
+            sift=graph.sifter and graph.sifter(graph, names),
+        )
+        _merge_validation(result, found, graph)
+        if self.model.view is not None and not result.findings and result.long_run:
+            result.stopped, result.long_run = Why.VIEW, False  # a behaviour may be missing
+        return result
+
+    def _search_whole_graph(self, found: Exploration) -> tuple[TlaSystem, Exploration]:
+        """Return a search without SYMMETRY: a cycle of orbits need not be a cycle of states."""
+        if not self.system.formulas.group:
+            return self.system, found
+        if self.unreduced is not None:
+            return self.unreduced
+        system, engine = self._build_system(symmetry=False), self.engine
+        resources = replace(self.plan.resources, checkpoint=None, resume=False)
+        graph = self._run_engine(system, Claims(system, ()), resources)
+        self.engine = engine
+        found.seconds += graph.seconds
+        return system, graph
+
+    def _check_postcondition(self, found: Exploration) -> None:
+        """A POSTCONDITION mostly says that the search got far enough. If it is false, the path to
+        the last state shows where the search ended."""
+        claim = self.model.postcondition
+        if claim is None:
+            return
+        figures = {"diameter": len(found.levels), "distinct": found.states, "queue": 0}
+        REGISTERS.update(self._after_search)
+        REGISTERS.update(figures)
+        REGISTERS["stats"] = Function(figures)
+        if self.machine.value(claim.formula, claim.scope) is not True:
+            path = found.last_path and found.last_path()
+            found.findings.append(Finding(Kind.REACHABLE, claim.name, path))
+
+    # ---------------------------------------------------------------------------------- report
+    def shorten(self, finding: Finding) -> Finding:
+        if self.system.reevaluates or finding.kind is Kind.REFINEMENT:
+            return finding  # a shorter path would change levels and registers
+        try:
+            return super().shorten(finding)
+        except SpecError:  # in a state that the search has not visited
+            return finding
+
+    def describe_violation(self, finding: Finding) -> Violation:
+        model = self.model
+        named = (*model.invariants, *model.properties, model.postcondition)
+        place = next((str(c.at) for c in named if c and c.name == finding.name), None)
+        claim = Claim(finding.kind, finding.name, place=place, is_mapping=False)
+        behaviour = (
+            None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
+        )
+        return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
+
+    def describe_instance(self) -> Evidence:
+        name, walks = self.model.root.module.name, self.plan.walks
+        trusted = bool(self.asymmetric_line) and self.settings.symmetry is True
+        remarks = Remarks(
+            reference="the evaluator",
+            proviso="if SYMMETRY is sound" if trusted else "",
+            notes=tuple(self._describe_symmetry()),
+        )
+        return Evidence(
+            model=name,
+            protocol=name,
+            bounds=bounds_of_module(self.machine, trusts_symmetry=trusted),
+            engine=self.engine,
+            engine_note=self.engine_note,
+            search=self.search_name,
+            seed=None if walks is None else walks.seed,
+            warnings=tuple(self._warn_of_configuration()),
+            versions=versions(),
+            remarks=remarks,
+        )
+
+    def _describe_symmetry(self) -> Iterator[str]:
+        if self.asymmetric_line:
+            yield f"{self.asymmetric_line} may tell the values of SYMMETRY apart"
+        if self.unreduced is not None:
+            states = self.unreduced[1].states
+            yield f"so {states:,} states were searched without it; --symmetry takes it on trust"
+
+    def _warn_of_configuration(self) -> Iterator[NoEffect]:
+        if self.settings.symmetry and not self.model.symmetry:
+            yield NO_SYMMETRY
+        if unused := ", ".join(self.model.unused):
+            yield NoEffect(f"in the configuration, and not in the module: {unused}")
+        yield from map(NoEffect, self.model.root.library.misnamed)
+
+    def describe_search(self, found: Exploration) -> Evidence:
+        evidence = super().describe_search(found)
+        never_enabled = [name for name, count in found.actions.items() if not count.enabled_in]
+        dead = [DeadAction(name, found.states - found.frontier, ()) for name in never_enabled]
+        notes = (*evidence.remarks.notes, *[MORE_MEMORY] * (found.stopped is Why.MEMORY))
+        return replace(
+            evidence,
+            levels=evidence.levels if self.plan.walks is None else (found.initial,),
+            dead=() if found.halted else tuple(dead),
+            warnings=(*evidence.warnings, *self._warn_of_blocking_constraints(found)),
+            remarks=replace(evidence.remarks, notes=notes, steps_cut=found.cut),
+        )
+
+    def _warn_of_blocking_constraints(self, found: Exploration) -> Iterator[NoEffect]:
+        if found.complete and found.outside and 0 < found.states == found.initial:
+            for claim in self.model.constraints:
+                message = f"{claim.name} cuts off every step: only initial states were explored"
+                yield NoEffect(message, claim.at, "widen it, or no step is checked")
+
+    def list_checked_properties(self, *, with_liveness: bool) -> tuple[Property, ...]:
+        checked = [Property(Kind.INVARIANT, claim.name) for claim in self.model.invariants]
+        for name, parts in self.system.parts.items():
+            kinds = {
+                Kind.INVARIANT: parts.invariants,
+                Kind.STEP_INVARIANT: parts.steps,
+                Kind.LIVENESS: with_liveness and parts.long_run,
+            }
+            checked += [Property(kind, name) for kind, is_checked in kinds.items() if is_checked]
+        if self.model.postcondition is not None and self.plan.walks is None:
+            checked.append(Property(Kind.REACHABLE, self.model.postcondition.name))
+        if self.deadlock:
+            checked.append(Property(Kind.DEADLOCK, "no deadlock"))
+        return tuple(checked)
+
+
+def _merge_validation(result: Exploration, *searches: Exploration) -> None:
+    """Of several searches of one model, report the largest validated sample."""
+    result.cross_checked = max(each.cross_checked for each in searches)
+    left_out = (name for each in searches for name in each.not_cross_checked)
+    result.not_cross_checked = tuple(dict.fromkeys(left_out))

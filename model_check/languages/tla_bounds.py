@@ -1,0 +1,43 @@
+"""Describe the instance of a TLA+ model for its verdict: its constants and its constraints."""
+
+from __future__ import annotations
+
+from ..answers.bounds import Bounds
+from ..tla import syntax as s
+from ..tla.errors import TlaError
+from ..tla.evaluate.haste import Outgrown, hastily
+from ..tla.evaluate.machine import Machine
+from ..tla.evaluate.values import show
+from ..tla.names import Constant
+
+__all__ = ["bounds_of_module"]
+
+LONGEST_CONSTANT = 60
+"""The value of a constant is cut to this many characters."""
+
+
+def bounds_of_module(machine: Machine, *, trusts_symmetry: bool = False) -> Bounds:
+    """Return the bounds. A constant that is the model value of its own name is left out."""
+    model = machine.model
+    shown = {c.name: _show_constant(machine, c) for c in model.root.constants.values()}
+    constants = [(name, text) for name, text in shown.items() if text != name]
+    if trusts_symmetry:
+        constants.append(("SYMMETRY", "trusted"))
+    return Bounds(
+        sizes=(),
+        constants=tuple(constants),
+        constraints=tuple(c.name for c in (*model.constraints, *model.action_constraints)),
+    )
+
+
+def _show_constant(machine: Machine, constant: Constant) -> str:
+    if constant.arity:
+        return "as configured"
+    try:
+        with hastily():
+            text = show(machine.value(s.Apply(constant.name), machine.model.root.scope))
+    except Outgrown:
+        return "as configured"
+    except TlaError:
+        return "without a value"
+    return text if len(text) <= LONGEST_CONSTANT else f"{text[: LONGEST_CONSTANT - 3]}..."

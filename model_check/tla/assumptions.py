@@ -1,0 +1,85 @@
+"""What precedes the search of a TLA+ model: TLCGet("config"), and the ASSUME statements."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+
+from ..explore.search import Walks
+from .errors import TlaError
+from .evaluate.haste import Outgrown, hastily
+from .evaluate.machine import Machine
+from .evaluate.registers import AT_FIRST, REGISTERS
+from .evaluate.values import Function
+from .model import Model
+from .system import TlaSystem
+
+__all__ = ["find_false_assumption", "load_system", "no_behaviours_error", "reset_registers"]
+
+Assumption = Callable[[], object]
+
+
+def reset_registers(*, deadlock: bool, walks: Walks | None = None) -> None:
+    """Clear the registers of TLCSet, and set what ``TLCGet("config")`` returns."""
+    mode = "bfs" if walks is None else "simulate"
+    config = Function(AT_FIRST["config"], deadlock=deadlock, mode=mode)
+    if walks is not None:
+        config.update(depth=walks.steps, traces=walks.number)
+    REGISTERS.clear()
+    REGISTERS.update(AT_FIRST, config=config)
+
+
+def find_false_assumption(
+    machine: Machine, confirm: Callable[[Assumption], bool] | None = None
+) -> tuple[str, str] | None:
+    """Return the name and the place of the first false assumption, or None.
+
+    ``confirm`` is a faster engine, for an assumption that takes long. If it does not confirm the
+    assumption, the evaluator decides. **Errors** TlaError, Overdue.
+    """
+    with machine.explained():
+        for name, e, scope in machine.model.root.assumptions:
+            assumption = machine.assumption(e, scope)
+            if not _is_true(assumption, None if machine.x.asks_level else confirm):
+                place = f"{e.at.file.rsplit('/', 1)[-1]}:{e.at.line}"
+                return name or f"ASSUME at {place}", place
+    machine.x.impure = ""  # from here on it describes the search alone
+    return None
+
+
+def _is_true(assumption: Assumption, confirm: Callable[[Assumption], bool] | None) -> bool:
+    if confirm is not None:
+        registers = dict(REGISTERS)
+        with suppress(Outgrown), hastily():
+            return assumption() is True
+        REGISTERS.update(registers)
+        if confirm(assumption):
+            return True
+    return assumption() is True
+
+
+def no_behaviours_error(model: Model) -> TlaError:
+    """Return the error for a model that has no next-state action."""
+    return TlaError(
+        f"nothing says which behaviours of {model.root.module.name} to check",
+        "write `SPECIFICATION Spec`, or INIT and NEXT, in a .cfg of the same name, "
+        "or name such a file with --config",
+        code="TLA112",
+    )
+
+
+def load_system(model: Model) -> TlaSystem:
+    """Return the transition system of a model, for a use other than checking it.
+
+    The assumptions are evaluated first, since they may set registers. **Errors** TlaError, also if
+    one is false.
+    """
+    reset_registers(deadlock=model.configuration.deadlock)
+    machine = Machine(model)
+    if false := find_false_assumption(machine):
+        name, place = false
+        raise TlaError(f"the assumption {name} is false ({place})", "choose other constants")
+    if model.next is None:
+        raise no_behaviours_error(model)
+    with machine.explained():
+        return TlaSystem(machine)

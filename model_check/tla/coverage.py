@@ -1,0 +1,77 @@
+"""Line coverage of a TLA+ model, for ``check --coverage``.
+
+The evaluator's generated code carries the line numbers of the TLA+ text, so Python's trace hook
+counts the lines. This takes a second search, without native code.
+"""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from types import CodeType, FrameType
+from typing import Any
+
+from ...spec.lang.errors import shown_path
+from ..explore.breadth_first import breadth_first
+from ..explore.claims import Claims
+from ..explore.search import Exploration, Limits, MistakeFound
+from .assumptions import load_system
+from .evaluate.code import FILENAME
+from .evaluate.machine import Machine
+from .large_stack import with_large_stack
+from .model import Model
+
+__all__ = ["coverage_table"]
+
+
+def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
+    """Search the model, and return each line that the search uses with how often it was evaluated.
+
+    Liveness properties are not evaluated. **Errors** TlaError.
+    """
+    machine, found, counts = with_large_stack(lambda: _count_lines(load(), limits))
+    heading = f"times that each line was evaluated, from {found.states:,} states"
+    lines, file = [heading if found.complete else f"{heading} and not all"], ""
+    for number in sorted(set(_compiled_lines(machine))):
+        span = machine.x.code.span(number)
+        if text := linecache.getline(span.file, span.line).rstrip():
+            lines += [] if span.file == file else ["", shown_path(span.file)]
+            file, count = span.file, counts[number]
+            lines.append(f"{f'{count:,}' if count else 'never':>11} {span.line:>5}  {text}")
+    return lines
+
+
+def _count_lines(model: Model, limits: Limits) -> tuple[Machine, Exploration, Counter[int]]:
+    counts: Counter[int] = Counter()
+
+    def trace(frame: FrameType, event: str, _: object) -> Any:
+        if frame.f_code.co_filename != FILENAME:
+            return None
+        if event == "line" or (event == "call" and not counts[frame.f_lineno]):
+            counts[frame.f_lineno] += 1
+        return trace
+
+    model.postcondition = None
+    before, found = sys.gettrace(), Exploration(halted=True)
+    sys.settrace(trace)
+    try:
+        system = load_system(model)
+        with suppress(MistakeFound):  # beyond the violation at which the check has stopped
+            found = breadth_first(system, Claims(system), limits)
+    finally:
+        sys.settrace(before)
+    return system.machine, found, counts
+
+
+def _compiled_lines(machine: Machine) -> Iterator[int]:
+    """Yield the line numbers of all generated code."""
+    for definition in machine.x.sources.values():
+        module = compile(ast.Module([definition], []), FILENAME, "exec")
+        functions = [c for c in module.co_consts if isinstance(c, CodeType)]
+        for code in functions:  # grows while it is read
+            functions += [c for c in code.co_consts if isinstance(c, CodeType)]
+            yield from (line for _, _, line in code.co_lines() if line and line > 1)

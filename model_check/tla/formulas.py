@@ -1,0 +1,54 @@
+"""The compiled formulas of a TLA+ model that a search evaluates."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .evaluate.machine import Machine
+from .evaluate.symmetry import Orbits, permuter
+from .evaluate.values import ModelValue
+from .model import Claim
+
+__all__ = ["SearchFormulas"]
+
+
+class SearchFormulas:
+    """Each formula is a function of the values of a state, or of two states; None if it is absent.
+
+    ``holds`` is the conjunction of the ``invariants``, and ``steps_hold`` that of the
+    ``step_claims``. ``within`` is CONSTRAINT, ``allowed`` ACTION_CONSTRAINT and ``view`` VIEW.
+    ``group`` has the permutations of SYMMETRY, except the identity. ``orbits`` finds the
+    representative of an orbit by sorting; where it cannot, each of the ``exchanges`` is applied.
+    """
+
+    def __init__(
+        self,
+        machine: Machine,
+        invariants: Sequence[Claim],
+        step_claims: Sequence[Claim],
+        *,
+        symmetry: bool,
+    ) -> None:
+        model = machine.model
+        self.machine = machine
+        self.invariants = invariants
+        self.step_claims = step_claims
+        self.holds = machine.claims(invariants)
+        self.steps_hold = machine.claims(step_claims, steps=True)
+        self.within = machine.claims(model.constraints)
+        self.allowed = machine.claims(model.action_constraints, steps=True)
+        self.view = machine.function((model.view.formula, model.view.scope)) if model.view else None
+        self.group = machine.exchanges() if symmetry else []
+        self.orbits = Orbits.of(self.group) if self.group and not self.view else None
+        self.exchanges = [] if self.orbits else [permuter(exchange) for exchange in self.group]
+        self.order_dependent_lines: set[int] = set()
+        """The result of :meth:`arbitrary` for what native code has evaluated."""
+        machine.successors()
+        machine.starts()
+
+    def arbitrary(self) -> set[int]:
+        """Return the lines whose result has depended on the order of symmetric values."""
+        choices, moved = self.machine.x.choices, set[ModelValue]().union(*self.group)
+        assert choices is not None
+        lines = {line for line, among in choices.among.items() if among & moved}
+        return lines | self.order_dependent_lines

@@ -1,0 +1,81 @@
+"""Run the evaluator in a thread with a large stack, since TLA+ operators may recurse deeply."""
+
+from __future__ import annotations
+
+import sys
+import threading
+from collections.abc import Callable
+from typing import TypeVar
+
+from .errors import TlaError
+
+__all__ = ["with_large_stack"]
+
+T = TypeVar("T")
+STACK_BYTES = 512 << 20
+RECURSION_LIMIT = 200_000
+"""The stack has room for this many frames."""
+
+
+class _LargeStackThread(threading.Thread):
+    """Its class tells a nested call that the stack is large already."""
+
+
+def with_large_stack(work: Callable[[], T]) -> T:
+    """Call ``work`` on a large stack, and return its result or raise its error.
+
+    The first Ctrl-C is raised inside ``work``, so that a search can report what it has found. The
+    second is raised here. **Errors** TlaError if even this stack overflows.
+    """
+    if isinstance(threading.current_thread(), _LargeStackThread):
+        return work()
+    results: list[T] = []
+    errors: list[BaseException] = []
+    finished = threading.Event()
+
+    def run() -> None:
+        try:
+            results.append(work())
+        except RecursionError:
+            errors.append(
+                TlaError(
+                    "a definition needs itself without end",
+                    "look for a definition that refers to itself, and for a recursive action",
+                )
+            )
+        except BaseException as error:
+            errors.append(error)
+        finally:
+            finished.set()
+
+    limit, size = sys.getrecursionlimit(), threading.stack_size(STACK_BYTES)
+    thread = _LargeStackThread(target=run, daemon=True)
+    try:
+        sys.setrecursionlimit(RECURSION_LIMIT)
+        thread.start()
+        threading.stack_size(size)
+        try:
+            _wait_for(finished)
+        except KeyboardInterrupt:
+            forward_interrupt(thread)
+            _wait_for(finished)
+    finally:
+        sys.setrecursionlimit(limit)
+        threading.stack_size(size)
+    if errors:
+        raise errors[0]
+    return results[0]
+
+
+def _wait_for(event: threading.Event) -> None:
+    while not event.wait(0.2):  # Windows does not interrupt a wait without a timeout
+        pass
+
+
+def forward_interrupt(thread: threading.Thread) -> None:
+    """Raise KeyboardInterrupt in another thread, as Ctrl-C does in the main one."""
+    import ctypes  # noqa: PLC0415  # only after Ctrl-C
+
+    if thread.ident is not None:
+        error = ctypes.py_object(KeyboardInterrupt)
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident), error)

@@ -1,0 +1,84 @@
+"""Print the values, steps and state changes of a trace in the syntax of TLA+."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from .evaluate.sets import LazySet
+from .evaluate.values import Function, LazyFunction, Value, in_order, same, show
+
+__all__ = ["TLA_NOTATION", "changes", "forced"]
+
+WHOLE = 40
+"""A record of at most this many characters is printed whole, and not field by field."""
+
+
+class TlaNotation:
+    """Implements :class:`~..explore.system.Notation`."""
+
+    def render(self, value: Value) -> str:
+        return show(value)
+
+    def call(self, action: str, arguments: Iterable[Value]) -> str:
+        shown = [show(argument) for argument in arguments]
+        return f"{action}({', '.join(shown)})" if shown else action
+
+    def initial_lines(self, state: Mapping[str, Value]) -> list[str]:
+        return [f"{name} = {show(value)}" for name, value in state.items()]
+
+    def differences(self, before: Mapping[str, Value], after: Mapping[str, Value]) -> list[str]:
+        lines: list[str] = []
+        for name, value in after.items():
+            if name in before:
+                lines += changes(name, before[name], value)
+            else:  # an ALIAS has other fields here
+                lines.append(f"{name} = {show(value)}")
+        return lines
+
+
+TLA_NOTATION = TlaNotation()
+
+
+def changes(place: str, old: Value, new: Value) -> Iterator[str]:
+    """What changed at one place, down to the argument or element that differs."""
+    old, new = forced(old), forced(new)
+    if same(old, new):
+        return
+    match old, new:
+        case frozenset(), frozenset():
+            yield from (f"{place}: - {show(x)}" for x in in_order(old - new))
+            yield from (f"{place}: + {show(x)}" for x in in_order(new - old))
+        case Function(), Function() if set(old) == set(new) and not short(old, new):
+            for key in new:
+                yield from changes(f"{place}{selected(key)}", old[key], new[key])
+        case tuple(), tuple() if not short(old, new) or len(old) != len(new):
+            yield from sequence(place, old, new)
+        case _:
+            yield f"{place}: {show(old)} -> {show(new)}"
+
+
+def forced(value: Value) -> Value:
+    return value.force() if isinstance(value, LazySet | LazyFunction) else value
+
+
+def short(old: Value, new: Value) -> bool:
+    """Whether two records are said as quickly as what differs in them."""
+    record = isinstance(new, Function) and all(isinstance(k, str) for k in new)
+    return record and max(len(show(old)), len(show(new))) <= WHOLE
+
+
+def selected(key: Value) -> str:
+    if isinstance(key, str) and key.isidentifier():
+        return f".{key}"
+    shown = ", ".join(map(show, key)) if isinstance(key, tuple) and key else show(key)
+    return f"[{shown}]"
+
+
+def sequence(place: str, old: tuple[Value, ...], new: tuple[Value, ...]) -> Iterator[str]:
+    if old and old[1:] == new:
+        yield f"{place}: - [1] {show(old[0])}"
+        return
+    for i, (was, becomes) in enumerate(zip(old, new, strict=False), start=1):
+        yield from changes(f"{place}[{i}]", was, becomes)
+    yield from (f"{place}: - [{i + 1}] {show(old[i])}" for i in range(len(new), len(old)))
+    yield from (f"{place}: + [{i + 1}] {show(new[i])}" for i in range(len(old), len(new)))

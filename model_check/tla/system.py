@@ -1,0 +1,338 @@
+"""A TLA+ model as a :class:`~..explore.system.System`, computed by the evaluator."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Hashable, Mapping, Sequence
+from functools import cached_property
+from itertools import pairwise
+from typing import Any
+
+from ...spec.lang.errors import Span, SpecError
+from ..explore.search import Path, Stopped, Why
+from ..explore.system import Notation, State, Transition
+from ..explore.temporal import Ltl
+from . import syntax as s
+from .evaluate.haste import Overdue
+from .evaluate.machine import Machine
+from .evaluate.registers import REGISTERS
+from .evaluate.steps import Label
+from .evaluate.values import Function, Missing, ModelValue, Value, same_kinds
+from .formulas import SearchFormulas
+from .model import Claim, Fairness
+from .notation import TLA_NOTATION
+from .side_effects import needs_repetition
+from .temporal import Reader
+
+__all__ = ["TlaState", "TlaSystem", "unwrap"]
+
+Values = tuple[Value, ...]
+MERGED_STEP = "(a step of the same states under SYMMETRY or VIEW)"
+NO_VALUE = ModelValue("(no value)", -1)
+"""Shown for an argument that has no value, which is no error unless the action uses it."""
+
+
+class TlaState:
+    """The values of the variables, compared as in TLA+: unlike in Python, TRUE differs from 1.
+
+    ``level`` is what ``TLCGet("level")`` returns in the state. It depends on the path that led
+    there, and is not compared.
+    """
+
+    __slots__ = ("_hash", "level", "values")
+
+    def __init__(self, values: Values, level: int = 1) -> None:
+        self.values = values
+        self.level = level
+        self._hash = hash(values)
+
+    def __hash__(self) -> int:
+        return self._hash
+
+    def __eq__(self, other: object) -> bool:
+        return (
+            isinstance(other, TlaState)
+            and self.values == other.values
+            and same_kinds(self.values, other.values)
+        )
+
+    def __repr__(self) -> str:
+        return f"TlaState({self.values!r}, {self.level})"
+
+
+def unwrap(state: State) -> TlaState:
+    """Narrow the type of a state that a :class:`TlaSystem` has produced."""
+    assert isinstance(state, TlaState)
+    return state
+
+
+class _Arguments(tuple[Value, ...]):
+    """The arguments of a step, with the definition of its action."""
+
+    label: Label
+
+
+class TlaSystem:
+    """The transition system of a model that has a next-state action.
+
+    Without ``symmetry``, SYMMETRY is ignored. With ``safety_only``, only the invariants and step
+    invariants of each PROPERTY are kept. ``reports_all`` makes a state report all the invariants
+    that it violates; by default evaluation stops at the first, because a later one may have no
+    value there. ``sampling`` is for random walks, which draw random values again at every visit.
+
+    **Errors** TlaError for a formula that cannot be compiled.
+    """
+
+    notation: Notation = TLA_NOTATION
+
+    def __init__(
+        self,
+        machine: Machine,
+        *,
+        symmetry: bool = True,
+        safety_only: bool = False,
+        reports_all: bool = False,
+        sampling: bool = False,
+    ) -> None:
+        self.machine = machine
+        self.reader = Reader(machine)
+        model = machine.model
+        self.parts = {claim.name: self.reader.parts(claim) for claim in model.properties}
+        invariants, step_claims = list(model.invariants), list[Claim]()
+        for claim in model.properties:
+            parts = self.parts[claim.name]
+            invariants += [Claim(claim.name, *f, claim.at) for f in parts.invariants]
+            step_claims += [Claim(claim.name, *f, claim.at) for f in parts.steps]
+            if safety_only:
+                parts.initial, parts.long_run = [], []
+        self.reevaluates = needs_repetition(machine, invariants, step_claims)
+        self.formulas = SearchFormulas(machine, invariants, step_claims, symmetry=symmetry)
+        self.reevaluates |= sampling and machine.x.asks_level
+        self._fast_successors, labels = machine.successors()
+        self.actions = tuple(label.name for label in labels)
+        self.invariants = tuple(dict.fromkeys(claim.name for claim in invariants))
+        self.step_invariants = tuple(dict.fromkeys(claim.name for claim in step_claims))
+        self.liveness = tuple(name for name, parts in self.parts.items() if parts.long_run)
+        reduces = self.formulas.view is not None or self.formulas.group
+        self.key: Callable[[State], Hashable] | None = self._compute_key if reduces else None
+        self._reports_all = reports_all
+        self._representatives: dict[TlaState, TlaState] = {}
+        self._initial: list[State] | None = None
+        # Paths and the liveness graph ask for the steps of a state again. Random values and side
+        # effects must not change the answer.
+        self._remembers_steps = bool(machine.x.impure) and not sampling
+        self._steps: dict[tuple[TlaState, int], list[Transition]] = {}
+
+    @cached_property
+    def fairness(self) -> tuple[list[Fairness], list[Ltl]]:
+        """The specification's WF and SF conditions, and its other temporal conjuncts."""
+        model = self.machine.model
+        conditions = [
+            (s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope)
+            for f in model.fairness
+        ]
+        return self.reader.fairness([*model.behaviours, *conditions])
+
+    def evaluate(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
+        """Call a compiled formula at a level. **Errors** TlaError; Stopped at the time limit."""
+        REGISTERS["level"] = level
+        try:
+            return function(*arguments)
+        except Overdue:
+            raise Stopped(Why.TIME) from None
+        except Exception:
+            with self.machine.explained():
+                raise
+
+    # ------------------------------------------------------------------------ states and steps
+    def state_of(self, values: Values, level: int = 1) -> TlaState:
+        return TlaState(values, level)
+
+    def for_each_initial(self, visit: Callable[[State], None]) -> None:
+        if self._initial is not None:
+            for state in self._initial:
+                visit(state)
+            return
+        found: dict[State, None] = {}
+        raised: list[Exception] = []
+
+        def add(values: Values) -> None:
+            state = TlaState(values)
+            found[state] = None
+            try:
+                visit(state)
+            except Exception as error:  # the search's own, which must not be blamed on Init
+                raised.append(error)
+                raise _VisitFailed from None
+            REGISTERS["level"] = 1
+
+        try:
+            self.evaluate(self.machine.starts(), 1, add)
+        except _VisitFailed:
+            raise raised[0] from raised[0].__cause__
+        self._initial = list(found)
+
+    def initial(self) -> Sequence[State]:
+        if self._initial is None:
+            self.for_each_initial(lambda _: None)
+        assert self._initial is not None
+        return self._initial
+
+    def successors(self, state: State) -> Sequence[Transition]:
+        source = unwrap(state)
+        if not self._remembers_steps:
+            return self.evaluate(self._labelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of transitions
+        place = source, source.level
+        if place not in self._steps:
+            self._steps[place] = self.evaluate(self._labelled_steps, source.level, source)
+        return self._steps[place]
+
+    def _labelled_steps(self, source: TlaState) -> list[Transition]:
+        steps = []
+        for number, values, target in self.machine.detailed(source.values):
+            arguments = _Arguments(NO_VALUE if type(v) is Missing else v for v in values)
+            label = arguments.label = self.machine.labels[number]
+            steps.append(Transition(label.name, arguments, TlaState(target, source.level + 1)))
+        return steps
+
+    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+        """Return the steps out of a state without their arguments."""
+        if self._remembers_steps:
+            return self.successors(state)
+        source = unwrap(state)
+        return self.evaluate(self._unlabelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of triples
+
+    def _unlabelled_steps(self, source: TlaState) -> list[tuple[str, Any, State]]:
+        actions, level = self.actions, source.level + 1
+        steps = self._fast_successors(source.values)
+        return [(actions[number], (), TlaState(target, level)) for number, target in steps]
+
+    def path_through(self, states: Sequence[Values]) -> Path:
+        """Return the path through these states, the first of which is initial, with its actions."""
+        path = [TlaState(values, level) for level, values in enumerate(states, 1)]
+        steps = [
+            next(
+                (step for step in self.successors(source) if step.target == target),
+                Transition(MERGED_STEP, (), target),
+            )
+            for source, target in pairwise(path)
+        ]
+        return Path(path[0], tuple(steps))
+
+    # ---------------------------------------------------------------------------- constraints
+    def within(self, state: State) -> bool:
+        within, state = self.formulas.within, unwrap(state)
+        return within is None or self.evaluate(within, state.level, state.values) is True
+
+    def allows(self, state: State, target: State) -> bool:
+        allowed, source = self.formulas.allowed, unwrap(state)
+        if allowed is None or self._is_ignored_self_loop(state, target):
+            return True
+        return self.evaluate(allowed, source.level, source.values, unwrap(target).values) is True
+
+    def _is_ignored_self_loop(self, state: State, target: State) -> bool:
+        """A step that changes nothing violates nothing, unless more than the state is observed."""
+        return self.formulas.view is None and not self.reevaluates and state == target
+
+    # ----------------------------------------------------------------------- VIEW and SYMMETRY
+    def _compute_key(self, state: State) -> Hashable:
+        formulas, level = self.formulas, unwrap(state).level
+        if formulas.orbits is None and not self.reevaluates and not self.within(state):
+            return None, state  # a state outside the constraints represents no other
+        if formulas.view is not None:
+            state = self.evaluate(self._apply_view, level, state)
+        if formulas.group:
+            state = self.evaluate(self._representative, level, state)
+        return state
+
+    def _apply_view(self, state: TlaState) -> TlaState:
+        assert self.formulas.view is not None
+        return TlaState((self.formulas.view(state.values),))
+
+    def _representative(self, state: TlaState) -> TlaState:
+        """Return the same member of a symmetry orbit for all its members."""
+        known, orbits = self._representatives, self.formulas.orbits
+        found = known.get(state)
+        if found is not None:
+            return found
+        if orbits is None:
+            found, images = state, [exchange(state.values) for exchange in self.formulas.exchanges]
+        else:
+            found = TlaState(orbits.first(state.values))
+            if found in known:
+                return known[found]
+            images = list(orbits.alike(state.values))
+        known[found] = found
+        for image in images:
+            known.setdefault(TlaState(image), found)
+        return found
+
+    # ----------------------------------------------------------------------------- properties
+    def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
+        state, formulas = unwrap(state), self.formulas
+        if only is None or only == self.invariants:
+            return self._violated(formulas.invariants, formulas.holds, state)
+        claims = [claim for claim in formulas.invariants if claim.name in only]
+        return self._violated(claims, self.machine.claims(claims), state)
+
+    def broken_step_invariants(
+        self, state: State, target: State, only: Container[str] | None = None
+    ) -> Sequence[str]:
+        if self._is_ignored_self_loop(state, target):
+            return ()
+        step, formulas = (unwrap(state), unwrap(target)), self.formulas
+        if only is None or only == self.step_invariants:
+            return self._violated(formulas.step_claims, formulas.steps_hold, *step)
+        claims = [claim for claim in formulas.step_claims if claim.name in only]
+        return self._violated(claims, self.machine.claims(claims, steps=True), *step)
+
+    def _violated(
+        self, claims: Sequence[Claim], conjunction: Callable[..., Any] | None, *states: TlaState
+    ) -> Sequence[str]:
+        """Return the names of the formulas that are false in a state, or on a step."""
+        level, values = states[0].level, [state.values for state in states]
+        if conjunction is None or self.evaluate(conjunction, level, *values) is True:
+            return ()
+        names: dict[str, None] = {}
+        for claim in claims:
+            formula = self.machine.claims([claim], steps=len(states) > 1)
+            if self.evaluate(formula, level, *values) is not True:
+                names[claim.name] = None
+                if not self._reports_all:
+                    break
+        return list(names)
+
+    # --------------------------------------------------------------------------------- traces
+    def show(self, state: State) -> Mapping[str, Any]:
+        return dict(zip(self.machine.names, unwrap(state).values, strict=True))
+
+    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+        arguments = transition.arguments
+        if not isinstance(arguments, _Arguments):
+            return {}
+        return dict(zip(arguments.label.parameters, arguments, strict=True))
+
+    def place_of(self, transition: Transition) -> Span | None:
+        arguments = transition.arguments
+        if not isinstance(arguments, _Arguments) or arguments.label.at.file.startswith("<"):
+            return None
+        return arguments.label.at
+
+    def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
+        """Apply ALIAS to each state. Where it has no value, the variables are shown."""
+        alias = self.machine.alias()
+        if alias is None:
+            return None
+        shown: list[Mapping[str, Any]] = []
+        for level, (state, after) in enumerate(pairwise([*states, states[-1]]), 1):
+            REGISTERS["level"] = level
+            try:
+                record = alias(unwrap(state).values, unwrap(after).values)
+            except (SpecError, ArithmeticError, LookupError, TypeError, AttributeError):
+                record = None
+            is_record = isinstance(record, Function) and all(isinstance(k, str) for k in record)
+            shown.append(dict(record) if is_record else self.show(state))
+        return shown
+
+
+class _VisitFailed(BaseException):
+    """Unwinds the evaluation of Init, past every handler of evaluation errors."""
