@@ -25,8 +25,8 @@ from .induction.cores import OnDemand
 from .induction.minimise import MinimalProof, minimise
 from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .induction.queries import is_trivially_preserved
-from .induction.scope import Scope, scope_of
-from .induction.strategies import alternative_styles, first_style
+from .induction.scope import ProofScope, scope_of
+from .induction.strategies import alternative_styles, first_attempt_style
 from .induction.witnesses import VacuityWitnesses, find_witnesses
 from .validation.proofs.instances import Validated, validate_proof
 
@@ -99,7 +99,7 @@ class ProofResult:
         )
 
     @cached_property
-    def scope(self) -> Scope | None:
+    def scope(self) -> ProofScope | None:
         """The instances that the proof covers; None unless everything is proved."""
         closed = self.conditions.goals and self.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
         return scope_of(self.conditions) if closed else None
@@ -195,7 +195,7 @@ def _validate_encodings(
     Styles that encode orders and sealed records in the same way differ only in solver hints, so one
     of them is validated.
     """
-    used = [first_style(prover.conditions), *(r.known.style for r in results if r.known)]
+    used = [first_attempt_style(prover.conditions), *(r.known.style for r in results if r.known)]
     styles: dict[tuple[str, bool], Style] = {}
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
@@ -228,7 +228,7 @@ def _logic_fragment(
 ) -> Fragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
-    style = alternative_styles(first_style(prover.conditions))["all unfolded"]
+    style = alternative_styles(first_attempt_style(prover.conditions))["all unfolded"]
     lowering = prover.encoder_for(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:

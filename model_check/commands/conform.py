@@ -21,7 +21,7 @@ from ..frontend.discover import SPEC, find
 from ..frontend.left_out import left_out, overridden
 from ..frontend.overrides import Overrides, apply
 from ..observed.logs.read import LogHeader, read_logs
-from ..observed.logs.trace_validation import TraceRejected, check_unseen, validate_trace
+from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
 from .common import warn
 
 __all__ = ["model_for_log", "run_conform"]
@@ -39,7 +39,7 @@ def run_conform(
     head, lines = logs.head, logs.lines
     try:
         model = model_for_log(head, spec)
-        check_unseen(model, head.unseen)
+        check_unlogged_actions(model, head.unseen)
     except UsageError as error:
         said = str(error).removeprefix("--size ").removeprefix("--const ")
         raise UsageError(f"{head.place}: {said}") from None

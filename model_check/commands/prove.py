@@ -283,7 +283,7 @@ def format_vacuity_check(p: ProofResult, paint: Paint) -> Iterator[str]:
     if p.conditions.proof.restarts:
         yield "  nodes restart any number of times"
     if p.scope is not None:
-        yield from (paint("open", f"  {line}") for line in p.scope.advice())
+        yield from (paint("open", f"  {line}") for line in p.scope.widening_advice())
 
 
 MARKS = {

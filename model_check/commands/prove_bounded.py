@@ -153,9 +153,11 @@ def _check_instance(
     seconds = time.process_time() - start_s
     head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
     paint = paint_for(sys.stdout)
-    text = "\n".join([paint("action", head), *made.text(paint), ""])
+    text = "\n".join([paint("action", head), *made.report_lines(paint), ""])
     if options.quiet:
-        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.proviso}"
+        text = (
+            f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.verdict_qualification}"
+        )
     return _InstanceResult(found.identity, code, text, instance_answer(found, made, code, seconds))
 
 

@@ -24,7 +24,7 @@ from .cti import Cti, replay_cti, shrink_counterexample
 from .finite_instance import FiniteInstance, ObligationStatus
 from .matrix import LEGEND, ObligationMatrix, check_obligations
 from .reachability import InstanceExploration, Reachability, ReachabilityChecker, ReachabilityLimits
-from .vacuity import Vacuity, check_vacuity
+from .vacuity import VacuityReport, check_vacuity
 
 __all__ = [
     "BoundedProof",
@@ -73,7 +73,7 @@ class BoundedProof:
     model: Model
     matrix: ObligationMatrix
     judged: list[DiagnosedCti] = field(default_factory=list)
-    vacuity: Vacuity | None = None
+    vacuity: VacuityReport | None = None
     seen: InstanceExploration | None = None
     gates: int = 0
     partial: bool = False
@@ -113,17 +113,17 @@ class BoundedProof:
         return InstanceOutcome.INDUCTIVE
 
     @property
-    def proviso(self) -> str:
+    def verdict_qualification(self) -> str:
         """The qualification that follows an inductive verdict if the pre-states were limited."""
         limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
         """Format the matrix, the counterexamples and the verdict as lines."""
         lines = [f"  {bounds_of(self.model, self.model.universe())}", ""]
-        lines += [*self.matrix.text(paint), "", f"  {paint('dim', LEGEND)}", ""]
+        lines += [*self.matrix.report_lines(paint), "", f"  {paint('dim', LEGEND)}", ""]
         for j in self.judged:
-            lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.text(paint)]
+            lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.report_lines(paint)]
             lines += [*self._describe_reachability(j, paint), ""]
         more = self.omitted_failures
         if more:
@@ -138,13 +138,13 @@ class BoundedProof:
                     f"  The obligations hold only from states within the limits: {within}."
                 )
         if self.vacuity is not None:
-            lines += [f"  {line}" for line in self.vacuity.text()]
+            lines += [f"  {line}" for line in self.vacuity.report_lines()]
         if self.cross_checked:
             lines.append(
                 f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
             )
         good = self.outcome is InstanceOutcome.INDUCTIVE
-        said = f"{self.matrix.summary()}: {self.outcome.value}{self.proviso}"
+        said = f"{self.matrix.summary()}: {self.outcome.value}{self.verdict_qualification}"
         lines.append(paint("good" if good else "bad", said))
         if good:
             lines.append(

@@ -29,7 +29,7 @@ from .bounded import BoundedProof, DiagnosedCti
 from .conditions import ProofObligation
 from .matrix import ObligationMatrix
 from .reachability import InstanceExploration, Reachability
-from .vacuity import Vacuity
+from .vacuity import VacuityReport
 
 __all__ = [
     "BoundedAnswer",
@@ -54,7 +54,7 @@ class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
     unchanged: bool
 
 
-class ReachAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ReachabilityAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """Whether the first state of a counterexample to induction is reachable.
 
     If ``reached``, ``trace`` is a shortest path to it, as an ITF document. Otherwise no behaviour
@@ -87,7 +87,7 @@ class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
     claim: Claim | None
     error: ErrorAnswer | None
     trace: msgspec.Raw
-    reach: ReachAnswer | None
+    reach: ReachabilityAnswer | None
     excluded_by: list[str]
 
 
@@ -227,7 +227,7 @@ def _obligation_answers(matrix: ObligationMatrix) -> Iterable[ConditionAnswer]:
         )
 
 
-def _vacuity_answer(found: Vacuity) -> VacuityAnswer:
+def _vacuity_answer(found: VacuityReport) -> VacuityAnswer:
     return VacuityAnswer(
         false_assumptions=list(found.laws),
         contradiction=found.contradiction,
@@ -258,10 +258,10 @@ class _InstanceEncoder:
             excluded_by=list(j.excluded),
         )
 
-    def reachability_answer(self, reach: Reachability) -> ReachAnswer:
+    def reachability_answer(self, reach: Reachability) -> ReachabilityAnswer:
         way = reach.way
         said = "the path to the first state of a counterexample to induction"
-        return ReachAnswer(
+        return ReachabilityAnswer(
             reached=way is not None,
             never=reach.never,
             steps=reach.steps,

@@ -46,7 +46,7 @@ class Cti:
     claim: Claim | None
     mistake: SpecError | None = None
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
         """Format the state, the action, the changes and the violated property as lines."""
         steps = self.behaviour.steps
         start = "an initial state" if self.state is None else "a state with the invariant"

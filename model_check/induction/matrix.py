@@ -39,7 +39,7 @@ class ObligationMatrix:
     def count_by_status(self) -> Mapping[ObligationStatus, int]:
         return Counter(self.standing.values())
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
         """Format the matrix with a row for each property and a numbered column for each action."""
         rows = list(
             dict.fromkeys(c.property_label for c in self.cells if c.action_label != "any state")

@@ -32,7 +32,7 @@ from .strategies import (
     alternative_styles,
     assumes_own_invariant,
     escalating_strategies,
-    first_style,
+    first_attempt_style,
     guess_lemma_sets,
     main_style,
 )
@@ -303,7 +303,7 @@ class Prover:
     def is_syntactically_preserved(self, cell: ProofObligation) -> bool:
         """Return whether the invariant is the same formula in the post-state as in the
         pre-state."""
-        return not self.encoder_for(first_style(self.conditions)).queries(cell, ())
+        return not self.encoder_for(first_attempt_style(self.conditions)).queries(cell, ())
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
@@ -353,7 +353,7 @@ class Prover:
         self, cell: ProofObligation, named: Sequence[LemmaHint]
     ) -> Iterator[Strategy]:
         """Yield the strategies that prove nearly every obligation, from the author's own lemmas."""
-        first, most = first_style(self.conditions), self.settings.resources
+        first, most = first_attempt_style(self.conditions), self.settings.resources
         small, ample = min(most, FIRST_TRY_RESOURCES // 4), min(most, 3 * FIRST_TRY_RESOURCES // 2)
         written = [h for h in named if h.name == "lemmas of the text"]
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
@@ -367,7 +367,7 @@ class Prover:
         self, cell: ProofObligation, among: Sequence[str]
     ) -> Iterator[Strategy]:
         """Yield cheap strategies for an implication; most invariants are not implied by others."""
-        first, most = first_style(self.conditions), self.settings.resources
+        first, most = first_attempt_style(self.conditions), self.settings.resources
         small = min(most, FIRST_TRY_RESOURCES // 4)
         hints = [h for h in self.exact_source_hints(cell, among) if h.lemmas]
         yield from escalating_strategies(first, hints, [small], styles=0)

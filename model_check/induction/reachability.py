@@ -142,7 +142,7 @@ class ReachabilityChecker:
         )
         system = self._interpreter_with((*self.kept, *mine, *asked))
         try:
-            found = self._breadth_first(system, min(self.effort.states, self.effort.more))
+            found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
         except MistakeFound as mistake:
             return self._report_error(system, mistake, len(states))
         seen = self._summarise_exploration(system, found)
@@ -187,7 +187,7 @@ class ReachabilityChecker:
         body = n.Return(n.Not(state_predicate(self.codec, state)))
         return n.Property(name, n.PropertyKind.INVARIANT, (body,))
 
-    def _breadth_first(self, system: Interpreter, states: int) -> Exploration:
+    def _search_breadth_first(self, system: Interpreter, states: int) -> Exploration:
         return breadth_first(system, Claims(system), Limits(states=states), keep_going=True)
 
     def _summarise_exploration(
@@ -199,7 +199,7 @@ class ReachabilityChecker:
         false = [f for f in found.findings if f.name in names]
         broken = None
         if false:
-            broken = self._counterexample(system, min(false, key=lambda f: lengths[f.name]))
+            broken = self._build_counterexample(system, min(false, key=lambda f: lengths[f.name]))
         return InstanceExploration(
             found.states,
             _steps_covered(found),
@@ -208,7 +208,7 @@ class ReachabilityChecker:
             {name: lengths.get(name) for name in candidates},
         )
 
-    def _counterexample(self, system: Interpreter, finding: Finding) -> Counterexample:
+    def _build_counterexample(self, system: Interpreter, finding: Finding) -> Counterexample:
         assert finding.path is not None
         behaviour = behaviour_of(system, finding.path)
         universe = self.codec.universe
@@ -223,7 +223,7 @@ class ReachabilityChecker:
         there = self._unreachability_invariant("the_state", state)
         system = self._interpreter_with((*self.kept, *fewer, there))
         limits = Limits(states=self.effort.more)
-        found = self._breadth_first(system, min(self.effort.states, self.effort.more))
+        found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
         if not (found.findings or found.complete) and self.effort.more > self.effort.states:
             with suppress(Unsupported):  # the interpreter's result then stands
                 from ..native.search.search import native  # noqa: PLC0415  # brings the compiler

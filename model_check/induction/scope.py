@@ -23,7 +23,7 @@ from .conditions import ObligationKind, ProofObligation, VerificationConditions
 from .message_absence import find_absence_dependencies
 from .queries import Query, QueryEncoder
 
-__all__ = ["Scope", "relies_on_stuttering", "scope_of"]
+__all__ = ["ProofScope", "relies_on_stuttering", "scope_of"]
 
 MAX_SIZE_TRIED = 10
 """Assumptions are tested on sorts of up to this many elements."""
@@ -33,7 +33,7 @@ RESOURCES = 300_000
 
 
 @dataclass(frozen=True, slots=True)
-class Scope:
+class ProofScope:
     """The instances, networks and properties that a proof covers.
 
     ``limits`` maps a sort to the largest size that satisfies the assumptions, if all larger sizes
@@ -75,7 +75,7 @@ class Scope:
         """Whether the protocol declares that it represents only some instances."""
         return bool(self.fixed or self.restrictions)
 
-    def advice(self) -> Iterator[str]:
+    def widening_advice(self) -> Iterator[str]:
         """Yield one line for each way to widen the scope of the proof."""
         if self.crashes is False:
             yield "some fields are durable or volatile; Proof(restarts=True) lets nodes crash"
@@ -85,7 +85,7 @@ class Scope:
             yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
-def scope_of(conditions: VerificationConditions) -> Scope:
+def scope_of(conditions: VerificationConditions) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
@@ -104,11 +104,11 @@ def scope_of(conditions: VerificationConditions) -> Scope:
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
     fixed, restrictions = restrictions_of(proof.of, proof.protocol)
-    return Scope(
+    return ProofScope(
         fixed=fixed,
         restrictions=restrictions,
         assumptions=(*(["quorums intersect"] if quorums else []), *declared),
-        limits=_size_limits(conditions, declared) | _refuted_sizes(conditions),
+        limits=_size_limits(conditions, declared) | _size_limits_by_solver(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
@@ -116,7 +116,7 @@ def scope_of(conditions: VerificationConditions) -> Scope:
     )
 
 
-def relies_on_stuttering(conditions: VerificationConditions, scope: Scope) -> bool:
+def relies_on_stuttering(conditions: VerificationConditions, scope: ProofScope) -> bool:
     """Return whether a proof covers lossy networks, which requires its step invariants to hold for
     stuttering steps."""
     sends = any(f.network is not None for f in conditions.spec.fields)
@@ -205,7 +205,7 @@ def _size_limits(
     return found
 
 
-def _refuted_sizes(conditions: VerificationConditions) -> dict[str, int]:
+def _size_limits_by_solver(conditions: VerificationConditions) -> dict[str, int]:
     """Return the size limits that hold for every choice of quorums and constants.
 
     The solver shows that the assumptions contradict the existence of N distinct elements.

@@ -24,7 +24,7 @@ __all__ = [
     "alternative_styles",
     "assumes_own_invariant",
     "escalating_strategies",
-    "first_style",
+    "first_attempt_style",
     "guess_lemma_sets",
     "main_style",
 ]
@@ -61,7 +61,7 @@ def main_style(conditions: VerificationConditions) -> Style:
     return Style(order=conditions.proof.order, integers="looked up", named=True)
 
 
-def first_style(conditions: VerificationConditions) -> Style:
+def first_attempt_style(conditions: VerificationConditions) -> Style:
     """Return the main style with records sealed where possible, which is faster but proves less."""
     return replace(main_style(conditions), sealed=bool(conditions.seal.records))
 

@@ -13,11 +13,11 @@ from ..backends.z3.circuit import FALSE
 from ..backends.z3.solver import Answer
 from .finite_instance import FiniteInstance
 
-__all__ = ["Vacuity", "check_vacuity"]
+__all__ = ["VacuityReport", "check_vacuity"]
 
 
 @dataclass(frozen=True, slots=True)
-class Vacuity:
+class VacuityReport:
     """The reasons why a proof is vacuous on an instance.
 
     ``laws`` are the false assumptions. ``contradiction`` is true if no state satisfies the
@@ -36,7 +36,7 @@ class Vacuity:
         """Whether any check failed. An undecided action counts: it was never seen enabled."""
         return bool(self.laws or self.contradiction or self.dead or self.open or not self.initial)
 
-    def text(self) -> list[str]:
+    def report_lines(self) -> list[str]:
         lines = [f"the assumption {name} is false of this instance" for name in self.laws]
         if not self.initial:
             lines.append("there is no initial state")
@@ -49,7 +49,7 @@ class Vacuity:
         return lines
 
 
-def check_vacuity(finite: FiniteInstance) -> Vacuity:
+def check_vacuity(finite: FiniteInstance) -> VacuityReport:
     """Run the vacuity checks on an instance."""
     laws = laws_of(finite.model.protocol, finite.codec.universe)
     hypotheses = list(finite.hypotheses.values())
@@ -64,4 +64,4 @@ def check_vacuity(finite: FiniteInstance) -> Vacuity:
     start = finite.encoded_initial_states().taken
     initial = start != FALSE and finite.solver.ask(start) is Answer.SATISFIABLE
     false = tuple(name for name, true in laws.items() if not true)
-    return Vacuity(false, contradiction, tuple(dead), tuple(unknown), initial)
+    return VacuityReport(false, contradiction, tuple(dead), tuple(unknown), initial)

@@ -20,7 +20,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.strategies import first_style
+from ballotproof.model_check.induction.strategies import first_attempt_style
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.proof import Proof
 
@@ -205,7 +205,7 @@ def judged(a, b, use, network=None):
         conditions = conditions_of(proof)
         cells = conditions.select_obligations(["written", "unknown"])
         try:
-            for style in (replace(first_style(conditions), order="int"), Style(tags=False)):
+            for style in (replace(first_attempt_style(conditions), order="int"), Style(tags=False)):
                 shown = partial(proved, QueryEncoder(conditions, style))
                 assert not [c.name for c in cells if c.property_label in false and shown(c)], (a, b)
             true = (c for c in cells if c.goal is not None and c.property_label not in false)

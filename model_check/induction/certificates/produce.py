@@ -17,8 +17,8 @@ from ...backends.fol.signature import Style
 from ..conditions import ObligationKind, ProofObligation, VerificationConditions
 from ..prover import ObligationResult, ProofStatus, ProverSettings
 from ..queries import QueryEncoder
-from ..scope import Scope, relies_on_stuttering
-from ..strategies import FIRST_TRY_RESOURCES, alternative_styles, first_style
+from ..scope import ProofScope, relies_on_stuttering
+from ..strategies import FIRST_TRY_RESOURCES, alternative_styles, first_attempt_style
 from ..worker_pool import run_in_parallel
 from .checker import TRUE, Obligation, Premises, System, title
 from .formulas import FormulaTranslator
@@ -50,12 +50,12 @@ def produce_certificate(
     name: str,
     conditions: VerificationConditions,
     results: Mapping[str, ObligationResult],
-    scope: Scope,
+    scope: ProofScope,
     settings: ProverSettings,
     report: Callable[[int, int, str], None] | None = None,
 ) -> Certificate:
     """Produce the certificate of a proof from the results of all its obligations."""
-    style = first_style(conditions)
+    style = first_attempt_style(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.goals if relies_on_stuttering(conditions, scope) else ()

@@ -32,7 +32,13 @@ from .json_values import mismatches
 from .read import LogLine
 from .type_errors import action_argument_errors, value_type_errors
 
-__all__ = ["TraceAccepted", "TraceRejected", "TraceValidator", "check_unseen", "validate_trace"]
+__all__ = [
+    "TraceAccepted",
+    "TraceRejected",
+    "TraceValidator",
+    "check_unlogged_actions",
+    "validate_trace",
+]
 
 MOST_STATES = 20_000
 
@@ -224,7 +230,7 @@ class TraceValidator:
                     yield name, step.state
 
 
-def check_unseen(model: Model, unseen: Sequence[str] | None) -> None:
+def check_unlogged_actions(model: Model, unseen: Sequence[str] | None) -> None:
     """Check that the names allowed to go unlogged are actions. **Errors** UsageError."""
     check_actions(model, unseen or (), "unseen: ")
 
@@ -254,7 +260,7 @@ def validate_trace(
     **Errors** UsageError for a name or value that the specification lacks, wherever it is in the
     log, and if too many states remain possible; SpecError when the specification raises an error.
     """
-    check_unseen(model, unseen)
+    check_unlogged_actions(model, unseen)
     search = TraceValidator(model, hidden, unseen)
     if invariants:
         search.invariants = list(methods_of(model.protocol, "invariant"))

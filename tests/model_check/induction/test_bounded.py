@@ -52,7 +52,7 @@ def test_a_cti_is_small_and_real() -> None:
     ]
     accept = made.ctis[2]
     assert (
-        "\n".join(accept.text())
+        "\n".join(accept.report_lines())
         == """\
   a state with the invariant
     promised = {every key: None}
@@ -71,7 +71,7 @@ the ballot of the promise, not even later.
     assert made.seen is not None
     assert (made.seen.states, made.seen.complete, made.seen.broken) == (3_921, True, None)
     assert all(j.reach is not None and j.reach.never for j in made.judged)
-    text = "\n".join(made.text())
+    text = "\n".join(made.report_lines())
     assert text.count("This state is unreachable (all 3,921 states searched).") == 3
     assert "All 3,921 states of the instance were explored" in text
 
@@ -91,7 +91,7 @@ def test_the_way_to_the_state_is_shown_if_there_is_one() -> None:
     assert kept.reach is not None
     assert kept.reach.way is not None
     assert dict(kept.reach.way.last) == dict(kept.cti.behaviour.initial)
-    text = "\n".join(made.text())
+    text = "\n".join(made.report_lines())
     assert "This state is reachable in 3 steps:" in text
     assert "a property is violated in a reachable state" in text
 
@@ -110,7 +110,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
         "accept/promises_truthful": ("promises_kept",),
     }
     said = "The candidate `promises_kept` excludes it, and holds in every reachable state."
-    assert said in made.text()
+    assert said in made.report_lines()
     assert not check_proof_on_instance(conditions_of(proof), TWO_BALLOTS).judged
 
 
@@ -131,7 +131,7 @@ def test_a_candidate_that_is_false_or_says_nothing_is_told_apart() -> None:
         name="x", protocol=Guess, of=SingleDecree, candidates=["promises_only_none", "nothing"]
     )
     made = check_proof_on_instance(conditions_of(proof), replace(TWO_BALLOTS, protocol=Guess))
-    text = made.text()
+    text = made.report_lines()
     assert made.seen is not None
     assert made.seen.candidates == {"promises_only_none": 7, "nothing": None}
     assert "No candidate excludes it: `promises_only_none`, `nothing`." in text
@@ -152,7 +152,7 @@ def test_a_mistake_that_is_made_ends_in_its_explanation() -> None:
         conditions_of(Proof(name="x", protocol=Mistaken, of=Mistaken)), model
     )
     assert made.outcome is InstanceOutcome.MISTAKEN
-    text = "\n".join(made.text())
+    text = "\n".join(made.report_lines())
     assert "an error is raised in a reachable state" in text
 
 
@@ -163,7 +163,7 @@ def test_a_mistake_is_a_cell_of_its_own() -> None:
     )
     failing = {c.name for c in made.matrix.with_status(ObligationStatus.FAILS)}
     assert failing == {"pop/defined", "push/top_known"}
-    text = "\n".join(made.text())
+    text = "\n".join(made.report_lines())
     assert "evaluating pop raises an error" in text
     assert re.search(r"not reached within \d+ steps \(100 states explored\); longer behav", text)
     assert "BP504" in text or "outside a sequence" in text
@@ -266,7 +266,7 @@ def test_what_fails_and_is_not_shown_is_named() -> None:
     assert failing == ["one/x_off", "two/x_off", "three/y_off"]
     assert [c.cell.name for c in made.ctis] == ["one/x_off", "three/y_off"]
     assert [c.name for c in made.omitted_failures] == ["two/x_off"]
-    assert "  1 more fails: two/x_off" in made.text()
+    assert "  1 more fails: two/x_off" in made.report_lines()
 
 
 @pytest.mark.parametrize(
