@@ -179,7 +179,7 @@ def check(**given: Any) -> int:
     "time_s",
     type=Duration(),
     metavar="TIME",
-    help="Send no further query about a model after 90, 90s, 5m or 1h (exit code 20).",
+    help="Stop checking a model after 90, 90s, 5m or 1h (exit code 20).",
 )
 @click.option(
     "--memory",
