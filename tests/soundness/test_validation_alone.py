@@ -287,7 +287,9 @@ ENCODING = {
     ),
     "the changed part of a goal is dropped": (
         Dormant,
-        lambda: rewritten(queries.QueryEncoder, "_changed", "t.renamed(f) not in before", "False"),
+        lambda: rewritten(
+            queries.QueryEncoder, "_changed_conjuncts", "t.renamed(f) not in before", "False"
+        ),
     ),
     "the order axioms contradict each other": (
         Rounds,
