@@ -1,1 +1,2 @@
-"""The native engine: one module of machine code for each model."""
+"""The native engine: each model is compiled with LLVM to a program that searches its state
+space."""

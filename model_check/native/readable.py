@@ -1,7 +1,7 @@
-"""The generated program as a file to read: typed, with the specification beside it, and complete.
+"""Render a model's generated program as a standalone, typed Python file, for ``show --native``.
 
-What is printed runs in CPython, which tests every index: it is the search of the native engine,
-slow enough to be stepped through. Nothing is imported from here by it.
+The file quotes the specification in comments and imports nothing from ballotproof. It runs the
+native engine's search in CPython, which checks every index and can step through it.
 """
 
 from __future__ import annotations
@@ -38,7 +38,8 @@ MEMORY_CALLS = ("ld", "sto", "ld32", "sto32", "ldu", "stu", "ld8", "st8", "prefe
 
 
 def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
-    """The program of the native engine, with room for the first 100,000 states, as a Python file.
+    """Return the native engine's program as a Python file, with bounds wide enough for the first
+    100,000 states.
 
     **Errors** Unsupported for what this engine cannot do.
     """
@@ -50,7 +51,7 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
     selected = None if model.properties is None else set(model.properties)
     claims = Claims(system, selected, deadlock=model.deadlock)
     symmetry = system.symmetry() if symmetric else None
-    with suppress(MistakeFound):  # so that there is room for what occurs
+    with suppress(MistakeFound):  # widens the bounds to the values that occur
         with_room(system, claims, FIRST, None, Compiled, bounds, symmetry, programs)
     source = programs.program(claims.anew(), bounds, symmetry)
     states = []
@@ -63,9 +64,9 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
             "",
             f"    {title}",
             "",
-            "Every value is a signed 64-bit integer. Python that runs this file explores what the",
-            "machine code does, step by step. Comments name what of the specification a line is",
-            "made of.",
+            "Every value is a signed 64-bit integer. Running this file performs the same search as",
+            "the native code, step by step. Comments quote the line of the specification from",
+            "which the code below them was generated.",
             "",
             *_layout(source),
             '"""',
@@ -82,8 +83,8 @@ def readable(title: str, spec: n.Spec, model: Model, *, symmetric: bool) -> str:
 
 
 def _body(text: str, *, head: bool = True) -> str:
-    """A module without its docstring and ``__all__``, and without what only type checkers need;
-    unless it is the ``head`` of the file, without imports."""
+    """Remove a module's docstring, ``__all__`` and type-checking block, and its imports too unless
+    it is the ``head`` of the file."""
     tree = ast.parse(text)
     lines = text.splitlines()
     left_out: set[int] = set()
@@ -101,7 +102,7 @@ def _body(text: str, *, head: bool = True) -> str:
 
 
 def _layout(source: Source) -> Iterable[str]:
-    """Where each field lies."""
+    """Yield lines that say at which bits each field is stored."""
     yield f"A state is {source.words} word{'s' * (source.words > 1)}:"
     yield ""
     for name, places in source.layout.places.items():
@@ -157,14 +158,15 @@ def _head(definition: ast.FunctionDef, memories: set[str]) -> str:
 
 
 def _early(definition: ast.FunctionDef) -> list[str]:
-    """Locals that may be looked at before they are assigned: they are 0 then."""
+    """Return the locals that may be read before they are assigned, and so must start at 0."""
     places, early = _assignments(definition)
     parameters = {a.arg for a in definition.args.args}
     return [x for x in places if x in early and x not in parameters]
 
 
 def _assignments(definition: ast.FunctionDef) -> tuple[dict[str, int], set[str]]:
-    """In how many places each local is assigned, and the names that may be used before that."""
+    """Return how often each local is assigned, and the names that may be read before an
+    assignment."""
     places: dict[str, int] = {}
     early: set[str] = set()
 
@@ -201,7 +203,7 @@ def _assignments(definition: ast.FunctionDef) -> tuple[dict[str, int], set[str]]
 
 
 def _memories(functions: dict[str, ast.FunctionDef]) -> dict[str, set[str]]:
-    """For each function the parameters that are memories: those that are used as one."""
+    """Return, for each function, the parameters that are used as memories."""
     found: dict[str, set[str]] = {name: set() for name in functions}
     calls = [
         (name, x.func.id, [a.id if isinstance(a, ast.Name) else "" for a in x.args])
@@ -231,7 +233,7 @@ def _memories(functions: dict[str, ast.FunctionDef]) -> dict[str, set[str]]:
 def _figures(
     source: Source, spec: n.Spec, model: Model, states: Sequence[Sequence[int]]
 ) -> Iterable[str]:
-    """What the search has to know besides."""
+    """Yield the constants that :mod:`.standalone_main` needs."""
     yield "SCRATCH = " + str(source.scratch)
     yield "THIN = NEVER  # so that run() starts every level by itself"
     yield "CHECKS_DEADLOCK = " + str(int(model.deadlock))

@@ -1,1 +1,1 @@
-"""IR to functions on words: where values lie, and what an action does to them."""
+"""Lower the IR to functions on 64-bit words: the state layout, actions and properties."""

@@ -1,4 +1,4 @@
-"""Actions as words: the functions that write the successors of a state, or ask for one."""
+"""Lower an action to a function that writes its successors, or tests for a given successor."""
 
 from __future__ import annotations
 
@@ -34,20 +34,20 @@ from .write import Lines, Program, if_line
 __all__ = ["Action", "Arrival"]
 
 MERGED = 30
-"""What two ways have in common afterwards gets a name where it is larger than this."""
+"""A value merged after a branch is assigned to a local if its term is larger than this."""
 
 MOST_ROUNDS = 64
-"""A loop over a set with room for more elements is not written out."""
+"""A loop over a set with a larger capacity is not unrolled."""
 
 STEPS = 256
-"""A compact function has room for so many successors at first. What its loops could come to says
-too little: they are counted, and the room is widened like any other."""
+"""The initial capacity for the successors of a compact function. The product of its loop bounds is
+too coarse, so successors are counted at run time and this bound is widened like any other."""
 
 
 @dataclass(frozen=True)
 class Change:
-    """Bits of a word, those of ``mask``, that become ``bits`` (shifted to ``offset``). With
-    ``only_sets`` all of them become 1, and were perhaps before."""
+    """An update of the bits ``mask`` of a word to ``bits``, shifted left by ``offset``. With
+    ``only_sets``, all of these bits become 1 and need not be cleared first."""
 
     word: int
     mask: int
@@ -57,7 +57,7 @@ class Change:
 
 
 class Action(Body):
-    """A function that writes the successors of a state by one action."""
+    """Generates the function that writes the successors of a state under one action."""
 
     def __init__(self, program: Program, layout: Layout, static: Static, action: n.Action) -> None:
         super().__init__(program, layout, static)
@@ -69,7 +69,7 @@ class Action(Body):
         self.assigned_at: dict[str, Span] = {}
 
     def write(self) -> None:
-        """All instances, one after the other, each beginning at the same state."""
+        """Write all instances of the action in turn, each starting from the same state."""
         self.loaded_fields = dict(self.fields)
         parameters = [p for p in self.action.parameters if not p.drawn]
         if self.program.compact:
@@ -84,7 +84,8 @@ class Action(Body):
         self.successors = min(self.successors, room)
 
     def instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
-        """The body for all values of these parameters, behind the guards that need none of them."""
+        """Write the body for all values of these parameters, behind the guards that need none of
+        them."""
         if not parameters:
             first, body = self.hoisted(body, parameters)
             self.instance((*first, *body))
@@ -110,27 +111,28 @@ class Action(Body):
         self.run(first, each)
 
     def hoisted(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
-        """The guards and locals that can stand before these parameters, and what is left."""
+        """Return the guards and locals that can precede these parameters, and the remaining
+        statements."""
         key = id(body), len(parameters)
         if key not in self._hoisted:
             self._hoisted[key] = hoisted(body, {p.name for p in parameters})
         return self._hoisted[key]
 
     def instance(self, body: tuple[n.Stmt, ...]) -> None:
-        """Write the rest of the action for the parameters that are chosen."""
+        """Write the rest of the action for the chosen arguments."""
         self.run(body, self.emit)
 
     def run(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
-        """Write the statements; ``done`` writes what comes after them."""
+        """Write the statements. The continuation ``done`` writes what follows them."""
         for i, s in enumerate(body):
             if self.may_block(s):
                 self.statement(s, body[i + 1 :], done)
                 return
-            self.statement(s, (), lambda: None)  # so that a long action is no deep recursion
+            self.statement(s, (), lambda: None)  # avoids deep recursion in a long action
         done()
 
     def may_block(self, s: n.Stmt) -> bool:
-        """Whether what follows may be reached otherwise than exactly once."""
+        """Test whether the code after a statement may run other than exactly once."""
         if id(s) not in self._blocks:
             inside = walk.statements_in((s,))
             self._blocks[id(s)] = any(isinstance(x, n.Require | n.Choose) for x in inside)
@@ -164,7 +166,7 @@ class Action(Body):
                 assert_never(s)
 
     def stored(self, name: str, v: Val) -> Val:
-        """A value as a field keeps it."""
+        """Convert a value to the shape in which a field stores it."""
         shape = self.layout.fields[name]
         return self._stored(shape, v, self.fields.get(name))
 
@@ -180,7 +182,7 @@ class Action(Body):
         return self.named_value(made)
 
     def choose(self, s: n.Choose, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
-        """One step for each element of the domain that is of the parameter's sort."""
+        """Write one step for each element of the domain that has the chosen variable's sort."""
         domain = domain_of(self, s.domain)
         outer_env, outer_fields = self.env, self.fields
 
@@ -241,10 +243,10 @@ class Action(Body):
         number: int,
         take: Callable[[Val], None],
     ) -> None:
-        """A choice among the elements in one lane of a set.
+        """Write a choice among the elements in one lane of a bit set.
 
-        If they are many there is a loop for each combination of what serves as keys of maps: it is
-        then known which entries of the state are meant.
+        If there are many, there is one loop for each combination of the fields that serve as map
+        keys, so that each loop knows which entries of the state it accesses.
         """
         lane = domain.lanes[part.first + number]
         scan, _ = scanned(self, part, number)
@@ -267,7 +269,8 @@ class Action(Body):
             self.facts = facts
 
     def groups(self, s: n.Choose, rest: tuple[n.Stmt, ...], part: SetPart, scan: Scan) -> list[int]:
-        """The elements of a lane, apart by the fields that the statements use as keys of maps."""
+        """Return masks that group a lane's elements by the fields that the statements use as map
+        keys."""
         record = part.element.sort
         if not isinstance(record, RecordSort):
             return [(1 << len(scan.domain)) - 1]
@@ -282,7 +285,8 @@ class Action(Body):
         return list(found.values())
 
     def listed_choice(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
-        """The elements to choose from, written out, each of them once."""
+        """Return the elements to choose from without duplicates, or None if they are too many to
+        unroll."""
         listed = listing(self, domain)
         if listed is None or isinstance(domain, n.Range) or not isinstance(domain.sort, SeqSort):
             return listed
@@ -293,7 +297,7 @@ class Action(Body):
         return once
 
     def is_of(self, x: Val, sort: Sort) -> Term:
-        """Whether an element is of the parameter's sort."""
+        """Return the condition that an element has this sort."""
         match sort:
             case RecordSort():
                 return is_record(self, x, sort)
@@ -326,7 +330,8 @@ class Action(Body):
         may_block: bool,
         after: Callable[[], None],
     ) -> None:
-        """Two ways, and what they have in common afterwards: what either has changed is chosen."""
+        """Write both branches, then merge the values that either has changed, and write what
+        follows."""
         start_env, start_fields = self.env, self.fields
         ends: list[tuple[Env, Fields] | None] = []
         blocks: list[Lines] = []
@@ -374,12 +379,13 @@ class Action(Body):
             after()
 
     def merged(self, test: Term, a: Val, b: Val) -> Val:
-        """The one or the other. A large choice gets a name: what follows may be written in both
-        ways of the next fork, and a text that is doubled at each fork has no end."""
+        """Select between two values. A large result is assigned to a local: the following code may
+        be written in both arms of the next branch, and the text would double at each branch."""
         return a if a is b or a == b else self.named_value(chosen(self, test, a, b), MERGED)
 
     def unrolled(self, s: n.Loop, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
-        """The body once for each possible element, behind the question whether it is one."""
+        """Write a loop's body once for each possible element, guarded by its membership. If there
+        are too many, write a run-time loop."""
         domain = domain_of(self, s.domain)
         listed = self.listed_loop(domain)
         if listed is None:
@@ -417,7 +423,7 @@ class Action(Body):
         return listing(self, domain)
 
     def rounds(self, s: n.Loop, domain: Val | n.Range, after: Callable[[], None]) -> None:
-        """The body once, in a loop that carries what it changes from round to round."""
+        """Write the body once, in a loop that carries the values it changes between iterations."""
         env, fields = self.env, self.fields
         sorts: dict[str, Sort] = {}
         for let in walk.statements_in(s.body):
@@ -455,12 +461,12 @@ class Action(Body):
             after()
 
     def emit(self) -> None:
-        """Write the successor."""
+        """Write the code that stores the successor."""
         self.program.spend(self.repeats / 2)
         if self.program.compact:
             facts = self.facts
             self.need_bound("room", "steps of one action", t.less(Name("o"), Name("end")))
-            self.facts = facts  # true now, and not the next time
+            self.facts = facts  # the check must be repeated for the next successor
         for i, word in enumerate(self.successor(self.changed())):
             place_of = f"o + {i}" if i else "o"
             self.line(f"sto(out, {place_of}, {t.show(word)})")
@@ -468,7 +474,7 @@ class Action(Body):
         self.successors += self.repeats
 
     def changed(self) -> list[Change]:
-        """What has been assigned, word by word: all bits that may have changed."""
+        """Return the updates of all bits that the assignments so far may have changed."""
         layout = self.layout
         changes: list[Change] = []
         for name, shape in layout.fields.items():
@@ -492,7 +498,7 @@ class Action(Body):
         return changes
 
     def successor(self, changes: list[Change]) -> list[Term]:
-        """The words of the successor."""
+        """Return the words of the successor."""
         words: list[Term] = [Name(f"w{i}") for i in range(self.layout.words)]
         for word in dict.fromkeys(c.word for c in changes):
             mine = [c for c in changes if c.word == word]
@@ -506,10 +512,10 @@ class Action(Body):
 
 
 class Arrival(Action):
-    """A function that asks whether an action leads to a given state, whose words are ``v0``...
+    """Generates a function that tests whether an action leads to the state in ``v0``, ``v1``, ...
 
-    Guards cost more than effects. So what an instance of the action leaves as it is, and what it
-    sets to a constant, is compared before anything is computed, unless a mistake could be missed.
+    Guards cost more than effects. So the bits that an instance of the action leaves unchanged or
+    sets to constants are compared before anything is computed, unless that could hide an error.
     """
 
     def __init__(self, program: Program, layout: Layout, static: Static, action: n.Action) -> None:
@@ -525,8 +531,8 @@ class Arrival(Action):
 
     def instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words
-        self._kept = [(1 << 63) - 1] * words  # bits that no way through the action changes
-        self._set = []  # for each way, the bits that become constants
+        self._kept = [(1 << 63) - 1] * words  # bits that no path through the action changes
+        self._set = []  # for each path, the bits that become constants
         lines, _ = self.apart(partial(super().instance, body))
         if any(x.startswith("return ") and x != "return 1" for x in flat(lines)):
             self.lines += lines
@@ -563,7 +569,7 @@ class Arrival(Action):
 
 
 def flat(lines: Lines) -> Iterator[str]:
-    """All lines, those of blocks too."""
+    """Yield all lines, including those of nested blocks."""
     for x in lines:
         if isinstance(x, str):
             yield x
@@ -572,7 +578,7 @@ def flat(lines: Lines) -> Iterator[str]:
 
 
 def keys_used(name: str, body: Iterable[n.Stmt]) -> set[str]:
-    """The fields of the record ``name`` by which the statements look into maps."""
+    """Return the fields of the record ``name`` that the statements use as map keys."""
     meaning: dict[str, n.Expr] = {}
     for s in walk.statements_in(body):
         if isinstance(s, n.Let):
@@ -605,7 +611,7 @@ def keys_used(name: str, body: Iterable[n.Stmt]) -> set[str]:
 
 
 def _element_at(scan: Scan, places: dict[Scan, int]) -> Value:
-    """The element of a scan's domain, for these places of the scans."""
+    """Return the element of a scan's domain at these loop positions."""
     return scan.domain[places[scan]]
 
 

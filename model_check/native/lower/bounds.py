@@ -1,7 +1,7 @@
-"""How much room there is for ints, sequences and lists, which have no bound of their own.
+"""Adaptive bounds for ints, sequences and lists, which the specification leaves unbounded.
 
-A program that needs more room stops and names the bound (:data:`Bounds.keys`), which is then
-widened. Nothing is ever cut off.
+A program that exceeds a bound stops and names it (:data:`Bounds.keys`). The bound is then widened
+and the program regenerated. No value is ever truncated.
 """
 
 from __future__ import annotations
@@ -38,23 +38,23 @@ __all__ = [
 ]
 
 BRIEF = "lines of a function"
-"""While there is a bound on these, programs are made to compile quickly rather than to run so."""
+"""While this bound exists, programs are generated to compile quickly rather than to run quickly."""
 
 DENSE = "sets of ints as bits"
 LONG_LIST = 64
-"""Once something has grown so long, DENSE is among the bounds, and such sets may have many bits."""
+"""Once a list is this long, DENSE is added to the bounds, which allows large bit sets of ints."""
 
 LARGEST_INT = (1 << 62) - 1
-"""With either sign. Such an int fits a lane, and the sum of two fits a word."""
+"""The largest magnitude of an int. Such an int fits a lane, and the sum of two fits a word."""
 ELSEWHERE = "the interpreter can run it (--engine interpret)"
-TOO_LARGE = f"an int reaches 2**62 or -2**62, which is too large for machine code; {ELSEWHERE}"
+TOO_LARGE = f"an int reaches 2**62 or -2**62, which is too large for native code; {ELSEWHERE}"
 
 
 class Bounds:
-    """How much room there is for each int, sequence and list, by the name of its place.
+    """The range of each int and the capacity of each sequence and list, by the name of its place.
 
-    A place is ``term`` (a state field), ``Entry.term`` (of a record, wherever it occurs), and
-    ``x[]`` for what is inside ``x``. Bounds only ever grow.
+    A *place* is ``term`` (a state field), ``Entry.term`` (a record field, wherever the record
+    occurs), or ``x[]`` (the elements of ``x``). Bounds only ever grow.
     """
 
     def __init__(self, kinds: Kinds | None = None) -> None:
@@ -69,14 +69,14 @@ class Bounds:
         self._met: dict[str, set[Any]] = {}
 
     def new_among(self, place: str, elements: Iterable[Any]) -> list[Any]:
-        """Those for which no room was made at this place before."""
+        """Return the elements not seen at this place before, and remember them."""
         met = self._met.setdefault(place, set())
         new = [x for x in elements if x not in met]
         met.update(new)
         return new
 
     def number(self, which: str, place: str) -> int:
-        """The number by which a program names the bound that it has hit."""
+        """Return the number by which a program reports that it exceeded this bound."""
         key = (which, place)
         if key not in self._numbers:
             self._numbers[key] = len(self.keys)
@@ -90,48 +90,50 @@ class Bounds:
         room: dict[str, int],
         keys: list[tuple[str, str]],
     ) -> None:
-        """The bounds, and the numbers of their names, that another search has ended with."""
+        """Restore the bounds and their numbering from another search."""
         self.low, self.high, self.room = dict(low), dict(high), dict(room)
         self._met.clear()
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
     def extent(self) -> dict[str, int]:
-        """For each place a number that grows whenever room is made there."""
+        """Return, for each place, a number that grows whenever its bounds are widened."""
         facts = {f"facts {x}": len(seen) for x, seen in self.patterns.seen.items()}
         ints = {f"ints {x}": high - self.low[x] for x, high in self.high.items()}
         return facts | ints | self.room
 
     def spare(self) -> None:
-        """Give the sets that were observed a third more room: the fullest are too rare to be met by
-        chance, and widening would add a half."""
+        """Add a third to the capacity of the sampled sets. The fullest sets are too rare to be
+        sampled, and widening would add a half."""
         for place, elements in self._met.items():
             if (room := self.room[place]) > 3:
                 self.admit_length(place, min(len(elements), room + room // 3))
 
     def brevity(self) -> int | None:
-        """The number of the bound :data:`BRIEF`, if it has made the program a slower one."""
+        """Return the number of the bound :data:`BRIEF` if it has made the program slower, else
+        None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
 
     def set_apart(self, kind: str, sort: Sort) -> str:
-        """Give computed values of a sort a place of their own."""
+        """Give the computed values of a sort their own place, and return its name."""
         self.length(f"{kind} {sort}")
         return self.place_of(kind, sort)
 
     def place_of(self, kind: str, sort: Sort) -> str:
-        """The place of values that are ``temporary``, or ``local`` to a loop."""
+        """Return the place of ``temporary`` values of a sort, or of those ``local`` to a loop."""
         return own if (own := f"{kind} {sort}") in self.room else kind
 
     def ints(self, place: str) -> tuple[int, int]:
-        """The least and the greatest int that have a place; 0 always has."""
+        """Return the least and the greatest int that fit at a place. The range always includes
+        0."""
         return self.low.setdefault(place, 0), self.high.setdefault(place, 1)
 
     def length(self, place: str) -> int:
-        """How many elements have a place."""
+        """Return how many elements fit at a place."""
         return self.room.setdefault(place, 1)
 
     def widen(self, number: int) -> None:
-        """Make more room where a program found too little. **Errors** Unsupported."""
+        """Widen the bound that a program has exceeded. **Errors** Unsupported."""
         which, place = self.keys[number]
         match which:
             case "size":
@@ -146,7 +148,7 @@ class Bounds:
                 del self.room[place]
             case "pattern":
                 self.patterns.widen(place)
-            case _ if place.startswith(("temporary ", "local ")):  # which no state pays for
+            case _ if place.startswith(("temporary ", "local ")):  # these take no space in a state
                 more = self.room[place] * (3 if number in self._widened else 1)
                 self.room[place] += max(min(more, 64), self.room[place] // 2)
                 self._widened.add(number)
@@ -157,7 +159,7 @@ class Bounds:
         self.level()
 
     def level(self) -> None:
-        """Make as much room for each int as for others of its kind."""
+        """Give each int the same upper bound as the ints that flow into or out of it."""
         done: set[str] = set()
         for place in list(self.high):
             if place in done:
@@ -175,7 +177,7 @@ class Bounds:
                     self.admit(x, length)
 
     def admit(self, place: str, value: int) -> None:
-        """An int that occurs. Room is made in whole bits."""
+        """Widen a place's range, by whole bits, to include a value."""
         low, high = self.ints(place)
         while value < low and low > -LARGEST_INT:  # the search may never come to a larger one
             low = 2 * low - 1
@@ -188,13 +190,14 @@ class Bounds:
 
 
 def _wider(most: int) -> int:
-    """A bit more; for what has counted far, half as many bits again: it is likely to go on."""
+    """Add one bit to a limit, or half as many bits again to a large one, which is likely to keep
+    growing."""
     more = most.bit_length() // 2 if most >= 1023 else 1
     return max(2 * most + 1, min((most + 1 << more) - 1, LARGEST_INT))
 
 
 class OutOfBounds(Exception):
-    """A value has no room; ``key`` is the bound that it breaks."""
+    """A value exceeds the bound ``which`` of a ``place``."""
 
     def __init__(self, which: str, place: str) -> None:
         super().__init__(f"{which} of {place}")
@@ -203,7 +206,7 @@ class OutOfBounds(Exception):
 
 
 def observe(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) -> None:
-    """Make room for a value that occurs at a place."""
+    """Widen the bounds so that a value fits at a place."""
     match sort:
         case IntSort():
             bounds.admit(place, value)

@@ -1,8 +1,9 @@
-"""Helpers that stay functions, and remember their latest answers.
+"""Lower calls of helpers that are not inlined, with a memo table for each.
 
-There is one function for each helper and shapes of its arguments, which are packed into words. It
-returns where the words of its value stand, or why it could not go on. That is a place of its own
-table, behind the whole arguments: a call that finds them there has nothing to compute.
+One function is generated for each helper and combination of argument shapes. Arguments are packed
+into words. The function returns the address of its result's words, or a negative error code. That
+address is in the helper's direct-mapped memo table, after a copy of the whole arguments, so a call
+that finds its arguments there computes nothing.
 """
 
 from __future__ import annotations
@@ -24,16 +25,17 @@ from .write import Written, written
 __all__ = ["called"]
 
 TABLE_WORDS = 1 << 14
-"""The size of a helper's table, at most."""
+"""The maximum size of a helper's memo table."""
 FEW = 4
-"""For a known collection of more elements a function of its own is written."""
+"""A constant collection with more elements gets its own specialised function."""
 
 Given = Known | Shape
-"""What a function knows of an argument."""
+"""What is known about an argument when a helper is specialised."""
 
 
 def called(f: Function, e: n.Call, blank: Callable[[], Function]) -> Val:
-    """The value of a helper that reads no state; ``blank`` begins a function."""
+    """Write a call of a helper that reads no state, and return its value. ``blank`` creates the
+    writer for a new function."""
     arguments = [_passed(f, x) for x in e.args]
     given = tuple(x if isinstance(x, Known) else x.shape for x in arguments)
     write = partial(_function, blank, f.layout.spec.function(e.function), given)
@@ -72,7 +74,7 @@ def _function(blank: Callable[[], Function], helper: n.Function, given: Sequence
     result = in_lanes(f, f.value(only.value))
     f.span = helper.span
     f.keep(result)
-    # Arguments are kept inverted, so that none is that of an empty place.
+    # Arguments are stored inverted, so that none equals an empty entry.
     entry = [*(f"~{x.text}" for x in keys), *map(t.show, _packed([result]))]
     for i, word in enumerate(entry):
         f.line(f"sto(tmp, p + {i}, {word})")
@@ -89,7 +91,7 @@ def _function(blank: Callable[[], Function], helper: n.Function, given: Sequence
 
 
 def _seats(shapes: Iterable[Shape]) -> list[tuple[int, int]]:
-    """The word and the offset of each lane."""
+    """Return the word and the bit offset of each lane."""
     made, word, used = [], 0, 0
     for lane in (lane for shape in shapes for lane in shape.lanes):
         if used + lane.width > WORD_BITS:
@@ -109,7 +111,7 @@ def _packed(given: Iterable[Computed]) -> list[Term]:
 
 
 def _unpacked(f: Function, shapes: Sequence[Shape]) -> tuple[list[Name], list[Val]]:
-    """Names for the words of packed values, and these values."""
+    """Return fresh locals for the words of packed values, and the values in terms of them."""
     seats = _seats(shapes)
     names = [f.fresh("q") for _ in range(seats[-1][0] + 1 if seats else 1)]
     left, values = iter(seats), []

@@ -1,23 +1,22 @@
-"""One state of each orbit: the representative to which the generated program turns a state.
+"""Symmetry reduction: generate the code that maps a state to the representative of its orbit.
 
-Permutations of the elements of unordered sorts are taken apart into factors
-(:mod:`...backends.symmetry`), one *level* for each. A level orders its elements by a *signature*: a
-number made of what the state says of an element, which goes with the element when elements are
-exchanged, and which no exchange on a later level changes. Elements with equal signatures are
-*tied*. If exchanging them does not change the state, nothing is left to decide; otherwise every
-order of them is tried, each one being brought to order on the later levels, and of the states that
-result the least is taken, word by word. So two states of one orbit end in one and the same state,
-which is theirs.
+The permutations of the unordered sorts are decomposed into factors (:mod:`...backends.symmetry`),
+with one *level* for each. A level sorts its elements by their *signatures*. A signature summarises
+what the state says about an element. It follows the element when elements are swapped, and no swap
+on a later level changes it. Elements with equal signatures are *tied*. If swapping them does not
+change the state, the level is done. Otherwise every order of them is tried, each is canonicalised
+by the later levels, and the lexicographically least result is taken. So two states of one orbit
+yield the same member of that orbit.
 
-Which signatures are equal decides only how much there is to try. Hence a signature may forget or
-mix up whatever is inconvenient.
+Equal signatures only affect how many orders are tried, so a signature may ignore or conflate
+anything.
 
-Where a level has too many orders to try (:data:`MOST_TRIED`) only the first of them are, and states
-of one orbit may end in different ones of its members: sound, since each still stands for the whole
-orbit, but more is explored than necessary.
+If a level has more than :data:`MOST_TRIED` orders, only the first ones are tried, and states of one
+orbit may yield different members. That is sound, because each member stands for the whole orbit,
+but more states are explored than necessary.
 
-**Source** the shape of the idea is that of nauty: B. D. McKay, A. Piperno, "Practical graph
-isomorphism, II" (J. Symbolic Computation 60, 2014): refine by invariants, then try what is left.
+**Source** the approach of nauty, to refine by invariants and then try what is left: B. D. McKay, A.
+Piperno, "Practical graph isomorphism, II" (J. Symbolic Computation 60, 2014).
 """
 
 from __future__ import annotations
@@ -39,16 +38,16 @@ from .write import Program, Writer, Written, render
 __all__ = ["canonical", "is_exact"]
 
 MOST_TRIED = 720
-"""Orders of the elements of one level that are tried at most."""
+"""The most orders that are tried on one level."""
 FEWER_TRIED = 120
-"""The same where there are many ways to be tied."""
+"""The same limit for a level with many possible ties."""
 MOST_TIED = 9
-"""With more pairs of neighbours than this, no orders are tried."""
+"""With more pairs of adjacent elements than this, no orders are tried."""
 NONE = "def canonical(st, s, tmp):\n    return 0"
 
 
 def is_exact(symmetry: Symmetry | None) -> bool:
-    """Whether all states of an orbit are sure to end in the same one."""
+    """Test whether all states of an orbit are certain to yield the same representative."""
     for f in () if symmetry is None else symmetry.factors:
         if f.blocks and f.order > _most_tried(sum(len(b) - 1 for b in f.blocks)):
             return False
@@ -60,10 +59,8 @@ def _most_tried(pairs: int) -> int:
 
 
 def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> str:
-    """``canonical(st, s, tmp)``: turn the state at ``st[s:]`` into the representative of its orbit.
-
-    Its helpers are added to the program.
-    """
+    """Return ``canonical(st, s, tmp)``, which replaces the state at ``st[s:]`` by the
+    representative of its orbit. Its helper functions are added to the program."""
     factors = () if symmetry is None else symmetry.factors
     if symmetry is None or not factors:
         return NONE
@@ -88,8 +85,8 @@ def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> st
 
 
 class _Level:
-    """Writes ``least_k(tmp)``: the least state that can be reached by the permutations of level
-    ``k`` and later ones, of the state at ``start``; returns where it is."""
+    """Generates ``least_k(tmp)``, which returns the address of the least state that the
+    permutations of level ``k`` and later levels produce from the state at ``start``."""
 
     def __init__(
         self,
@@ -126,7 +123,7 @@ class _Level:
 
     # ------------------------------------------------------------------------------ a sort
     def ordered(self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]) -> None:
-        """A level that orders elements by their signatures."""
+        """Write a level that sorts elements by their signatures."""
         size = self.layout.codec.size(sort)
         f = Writer(self.program, self.layout)
         signer = Signer(f, sort, self.later)
@@ -168,7 +165,8 @@ class _Level:
         self.finish(lines)
 
     def sorting(self, blocks: tuple[tuple[int, ...], ...]) -> list[str]:
-        """Order many elements by a loop of moves: written out, it grows with their square."""
+        """Return a loop that sorts many elements by swaps. Unrolled, its size would be
+        quadratic."""
         lines = [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
         move = 0
         for block in blocks:
@@ -190,7 +188,7 @@ class _Level:
         return lines
 
     def exchange(self, sort: ElementSort, size: int, x: int, y: int) -> Permutation:
-        """Two elements change places."""
+        """Return the permutation that swaps two elements."""
         to = list(range(size))
         to[x], to[y] = y, x
         permutation = self.symmetry.extended({sort.name: to})
@@ -198,7 +196,7 @@ class _Level:
         return permutation
 
     def apply(self, f: Writer, permutation: Permutation) -> None:
-        """Permute the words at hand."""
+        """Write code that permutes the state in the word locals."""
         new = Mover(f, self.symmetry, permutation).words(self.layout, self.names)
         changed = [(w, f.assigned(x)) for w, x in zip(self.names, new, strict=True) if w != x]
         for word, x in changed:
@@ -207,8 +205,8 @@ class _Level:
     def orders(
         self, blocks: tuple[tuple[int, ...], ...], pairs: int
     ) -> tuple[tuple[int, ...], tuple[int, ...]]:
-        """For each set of neighbours that are tied: where the exchanges that try all orders begin,
-        and all exchanges, ended by -1."""
+        """Return two tables: for each set of tied neighbours, where its sequence of swaps begins;
+        and the sequences, each of which visits all orders and ends with -1."""
         most = _most_tried(pairs)
         first = list(itertools.accumulate((len(b) - 1 for b in blocks), initial=0))
         starts: list[int] = []
@@ -234,13 +232,14 @@ class _Level:
         return [f"{w.text} = ld(tmp, {self.start + k})" for k, w in enumerate(self.names)]
 
     def descend(self) -> list[str]:
-        """Go on with the state at ``next``."""
+        """Return the lines that pass the state at ``next`` to the following level."""
         if self.following is None:
             return [f"r = {self.next}"]
         return [f"r = least_{self.number + 1}(tmp)"]
 
     def moves(self, permutations: Sequence[Permutation]) -> None:
-        """``move_k(tmp, at, number)``: what one of the permutations makes of a state in memory."""
+        """Add ``move_k(tmp, at, number)``, which applies one of the permutations to a state in
+        memory."""
         lines = [f"def move_{self.number}(tmp, at, number):"]
         for i, p in enumerate(permutations):
             f = Writer(self.program, self.layout)
@@ -256,7 +255,8 @@ class _Level:
         self.add(f"move_{self.number}", [*lines, "    return 0"])
 
     def tries(self, table: str, start: str) -> list[str]:
-        """Try every order that a table of moves leads to; the least state is left at ``best``."""
+        """Return lines that try every order in a table of swaps, and leave the least state at
+        ``best``."""
         words = range(self.words)
         walk, best = self.program.scratch(self.words), self.program.scratch(self.words)
         lines = [f"sto(tmp, {best + k}, ld(tmp, r + {k}))" for k in words]
@@ -291,5 +291,5 @@ class _Level:
 
 
 def _flat(lines: Any) -> list[str]:
-    """Lines of source, as deep as they are below each other."""
+    """Render nested lines, with no indentation for the outermost ones."""
     return [x[4:] for x in render(lines)]

@@ -1,4 +1,4 @@
-"""Two values: whether they are equal, and the one or the other of them."""
+"""Lower equality tests, conditional selection between two values, and map access."""
 
 from __future__ import annotations
 
@@ -44,11 +44,11 @@ from .write import Writer
 __all__ = ["are_equal", "chosen", "entry_at", "key_number", "replaced"]
 
 FEW_ENTRIES = 16
-"""Among so many entries of a map, one is found by comparing its key with each."""
+"""In a map with at most this many entries, a key is compared with each."""
 
 
 def are_equal(f: Writer, a: Val, b: Val) -> Term:
-    """Whether two values are equal."""
+    """Return the condition that two values are equal."""
     if a == b:
         return TRUE
     match a, b:
@@ -111,7 +111,7 @@ def equal_sequences(f: Writer, a: Val, b: Val) -> Term:
 
 
 def chosen(f: Writer, test: Term, a: Val, b: Val) -> Val:
-    """``a`` if the test holds, else ``b``."""
+    """Return ``a`` if the test holds, else ``b``."""
     if test == TRUE or a == b:
         return a
     if test == FALSE:
@@ -148,7 +148,7 @@ def chosen_option(f: Writer, test: Term, a: Val, b: Val) -> Val:
 
 
 def key_number(f: Writer, sort: MapSort, key: Val) -> Term:
-    """The place of a key in a map."""
+    """Return the index of a key in a map."""
     if isinstance(key, Known):
         numbers = [f.codec.key_number(sort.key, x) for x in key.table]
         return looked_up(f, numbers, key.scans)
@@ -161,7 +161,7 @@ def key_number(f: Writer, sort: MapSort, key: Val) -> Term:
 
 
 def entry_at(f: Writer, m: Val, number: Term) -> Val:
-    """The value at a key."""
+    """Return the entry of a map at an index."""
     entries = entries_of(f, m)
     if isinstance(number, Const):
         return entries[number.value]
@@ -173,13 +173,13 @@ def entry_at(f: Writer, m: Val, number: Term) -> Val:
     made = entries[-1]
     for i in range(len(entries) - 2, -1, -1):
         made = chosen(f, t.equal(number, Const(i)), entries[i], made)
-        if i % 32 == 31:  # Python reads no more than 200 brackets within each other
+        if i % 32 == 31:  # Python's parser allows at most 200 nested brackets
             made = f.named_value(made)
     return made
 
 
 def _shifted_to(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None:
-    """An entry by one shift, where they all lie in a word at equal distances."""
+    """Read an entry with one shift, if all entries are evenly spaced in one word."""
     rows = [x for x in entries if isinstance(x, Computed)]
     if len(rows) < max(3, len(entries)) or any(x.shape != rows[0].shape for x in rows):
         return None
@@ -196,7 +196,7 @@ def _shifted_to(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None
             case _:
                 return None
 
-    used: dict[Term, int] = {}  # masked, so that it stays plain which bits of a state are read
+    used: dict[Term, int] = {}  # masked, so that property memoisation sees which bits are read
     for lane in (x for row in rows for x in row.lanes if isinstance(x, t.Bits)):
         used[lane.word] = used.get(lane.word, 0) | lane.mask
 
@@ -213,7 +213,7 @@ def _shifted_to(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None
 
 
 def _seated_at(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None:
-    """An entry by tables of where each lies, if all are bits of words."""
+    """Read an entry through a table of bit offsets, if all entries are bit fields of words."""
     rows = [x for x in entries if isinstance(x, Computed)]
     if len(rows) < len(entries) or any(x.shape != rows[0].shape for x in rows):
         return None
@@ -245,7 +245,7 @@ def _seated_at(f: Writer, entries: tuple[Val, ...], number: Term) -> Val | None:
 
 
 def replaced(f: Writer, m: Val, number: Term, v: Val) -> Val:
-    """The map with one entry replaced."""
+    """Return the map with one entry replaced."""
     entries = list(entries_of(f, m))
     assert isinstance(m.sort, MapSort)
     if isinstance(number, Const):

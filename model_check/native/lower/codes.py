@@ -1,6 +1,6 @@
-"""Codes: the lanes of an element side by side, as sequences and lists keep it.
+"""Element codes: the lanes of an element concatenated, as sequences and lists store it.
 
-A code is one word, or several where the element is wide. Codes are ordered word by word.
+A code is one word, or several for a wide element. Codes are ordered lexicographically.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ Holder = SeqShape | ListShape
 
 
 def code_from(holder: Holder, lanes: Sequence[Term]) -> Code:
-    """The code of an element whose lanes are given as they are stored: counted from 0."""
+    """Return the code of an element whose lanes are given in stored form, counted from 0."""
     words = [t.side_by_side((lanes[i], holder.seats[i][1]) for i in g) for g in holder.groups]
     if isinstance(holder, ListShape):
         words[0] = t.bor(Const(holder.top), words[0])
@@ -41,7 +41,7 @@ def code_from(holder: Holder, lanes: Sequence[Term]) -> Code:
 
 
 def lanes_in(holder: Holder, code: Code) -> tuple[Term, ...]:
-    """The lanes of an element as they are stored; bits above them do not matter."""
+    """Return an element's lanes in stored form. Bits above the code are ignored."""
     return tuple(
         slice_bits(code[word], offset, lane.width)
         for lane, (word, offset) in zip(holder.of.lanes, holder.seats, strict=True)
@@ -49,25 +49,25 @@ def lanes_in(holder: Holder, code: Code) -> tuple[Term, ...]:
 
 
 def packed(holder: Holder, v: Computed) -> Code:
-    """The code of an element."""
+    """Return the code of an element."""
     pairs = zip(v.lanes, v.shape.lanes, strict=True)
     return code_from(holder, [t.subtract(x, Const(lane.low)) for x, lane in pairs])
 
 
 def decoded(holder: Holder, code: Code) -> Val:
-    """The element with this code."""
+    """Return the element with this code."""
     pairs = zip(lanes_in(holder, code), holder.of.lanes, strict=True)
     return unlaned(holder.of, tuple(t.add(x, Const(lane.low)) for x, lane in pairs))
 
 
 def codes_in(shape: ListShape, lanes: tuple[Term, ...]) -> list[Code]:
-    """The places of a list. One holds an element if its first word is not 0."""
+    """Return the codes in all slots of a list. A slot is occupied if its first word is not 0."""
     words = len(shape.groups)
     return [lanes[i : i + words] for i in range(0, len(lanes), words)]
 
 
 def only_if(condition: Term, code: Code) -> Code:
-    """The code, or zeros."""
+    """Return the code if the condition holds, else zeros."""
     return tuple(t.select(condition, x, Const(0)) for x in code)
 
 

@@ -1,4 +1,4 @@
-"""What is asked of sets, bags and sequences, and what is made of two of them."""
+"""Lower the operations on sets, bags and sequences: membership, size, set algebra and slicing."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def is_in(f: Function, collection: Val, x: Val) -> Term:
 
 
 def is_in_known(f: Function, collection: Known, x: Val) -> Term:
-    """Membership in a set that is known beforehand."""
+    """Return the condition that a value is in a collection known at compile time."""
     element: Sort
     match collection.sort:
         case SubsetSort():
@@ -118,7 +118,8 @@ def is_in_known(f: Function, collection: Known, x: Val) -> Term:
 
 
 def _in_runs(x: Term, low: int, high: int, numbers: frozenset[int]) -> Term:
-    """Whether an int is among these; two comparisons serve all that are consecutive."""
+    """Return the condition that an int is among ``numbers``, with two comparisons for each run of
+    consecutive ones."""
     some = {y for y in numbers if low <= y <= high}
     firsts, lasts = (map(Const, sorted(y for y in some if y + k not in some)) for k in (-1, 1))
     return t.either(
@@ -128,7 +129,7 @@ def _in_runs(x: Term, low: int, high: int, numbers: frozenset[int]) -> Term:
 
 
 def members_of(f: Function, subset: Val) -> Computed:
-    """The members of a subset that only the state tells."""
+    """Return the members of a subset that is known only at run time."""
     assert isinstance(subset.sort, SubsetSort)
     shape = natural(f, SetSort(subset.sort.of))
     if isinstance(shape, ListShape):  # of a very large sort
@@ -139,7 +140,7 @@ def members_of(f: Function, subset: Val) -> Computed:
 
 
 def only(f: Function, e: n.Of) -> Val:
-    """The elements of one record class."""
+    """Lower the selection of the elements of one record class."""
     collection = in_lanes(f, f.value(e.collection))
     assert isinstance(e.sort, SetSort)
     match collection.shape:
@@ -190,7 +191,7 @@ def of_sets(f: Function, e: n.UnionOf | n.Intersect | n.Minus) -> Val:
 def combined(
     f: Function, e: n.UnionOf | n.Intersect | n.Minus, a: Computed, b: Computed
 ) -> Computed:
-    """An operation on sets of one class and shape."""
+    """Lower a union, intersection or difference of sets of one class and shape."""
     shape = a.shape
     if isinstance(shape, ListShape):
         if isinstance(e, n.UnionOf):
@@ -295,21 +296,21 @@ def sliced(f: Function, e: n.Slice) -> Val:
         term = f.named(term_of(f, x))
         if interval_of(x)[0] < 0:
             f.need(t.less_equal(Const(0), term))
-            term = t.maximum(Const(0), term)  # it is shifted by, also where it is not asked for
+            term = t.maximum(Const(0), term)  # it is a shift distance even if the result is unused
         bounds.append(t.minimum(term, length))
     low, high = bounds
     return cut_out(f, v, t.minimum(low, high) if e.low is not None else low, high)
 
 
 def concatenated(f: Function, a: Val, b: Val, sort: SeqSort, place: str | None) -> Val:
-    """One sequence after the other. Room for the result is made like that for a state field."""
+    """Lower the concatenation of two sequences. The result has the capacity of both together."""
     if isinstance(a, Display) and isinstance(b, Display):
         return Display(sort, (*a.items, *b.items))
     left, right = shape_of(f, a), shape_of(f, b)
     assert isinstance(left, SeqShape)
     assert isinstance(right, SeqShape)
     of = joined(f, (left.of, right.of))
-    for kept in (left, right):  # as a field keeps them, if one does: no repacking
+    for kept in (left, right):  # prefer a field's element shape, to avoid repacking
         if kept.room and kept.of.sort == of.sort and _is_placed(kept.of):
             of = kept.of
             break
@@ -319,7 +320,7 @@ def concatenated(f: Function, a: Val, b: Val, sort: SeqSort, place: str | None) 
 
 
 def _is_placed(shape: Shape) -> bool:
-    """Whether all ints in a shape have bounds that can be widened."""
+    """Test whether all ints in a shape have bounds that can be widened."""
     match shape:
         case IntShape():
             return shape.place is not None

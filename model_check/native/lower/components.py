@@ -1,6 +1,6 @@
-"""What the claims of a specification depend on, and what its actions change.
+"""The read sets of properties and the write sets of actions.
 
-A claim is asked anew only where a step has written something that it reads.
+A property is checked again only after a step that writes something it reads.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort
 __all__ = ["Component", "components_of", "components_read", "components_written", "is_plain"]
 
 Component = tuple[str, str | None]
-"""A field, or the elements of one record class in it: what a property depends on."""
+"""A field, or the elements of one record class in it: the unit of read and write sets."""
 
 
 def is_plain(r: n.Refinement) -> bool:
-    """Whether a refinement takes all fields as they are."""
+    """Test whether a refinement maps every field to itself."""
     return all(e == n.Field(f, r.abstract.field(f).sort) for f, e in r.mapping)
 
 
@@ -31,7 +31,7 @@ def components_of(name: str, sort: Sort) -> tuple[Component, ...]:
 
 
 def components_read(e: n.Expr, *, after: bool = False) -> set[Component]:
-    """What the value of an expression depends on, before the step or ``after`` it."""
+    """Return the components that an expression reads, before the step or ``after`` it."""
     wanted = n.After if after else n.Field
     found: set[Component] = set()
     work: list[n.Expr] = [e]
@@ -60,7 +60,7 @@ def components_read(e: n.Expr, *, after: bool = False) -> set[Component]:
 
 
 def components_written(body: Iterable[n.Stmt]) -> set[Component]:
-    """What an action may change."""
+    """Return the components that an action may change."""
     found: set[Component] = set()
     for s in walk.statements_in(body):
         if not isinstance(s, n.Assign):

@@ -1,4 +1,4 @@
-"""The elements of a finite domain, written out or in a loop."""
+"""Iterate over the elements of a finite domain, either unrolled or in a run-time loop."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from .values import Computed, Display, Entries, Known, Optional, Product, Scan, 
 __all__ = ["LONGEST_RANGE", "UNROLLED", "domain_of", "each_bit", "listing", "loop_over", "scanned"]
 
 UNROLLED = 4
-"""A scan of at most so many messages is written out."""
+"""A scan of at most this many set elements is unrolled."""
 
 LONGEST_RANGE = 64
 
 
 def domain_of(f: Function, e: n.Expr) -> Val | n.Range:
-    """A finite domain: a value, or a range between ints. A set of several classes stays one."""
+    """Lower a finite domain to a value or an int range. A set of several classes is not split."""
     match e:
         case n.Range():
             found = f.beforehand(e)
@@ -51,8 +51,8 @@ def domain_of(f: Function, e: n.Expr) -> Val | n.Range:
 
 
 def listing(f: Function, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
-    """The possible elements of a domain, each with the condition that it is one; None if they
-    are too many to be written out."""
+    """Return the possible elements of a domain, each with its membership condition, or None if they
+    are too many to unroll."""
     match domain:
         case _ if f.program.compact:
             return None
@@ -118,7 +118,7 @@ def listed_range(f: Function, domain: n.Range) -> list[tuple[Val, Term]] | None:
 
 
 def scanned(f: Function, part: SetPart, number: int) -> tuple[Scan, Known]:
-    """A loop over one lane of a set, and the element it is at."""
+    """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
     elements = part.domain[start : start + part.sizes[number]]
     scan = Scan(f.fresh("i"), elements)
@@ -126,7 +126,7 @@ def scanned(f: Function, part: SetPart, number: int) -> tuple[Scan, Known]:
 
 
 def each_bit(f: Function, word: Term, scan: Scan, visit: Callable[[], None]) -> None:
-    """A loop over the bits that are set."""
+    """Write a loop over the bits that are set in a word."""
     left = f.fresh("x")
     f.line(f"{left.text} = {t.show(word)}")
     with f.under(f"while {left.text}:"), f.repeated(len(scan.domain)):
@@ -138,10 +138,10 @@ def each_bit(f: Function, word: Term, scan: Scan, visit: Callable[[], None]) -> 
 def loop_over(
     f: Function, domain: Val | n.Range, visit: Callable[[Val], None], *, once: bool = False
 ) -> None:
-    """A loop over the elements of a domain, which may be left by ``break``; with ``once``, not
-    over those that a sequence has had before.
+    """Write a loop over the elements of a domain, which ``break`` may leave. With ``once``,
+    repeated elements of a sequence are skipped.
 
-    Over a set of several classes it is several loops, one after the other.
+    A set of several classes gets one loop for each class.
     """
     match domain:
         case n.Range():

@@ -1,4 +1,4 @@
-"""Values of the interpreter as the lanes of a shape, and back."""
+"""Convert between the interpreter's values and the lanes of a shape."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ __all__ = ["all_values", "code_of", "decode", "encode", "seat_of"]
 
 
 def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
-    """The lanes of a value of the interpreter. **Errors** OutOfBounds."""
+    """Return the lanes of an interpreter value. **Errors** OutOfBounds."""
     match shape:
         case ScalarShape():
             return [int(value)]
@@ -87,7 +87,7 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
 
 
 def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
-    """The value of the interpreter with these lanes."""
+    """Return the interpreter value with these lanes."""
     match shape:
         case ScalarShape():
             return bool(lanes[0]) if isinstance(shape.sort, BoolSort) else lanes[0]
@@ -137,7 +137,7 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
 
 
 def code_of(holder: SeqShape | ListShape, value: Value, codec: Codec) -> list[int]:
-    """The words of the code of an element."""
+    """Return the words of an element's code."""
     code = [0] * len(holder.groups)
     if isinstance(holder, ListShape):
         code[0] = holder.top
@@ -151,7 +151,7 @@ DECODED = 1_024
 
 
 def value_of(holder: SeqShape | ListShape, code: list[int], codec: Codec) -> Value:
-    """The element with this code."""
+    """Return the element with this code."""
     known, key = holder.decoded, tuple(code)
     if key not in known:
         if len(known) >= DECODED:
@@ -165,7 +165,7 @@ def value_of(holder: SeqShape | ListShape, code: list[int], codec: Codec) -> Val
 
 
 def seat_of(shape: SetShape, x: Value) -> tuple[int, int]:
-    """The lane and bit of an element. **Errors** OutOfBounds."""
+    """Return the lane and the bit of an element in a bit set. **Errors** OutOfBounds."""
     for part in shape.parts:
         if x in part.numbers:
             return part.seat(part.numbers[x])
@@ -177,7 +177,7 @@ def seat_of(shape: SetShape, x: Value) -> tuple[int, int]:
 
 
 def ints_in(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
-    """The ints inside a value of which there are finitely many."""
+    """Yield the ints inside a value of an enumerable shape, each with its own shape."""
     match shape:
         case IntShape():
             yield shape, x
@@ -195,7 +195,7 @@ def ints_in(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
 
 
 def all_values(shape: Shape, codec: Codec) -> Iterator[Value]:
-    """All values of a shape that has a cardinality, in order: the first part varies slowest."""
+    """Yield all values of an enumerable shape in order. The first part varies slowest."""
     match shape:
         case ScalarShape():
             yield from codec.values(shape.sort)

@@ -1,6 +1,6 @@
-"""Expressions as words: what the parts of a formula come to in a state.
+"""Lower IR expressions to terms over the words of a state.
 
-Everything that does not depend on the state is computed here, once.
+Whatever does not depend on the state is evaluated here, at compile time (partial evaluation).
 """
 
 from __future__ import annotations
@@ -63,14 +63,15 @@ from .write import if_line
 __all__ = ["Body", "attribute", "narrowed"]
 
 LARGEST_TERM = 12
-"""In a compact function a larger term gets a name, as it may be used many times."""
+"""In a compact function, a larger term is assigned to a local, because it may be used many
+times."""
 
 
 class Body(Function):
-    """The body of a function, with all that expressions can be."""
+    """A function writer that can lower every kind of expression."""
 
     def value(self, e: n.Expr) -> Val:
-        """The value of an expression. What can go wrong in it is written as checks."""
+        """Lower an expression, and write checks for the errors that it can raise."""
         if type(e) is n.Field and not self.program.compact:
             return self.fields[e.name]
         self.program.spend(entries=5)
@@ -87,7 +88,7 @@ class Body(Function):
             case n.Fold():
                 return fold(self, e)
             case n.Literal() | n.First() | n.Constant() | n.All():
-                raise InternalError(f"{e.span}: a value that is known is not")
+                raise InternalError(f"{e.span}: a constant was not evaluated at compile time")
             case n.Var():
                 return self.env[e.name]
             case n.Field():
@@ -193,7 +194,7 @@ class Body(Function):
 
 
 def contains(f: Function, collection: n.Expr, of: n.Expr) -> Term:
-    """Whether an element is in a collection."""
+    """Return the condition that an element is in a collection."""
     match collection:
         case n.All() if not can_fail(of):
             return TRUE
@@ -306,7 +307,8 @@ def conditional(f: Function, e: n.If) -> Val:
 
 
 def compared(f: Function, e: n.Lt | n.Le) -> list[Term]:
-    """Both sides. One may be a constant of any size, such as stands for no limit."""
+    """Lower both sides of a comparison. One may be a constant of any size, such as one that means
+    "no limit"."""
     sides: list[Term] = []
     beyond = False
     for v in map(f.value, (e.left, e.right)):

@@ -1,7 +1,7 @@
-"""What follows from the conditions under which a line stands, so that it need not be checked.
+"""Prove that a run-time check follows from the enclosing conditions, so that it can be omitted.
 
-Most checks are that an index lies within a sequence, behind guards that compare the two. So
-comparisons are read as differences, ``x - y <= k``, and a chain of them is looked for.
+Most checks test that an index is within a sequence, behind guards that compare the two. So
+comparisons are read as difference constraints, ``x - y <= k``, and a short chain of them is sought.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ Difference = tuple[Term, Term, int]
 
 
 def follows(term: Term, facts: Iterable[Term]) -> bool:
-    """Whether a condition holds wherever all facts do; False if that is not plain."""
+    """Test whether the facts imply a condition. False means only that no simple proof was found."""
     known = set(_conjuncts(facts))
     return all(x in known or _implied(x, known) for x in _conjuncts([term]))
 
@@ -53,7 +53,7 @@ def _chained(x: Term, y: Term, k: int, known: list[Difference], steps: int) -> b
 
 
 def _difference(term: Term) -> Difference | None:
-    """The same condition as ``x - y <= k``."""
+    """Return the condition in the form ``x - y <= k``, or None if it has no such form."""
     match term:
         case Op("<" | "<=" as op, (left, right)):
             (x, a), (y, b) = _apart(left), _apart(right)

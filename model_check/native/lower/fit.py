@@ -1,6 +1,6 @@
-"""Values in the lanes of a shape, and sets with and without an element.
+"""Coerce values to the lanes of a shape, and add, remove and look up the elements of sets and bags.
 
-A value that breaks a bound of the shape stops the function, which names the bound.
+If a value exceeds a bound of the shape, the generated function returns the number of that bound.
 """
 
 from __future__ import annotations
@@ -62,12 +62,12 @@ __all__ = [
 ]
 
 FEW = 4
-"""So many elements go from one collection to another without a loop."""
+"""Up to this many elements are copied between collections without a loop."""
 
 
 def fit(f: Writer, v: Val, shape: Shape, when: Term = TRUE) -> Computed:
-    """The value in the lanes of a shape. Stops at a bound that the value breaks, if ``when``
-    holds: otherwise the value means nothing."""
+    """Convert a value to the lanes of a shape. If ``when`` holds, the generated code stops at any
+    bound that the value exceeds. If it does not, the result is meaningless."""
     match v:
         case Computed() if v.shape == shape:
             return v
@@ -113,7 +113,8 @@ def fitted_known(f: Writer, v: Known, shape: Shape, when: Term) -> Computed:
 
 
 def rows_of_known(f: Writer, v: Known, shape: Shape, when: Term) -> list[list[int]]:
-    """The lanes of each value in the table. Stops at one that has no room."""
+    """Return the lanes of each value in a table. The generated code stops at one that does not
+    fit."""
     f.program.spend(entries=len(v.table) * len(shape.lanes))
     zeros = [0] * len(shape.lanes)
     rows = dict.fromkeys(v.table, zeros)
@@ -124,7 +125,7 @@ def rows_of_known(f: Writer, v: Known, shape: Shape, when: Term) -> list[list[in
         except OutOfBounds as error:
             broken[x] = error.which, error.place
         except (ValueError, InternalError):
-            pass  # a record of another class, which is not asked for
+            pass  # a record of another class, which is never used
     for bound in dict.fromkeys(broken.values()):
         kept = looked_up(f, [int(broken.get(x) != bound) for x in v.table], v.scans)
         f.need_bound(*bound, kept, when)
@@ -174,7 +175,7 @@ def fitted_union(f: Writer, v: Val, shape: UnionShape, when: Term) -> Computed:
 
 
 def in_sequence(f: Writer, v: Val) -> Computed:
-    """A sequence in lanes."""
+    """Convert a sequence to lanes."""
     made = fit(f, v, shape_of(f, v))
     assert isinstance(made.shape, SeqShape)
     return made
@@ -240,7 +241,7 @@ def gathered(
     wanted: Callable[[Val], Term] = lambda _: TRUE,
     when: Term = TRUE,
 ) -> Computed:
-    """A set or bag with those elements of another one that are wanted, if ``when`` holds."""
+    """Add the ``wanted`` elements of ``source`` to the set or bag ``start``, if ``when`` holds."""
     in_bits = isinstance(start.shape, SetShape) and not f.program.compact
     if in_bits or most_elements(source) <= FEW or f.needed is not None:
         source = Computed(source.shape, tuple(map(f.named, source.lanes)))
@@ -255,7 +256,8 @@ def gathered(
 
 
 def growing(f: Writer, start: Computed) -> tuple[Computed, Callable[[Val, Term], None]]:
-    """A set or bag as it is after a loop, and what adds an element there if a condition holds."""
+    """Return a set or bag as it is after a loop, and a function that conditionally adds an element
+    inside the loop."""
     shape = start.shape
     if not (isinstance(shape, ListShape) and is_long(start.lanes)):
         made = Carried(f, start)
@@ -274,12 +276,12 @@ def growing(f: Writer, start: Computed) -> tuple[Computed, Callable[[Val, Term],
 
 
 def in_lanes(f: Writer, v: Val) -> Computed:
-    """A value in lanes that have room for it."""
+    """Convert a value to the lanes of a shape that is large enough for it."""
     return fit(f, v, shape_of(f, v))
 
 
 def with_element(f: Writer, collection: Computed, x: Val, when: Term = TRUE) -> Computed:
-    """The set with an element, or the bag with one more copy, if ``when`` holds."""
+    """Return the set with an element added, or the bag with one more copy, if ``when`` holds."""
     shape = collection.shape
     if when == FALSE:
         return collection
@@ -324,7 +326,7 @@ def list_with(f: Writer, old: Computed, shape: ListShape, x: Val, when: Term) ->
 
 
 def without_element(f: Writer, collection: Computed, x: Val) -> Computed:
-    """The set without an element, or the bag with one copy less."""
+    """Return the set without an element, or the bag with one copy fewer."""
     shape = collection.shape
     if isinstance(shape, SplitShape):
         made = []
@@ -366,7 +368,7 @@ def list_without(f: Writer, old: Computed, shape: ListShape, x: Val) -> Computed
 
 
 def is_member(f: Writer, collection: Computed, x: Val) -> Term:
-    """Whether an element is in a set or bag."""
+    """Return the condition that an element is in a set or bag."""
     shape = collection.shape
     if isinstance(shape, SplitShape):
         found = []
@@ -392,7 +394,8 @@ def is_member(f: Writer, collection: Computed, x: Val) -> Term:
 
 
 def list_code(f: Writer, shape: ListShape, x: Val) -> tuple[Code, Term]:
-    """The code of an element in a list, and whether it has one; then it can be a member."""
+    """Return an element's code in a list, and the condition that it has one and so can be a
+    member."""
     belongs: Term = TRUE
     if isinstance(x.sort, RecordSort | UnionSort) and isinstance(
         shape.sort.of, RecordSort | UnionSort
@@ -406,7 +409,8 @@ def list_code(f: Writer, shape: ListShape, x: Val) -> tuple[Code, Term]:
 
 
 def cases_of(f: Writer, shape: SetShape, x: Val) -> list[tuple[SetPart, Term, Val]]:
-    """For each part that an element may belong to: the part, whether it does, the element."""
+    """Return each part that an element may belong to, with the condition that it does and the
+    narrowed element."""
     if len(shape.parts) == 1 and not isinstance(shape.parts[0].element.sort, RecordSort):
         return [(shape.parts[0], TRUE, x)]
     found = []
@@ -421,7 +425,7 @@ def cases_of(f: Writer, shape: SetShape, x: Val) -> list[tuple[SetPart, Term, Va
 
 
 def belonging(f: Writer, x: Val, record: Sort) -> tuple[Term, Val]:
-    """Whether an element is of a class, and the element as one of it."""
+    """Return the condition that an element is of a record class, and the element narrowed to it."""
     assert isinstance(record, RecordSort)
     if record not in records_of(x.sort):
         return FALSE, x
@@ -430,8 +434,8 @@ def belonging(f: Writer, x: Val, record: Sort) -> tuple[Term, Val]:
 
 
 def masks_for(f: Writer, part: SetPart, x: Val, when: Term) -> tuple[list[tuple[int, Term]], Term]:
-    """The bit of an element, as a mask for each lane that may have it, and whether it has a
-    place at all."""
+    """Return an element's bit as a mask for each lane that may hold it, and the condition that it
+    has a bit at all."""
     if isinstance(x, Known):
         rows = []
         for value in x.table:
@@ -463,7 +467,8 @@ def masks_for(f: Writer, part: SetPart, x: Val, when: Term) -> tuple[list[tuple[
 
 
 def number_of(f: Writer, shape: Shape, v: Val) -> tuple[Term, Term]:
-    """The number of a value among all values of a shape, and whether it is one of them."""
+    """Return a value's index among all values of a shape, and the condition that it is one of
+    them."""
     match shape:
         case ScalarShape():
             return term_of(f, v), TRUE
@@ -505,7 +510,7 @@ def number_of(f: Writer, shape: Shape, v: Val) -> tuple[Term, Term]:
 
 
 def broken_bounds(f: Writer, shape: Shape, x: Val) -> Iterator[tuple[str, str | None, Term]]:
-    """The bounds that an element must keep to have a place in a set."""
+    """Yield the bounds that an element must satisfy to have a bit in a set."""
     match shape:
         case IntShape():
             low, high = interval_of(x)

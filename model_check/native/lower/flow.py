@@ -1,7 +1,7 @@
-"""Which ints are of one kind: they flow into each other, so that one grows when another does.
+"""Find groups of ints that flow into each other, so that their bounds can be widened together.
 
-A guess, and never more: bounds are checked wherever a value is stored. A good guess saves starting
-again with wider ones.
+This is only a heuristic: bounds are checked wherever a value is stored. A good guess saves
+regenerating the program with wider bounds.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ __all__ = ["Kinds", "kinds_of"]
 
 
 class Kinds:
-    """Places of ints, and of the lengths of sequences, that are of one kind."""
+    """A union-find structure over the places of ints and of sequence lengths."""
 
     def __init__(self) -> None:
         self._parent: dict[str, str] = {}
@@ -35,7 +35,7 @@ class Kinds:
         self._parent[self._root(a)] = self._root(b)
 
     def like(self, place: str) -> list[str]:
-        """The places of the same kind, the place itself among them."""
+        """Return the places in the same group, including this one."""
         root = self._root(place)
         return [x for x in self._parent if self._root(x) == root]
 
@@ -47,7 +47,7 @@ class Kinds:
 
 
 def kinds_of(spec: n.Spec) -> Kinds:
-    """The kinds of ints of a specification without helpers."""
+    """Group the ints of a specification whose helpers are inlined."""
     kinds = Kinds()
     for action in (spec.init, *spec.actions):
         meaning: dict[str, n.Expr] = {}
@@ -68,7 +68,7 @@ def kinds_of(spec: n.Spec) -> Kinds:
 
 
 def _stored(place: str, value: n.Expr) -> Iterator[tuple[str, n.Expr]]:
-    """The ints that an assignment stores, each with its place."""
+    """Yield the ints that an assignment stores, each with its place."""
     for e in walk.everything_in(value):
         if isinstance(e, n.Record):
             for (name, sort), x in zip(e.sort.fields, e.args, strict=True):
@@ -89,7 +89,7 @@ def _int_inside(sort: Sort) -> bool:
 
 
 def _sources(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 0) -> Iterator[str]:
-    """The places that an int is computed from."""
+    """Yield the places from which an int is computed."""
     match e:
         case n.Attr():
             for record in _records(e.of.sort):

@@ -1,4 +1,4 @@
-"""Quantifiers, sums and extremes: what a formula says of all elements of its domains."""
+"""Lower folds over domains: quantifiers, sums, minima, maxima and sequence comprehensions."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ __all__ = [
 
 
 def exists(f: Function, generators: tuple[n.Generator, ...], body: n.Expr) -> Term:
-    """Whether some binding of the generators makes the body true."""
+    """Return the condition that some binding of the generators makes the body true."""
     first, *rest = generators
 
     def nested() -> n.Expr:
         if isinstance(body, n.Not) and not isinstance(body.of, n.Not):
-            # Said so that what follows sees a claim about all.
+            # Keep the universal form, which the code below recognises.
             return f.static.negated(n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span))
         return n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
 
@@ -108,8 +108,8 @@ def exists_in_lane(
     lane_number: int,
     outer: Env,
 ) -> Term:
-    """Whether some element in one lane of a set makes all parts true: first by a mask, as far
-    as each element by itself decides it, then by looking at the elements that are left."""
+    """Return the condition that some element in one lane of a bit set satisfies all parts. A mask
+    decides what depends on the element alone, and the remaining elements are then scanned."""
     lane = domain.lanes[part.first + lane_number]
     scan, element = scanned(f, part, lane_number)
     elements = scan.domain
@@ -159,7 +159,8 @@ def holds_for(
     left: list[tuple[n.Expr, Env]],
     scan: Scan,
 ) -> Term:
-    """The parts that are left, for one element of a lane, which may not be there."""
+    """Return the condition that one element of a lane is present and satisfies the remaining
+    parts."""
     asks: list[Callable[[], Term]] = [lambda: t.bit(lane, bit)]
     for e, env in left:
         here = {name: at_place(v, scan, bit) for name, v in env.items()}
@@ -171,7 +172,8 @@ def holds_for(
 def each_binding(
     f: Function, generators: tuple[n.Generator, ...], body: n.Expr, visit: Callable[[Val], None]
 ) -> None:
-    """Write ``visit`` for every binding of the generators, below its conditions."""
+    """Call ``visit`` to write the code for every binding of the generators, under its
+    conditions."""
     if not generators:
         visit(f.value(body))
         return
@@ -238,8 +240,8 @@ def each_in_lane(
     number: int,
     outer: Env,
 ) -> None:
-    """The same for the elements in one lane of a set: those that are ruled out beforehand are
-    not looked at."""
+    """Visit the bindings for the elements in one lane of a bit set, skipping those that are ruled
+    out at compile time."""
     lane = domain.lanes[part.first + number]
     scan, element = scanned(f, part, number)
     f.env = {**outer, g.name: element}
@@ -289,8 +291,7 @@ def total(f: Function, e: n.Fold) -> Val:
 
 
 def extreme(f: Function, e: n.Fold) -> Val:
-    """The least or greatest of some values. None among them is a mistake, as in Python, as soon
-    as it is compared."""
+    """Lower the minimum or maximum of some values. As in Python, comparing None is an error."""
     found, best, some = f.fresh("b"), f.fresh("n"), f.fresh("b")
     for name in (found, best, some):
         f.line(f"{name.text} = 0")
@@ -307,7 +308,7 @@ def extreme(f: Function, e: n.Fold) -> Val:
         compared = t.both((present, some)) if optional else TRUE
         facts = f.facts
         f.need(t.either((t.negation(found), compared)))
-        f.facts = facts  # true of these variables now, and not the next time
+        f.facts = facts  # these variables change, so the check must be repeated
         ahead = t.less(x, best) if e.op is n.Op.MIN else t.less(best, x)
         with f.when(t.either((t.negation(found), ahead))):
             f.line(f"{best.text} = {t.show(x)}")
@@ -331,7 +332,7 @@ def extreme(f: Function, e: n.Fold) -> Val:
 
 
 def collect_sequence(f: Function, e: n.Fold, shape: SeqShape) -> Val:
-    """A comprehension that makes a sequence, in the order of the generators."""
+    """Lower a comprehension that builds a sequence, in the order of the generators."""
     made = Carried(f, empty(shape))
 
     def visit(v: Val) -> None:
@@ -345,7 +346,7 @@ def collect_sequence(f: Function, e: n.Fold, shape: SeqShape) -> Val:
 
 
 def looped(f: Function, e: n.Fold) -> Val:
-    """What the last round of a loop leaves."""
+    """Lower a loop with an accumulator, and return its final value."""
     name, first, g = loop_of(e)
     outer = f.env
     made = Carried(f, fit(f, f.value(first), changing(f, e.sort)))
@@ -360,7 +361,7 @@ def looped(f: Function, e: n.Fold) -> Val:
 
 
 def range_value(f: Function, e: n.Range) -> Val:
-    """A range as a sequence."""
+    """Lower a range to a sequence."""
     low, high = f.value(e.low), f.value(e.high)
     assert isinstance(e.sort, SeqSort)
     (a, _), (_, d) = interval_of(low), interval_of(high)

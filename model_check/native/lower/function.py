@@ -1,4 +1,4 @@
-"""A function that looks at a state: the fields, the names that are bound, what is known before."""
+"""The base of writers for functions that read a state: fields, bound names and constant folding."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ Fields = dict[str, Val]
 
 
 class Function(Writer, ABC):
-    """A function that looks at a state, or at the states before and after a step."""
+    """Writes a function that reads one state, or the states before and after a step."""
 
     def __init__(self, program: Program, layout: Layout, static: Static) -> None:
         super().__init__(program, layout)
@@ -41,7 +41,7 @@ class Function(Writer, ABC):
         self._answers: dict[Hashable, tuple[Term, object]] = {}
 
     def load(self, memory: str, index: str, prefix: str, *, after: bool = False) -> None:
-        """Read the words of a state; fields are then bits of them."""
+        """Write loads of a state's words, and bind each field to its bits."""
         for i in range(self.layout.words):
             at = f"{index} + {i}" if i else index
             self.line(f"{prefix}{i} = ld({memory}, {at})")
@@ -60,7 +60,7 @@ class Function(Writer, ABC):
             self.fields = fields
 
     def used_lines(self) -> Lines:
-        """The lines without the loading of words that nothing uses."""
+        """Return the lines without the loads of words that are never used."""
         mentions = Counter(WORD.findall("\n".join(render(self.lines))))
         kept: Lines = []
         for x in self.lines:
@@ -69,14 +69,14 @@ class Function(Writer, ABC):
         return kept
 
     def image(self, r: n.Refinement, layout: Layout) -> list[Term]:
-        """The words of the abstract state to which a state is mapped."""
+        """Return the words of the abstract state to which a refinement maps this state."""
         self.env = {}
         for let in r.bindings:
             self.env = {**self.env, let.name: self.named_value(self.value(let.value))}
         return self.words_of(r.mapping, layout)
 
     def words_of(self, fields: Iterable[tuple[str, n.Expr]], layout: Layout) -> list[Term]:
-        """The words of the state whose fields have these values."""
+        """Return the words of the state whose fields have these values."""
         words: list[Term] = [Const(0)] * layout.words
         for name, e in fields:
             self.span = e.span
@@ -91,7 +91,7 @@ class Function(Writer, ABC):
         return words
 
     def keep(self, v: Computed) -> None:
-        """In a checked program: test that the lanes of a value have room where they are packed."""
+        """In a checked program, write tests that the lanes of a value fit where they are packed."""
         if not self.program.checked:
             return
         for lane, most, x in zip(v.shape.lanes, most_in(v.shape), v.lanes, strict=True):
@@ -99,7 +99,7 @@ class Function(Writer, ABC):
             self.line(f"fit({t.show(stored)}, {most})")
 
     def beforehand(self, e: n.Expr) -> Known | None:
-        """The value of an expression in which the state has no part."""
+        """Evaluate an expression at compile time, or return None if that is not possible."""
         free = self.static.free(e)
         if free is None:
             return None
@@ -124,15 +124,16 @@ class Function(Writer, ABC):
             return None
 
     def affords(self, scans: tuple[Scan, ...]) -> bool:
-        """Whether a table for these loops is small enough to be made; it is counted then."""
+        """Test whether a lookup table over these loops is small enough, and if so charge for its
+        size."""
         size = prod([len(s.domain) for s in scans])
         if size <= LARGEST_TABLE:
             self.program.spend(entries=size)
         return size <= LARGEST_TABLE
 
     def once(self, e: n.Expr, ask: Callable[[], Term]) -> Term:
-        """A condition that is met in many cases of the loops around it is worked out once for
-        those that it can tell apart, if it takes no lines and nothing can go wrong in it."""
+        """Lower a condition once for each distinct binding of its variables, provided that it needs
+        no lines and cannot fail. Unrolled loops meet the same condition many times."""
         given = [self.fields, self.after, e, *map(self.env.get, self.static.variables(e))]
         key = tuple([x.table if type(x) is Known and not x.scans else id(x) for x in given])
         if key in self._answers:
@@ -142,15 +143,15 @@ class Function(Writer, ABC):
         before = len(self.lines), self.checks
         term = ask()
         if before == (len(self.lines), self.checks):
-            self._answers[key] = term, given  # which keep their identities
+            self._answers[key] = term, given  # keeping them alive keeps their ids unique
         return term
 
     @abstractmethod
     def value(self, e: n.Expr) -> Val:
-        """The value of an expression. What can go wrong in it is written as checks."""
+        """Lower an expression, and write checks for the errors that it can raise."""
 
     def test(self, e: n.Expr) -> Term:
-        """A condition as a term."""
+        """Lower a Boolean expression to a term."""
         return term_of(self, self.value(e))
 
     def refuted(self, e: n.Expr) -> Term:

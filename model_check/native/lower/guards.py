@@ -1,4 +1,4 @@
-"""Guards are asked as early as they can be: once, and not for each choice that they ignore."""
+"""Hoist guards, so that each is evaluated once and not for every choice that it ignores."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ Block = tuple[n.Stmt, ...]
 
 
 def hoisted(body: Block, names: set[str]) -> tuple[Block, Block]:
-    """The guards and locals that can stand before these names get values, and the rest.
+    """Return the guards and locals that can precede the binding of these names, and the rest.
 
-    A guard overtakes a statement only if neither can be a mistake, so the same mistakes are met.
+    A guard overtakes a statement only if neither can raise an error, so the same errors are found.
     """
     first: list[n.Stmt] = []
     passed: list[n.Stmt] = []

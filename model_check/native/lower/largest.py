@@ -1,4 +1,4 @@
-"""The largest numbers that the lanes of a value may hold, for programs that test every bound."""
+"""The largest number that each lane of a value may hold, for checked programs."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ __all__ = ["most_in"]
 
 
 def most_in(shape: Shape) -> tuple[int, ...]:
-    """For each lane of a shape the largest number that it is packed as; the least is 0.
+    """Return the largest packed value of each lane of a shape. The least is 0.
 
-    Less than what its bits could hold: three elements take two bits, and there is no fourth one.
+    This can be less than the lane's bits could hold: three elements take two bits, but there is no
+    fourth element.
     """
     match shape:
         case ScalarShape():
@@ -46,5 +47,5 @@ def most_in(shape: Shape) -> tuple[int, ...]:
 
 
 def _full(shape: Shape) -> tuple[int, ...]:
-    """All bits of each lane."""
+    """Return, for each lane, the value with all bits set."""
     return tuple((1 << lane.width) - 1 for lane in shape.lanes)

@@ -1,4 +1,4 @@
-"""Where the values of a state lie: the lanes of each field, packed into words."""
+"""The memory layout of a state: the lanes of each field, packed into words."""
 
 from __future__ import annotations
 
@@ -50,20 +50,20 @@ from .shapes import (
 __all__ = ["Layout", "Place"]
 
 LARGEST_SET_BITS = 384
-"""A set with more possible elements of one class than this is kept as a list."""
+"""A set with more possible elements of one class than this is stored as a list."""
 FEWEST_BITS = 8
-"""That elements of sets never occur must save so many bits, or it is not made use of."""
+"""The bits of elements that never occur are dropped only if that saves at least this many."""
 MOST_LANES = 4_096
-"""A list or sequence of more lanes is refused: this engine is for states that are small."""
+"""A list or sequence of more lanes is refused: this engine is meant for small states."""
 REMEMBERED = 1_024
-"""So many values of fields are kept once they are unpacked: states share most of them."""
+"""How many decoded field values are cached. States share most of them."""
 
 Holder = TypeVar("Holder", SeqShape, ListShape)
 
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where a lane of the state is."""
+    """The word and the bit offset of a lane in a state."""
 
     word: int
     offset: int
@@ -72,7 +72,7 @@ class Place:
 
 @dataclass
 class Layout:
-    """The layout of one specification in one universe, for the bounds as they are now."""
+    """The state layout of one specification instance, for the current bounds."""
 
     spec: n.Spec
     codec: Codec
@@ -98,7 +98,7 @@ class Layout:
             raise Unsupported(f"{f.span}: the field `{f.name}`: {reason}") from None
 
     def _place(self) -> None:
-        """First fit: each lane into the first word that has room for it."""
+        """Put each lane into the first word that has room for it (first-fit bin packing)."""
         self.places = {}
         free: list[int] = []
         for name, shape in self.fields.items():
@@ -114,7 +114,7 @@ class Layout:
 
     # ------------------------------------------------------------------------------ shapes
     def shape(self, sort: Sort, place: str) -> Shape:
-        """The shape of values of a sort that are kept at a place."""
+        """Return the shape of the values of a sort that are stored at a place."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
                 return ScalarShape(sort, self.codec.size(sort))
@@ -141,21 +141,21 @@ class Layout:
                 return MapShape(sort, self.codec.size(sort.key), self.shape(sort.value, place))
 
     def record_shape(self, sort: RecordSort) -> ProductShape:
-        """The shape of a record, the same wherever it occurs."""
+        """Return the shape of a record, which is the same wherever it occurs."""
         if sort not in self._records:
             parts = tuple(self.shape(s, f"{sort.name}.{name}") for name, s in sort.fields)
             self._records[sort] = ProductShape(sort, parts)
         return self._records[sort]
 
     def set_shape(self, sort: SetSort, place: str) -> SetShape | ListShape | SplitShape:
-        """A set, class by class if there are several."""
+        """Return the shape of a set, split by record class if there are several."""
         if not isinstance(sort.of, UnionSort):
             return self._set_of_one_class(sort, place)
         parts = (self._set_of_one_class(SetSort(r), f"{place}.{r}") for r in sort.of.records)
         return SplitShape(sort, tuple(parts))
 
     def _set_of_one_class(self, sort: SetSort, place: str) -> SetShape | ListShape:
-        """A set as bits, if its elements are few enough, else as a list."""
+        """Return a bit set if the possible elements are few enough, else a list."""
         shape = self.shape(sort.of, f"{place}[]")
         count = cardinality(shape)
         most = LARGEST_SET_BITS
@@ -180,7 +180,8 @@ class Layout:
         return shape
 
     def codes(self, shape: SetShape) -> tuple[ListShape, list[tuple[int, ...]]]:
-        """A list for the elements of a set in bits, and for each word of their codes a table."""
+        """Return a list shape for the elements of a bit set, and a table for each word of their
+        codes."""
         (part,) = shape.parts
         if part.element not in self._codes:
             holder = ListShape(shape.sort, part.element, len(part.domain))
@@ -190,12 +191,12 @@ class Layout:
 
     # ------------------------------------------------------------------------------ states
     def pack(self, state: State) -> list[int]:
-        """A state of the interpreter as words. **Errors** OutOfBounds."""
+        """Convert an interpreter state to words. **Errors** OutOfBounds."""
         whole = sum(map(self._bits, self.fields, state))
         return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
 
     def packed(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
-        """The words of many states, given field by field. **Errors** OutOfBounds."""
+        """Convert many states, given field by field, to words. **Errors** OutOfBounds."""
         parts = []
         for name, column in columns.items():
             bits = {x: self._bits_of(name, x) for x in dict.fromkeys(column)}
@@ -204,12 +205,12 @@ class Layout:
         return b"".join([sum(row).to_bytes(size, "little") for row in zip(*parts, strict=True)])
 
     def _bits_of(self, name: str, value: Value) -> int:
-        """A field where it lies in all words, side by side."""
+        """Encode a field at its position in the concatenation of all words."""
         pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
         return sum(x - p.lane.low << 64 * p.word + p.offset for p, x in pairs)
 
     def unpack(self, words: Iterable[int]) -> State:
-        """Words as a state of the interpreter."""
+        """Convert words to an interpreter state."""
         given = list(words)
         bits = sum([word << 64 * i for i, word in enumerate(given)])
         if len(self._decoded) > REMEMBERED:
@@ -228,16 +229,16 @@ class Layout:
 
     @cached_property
     def _masks(self) -> list[tuple[str, int]]:
-        """The bits of each field, with all words side by side."""
+        """The bits of each field in the concatenation of all words."""
         return [
             (x, sum((1 << p.lane.width) - 1 << 64 * p.word + p.offset for p in self.places[x]))
             for x in self.fields
         ]
 
     def kept(self) -> tuple[tuple[int, ...], dict[str, tuple[int, ...]]]:
-        """The bits of each word that occur, as far as is known; and for each class of elements of
-        sets, by the name under which it is widened, those of which it is believed that they never
-        do. See :mod:`.patterns`."""
+        """Return the bits of each word that are stored, and the bits that are assumed never to be
+        set. The latter are grouped by element class, under the name by which it is widened. See
+        :mod:`.patterns`."""
         used = [0] * self.words
         never: dict[str, list[int]] = {}
         for name, shape in self.fields.items():
@@ -255,7 +256,7 @@ class Layout:
         return tuple(used), {of: tuple(row) for of, row in never.items()}
 
     def _believed(self, shape: Shape) -> list[tuple[int, str]]:
-        """For each lane the bits that occur, and the class of elements that these are."""
+        """Return, for each lane, the bits that are expected to occur and their element class."""
         match shape:
             case SetShape():
                 made = []
@@ -278,6 +279,6 @@ class Layout:
                 return [((1 << lane.width) - 1, "") for lane in shape.lanes]
 
     def observe(self, state: State) -> None:
-        """Make room for what occurs in a state."""
+        """Widen the bounds so that a state fits."""
         for f, value in zip(self.spec.fields, state, strict=True):
             observe(f.sort, value, self.prefix + f.name, self.bounds, self.codec)

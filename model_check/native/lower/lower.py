@@ -1,4 +1,4 @@
-"""From the IR to functions on words: what the machine does for each action and property."""
+"""The entry point of lowering: generate one function for each action and property."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ P = ParamSpec("P")
 def _function(
     write: Callable[Concatenate[Lowering, P], Written],
 ) -> Callable[Concatenate[Lowering, P], Written]:
-    """A method that writes a function: once more, compact, if that has become too long."""
+    """Decorate a method that writes a function, so that it is retried with loops if the unrolled
+    form is too long. The method's name becomes part of a bound's name, which checkpoints store."""
 
     @wraps(write)
     def writing(self: Lowering, /, *args: P.args, **named: P.kwargs) -> Written:
@@ -45,8 +46,8 @@ class Lowering:
 
     @_function
     def action(self, number: int) -> Written:
-        """``act_k(st, s, out, o, tmp)``: write the successors by one action of the state at
-        ``st[s:]`` to ``out[o:]``, and return where they end."""
+        """Generate ``act_k(st, s, out, o, tmp)``, which writes the successors of ``st[s:]`` under
+        one action to ``out[o:]`` and returns their end."""
         action = self.spec.actions[number]
         name = f"{self.prefix}act_{number}"
         function = Action(self.program, self.layout, self.static, action)
@@ -59,7 +60,7 @@ class Lowering:
 
     @_function
     def property(self, name: str, value: n.Expr) -> Written:
-        """``name(st, s, tmp)``: whether a property holds in a state."""
+        """Generate ``name(st, s, tmp)``, which tests a property in a state."""
         function = Body(self.program, self.layout, self.static)
         function.span = value.span
         function.load("st", "s", "w")
@@ -67,8 +68,8 @@ class Lowering:
 
     @_function
     def step_property(self, name: str, value: n.Expr, *, still: bool = False) -> Written:
-        """``name(st, s, out, t, tmp)``: whether a property holds of a step; with ``still``, of one
-        that changes nothing, ``name(st, s, tmp)``."""
+        """Generate ``name(st, s, out, t, tmp)``, which tests a property of a step. With ``still``,
+        generate ``name(st, s, tmp)`` for a stuttering step."""
         function = Body(self.program, self.layout, self.static)
         function.span = value.span
         function.load("st", "s", "w")
@@ -80,7 +81,8 @@ class Lowering:
 
     @_function
     def refinement(self, name: str, r: n.Refinement, abstract: Lowering) -> Written:
-        """``name(st, s, out, t, tmp)``: whether the image of a step is a step or a stuttering."""
+        """Generate ``name(st, s, out, t, tmp)``, which tests that a step maps to an abstract step
+        or to stuttering."""
         words = abstract.layout.words
         places = self.program.scratch(words), self.program.scratch(words)
         images = []
@@ -105,8 +107,8 @@ class Lowering:
 
     @_function
     def arrival(self, number: int) -> Written:
-        """``arrives_k(st, s, out, t, tmp)``: whether one action leads from the state at ``st[s:]``
-        to that at ``out[t:]``."""
+        """Generate ``arrives_k(st, s, out, t, tmp)``, which tests whether one action leads from
+        ``st[s:]`` to ``out[t:]``."""
         action = self.spec.actions[number]
         function = Arrival(self.program, self.layout, self.static, action)
         function.span = action.span

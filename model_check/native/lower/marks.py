@@ -1,10 +1,10 @@
-"""Fingerprints of 64 or 128 bits, which a program keeps in the place of keys if asked to.
+"""Fingerprints of 64 or 128 bits, which a program stores instead of keys on request.
 
-A *mark* is made of four sums modulo 2**64, of each the upper 32 bits: of a factor and, for each 32
-bits of the key, another factor times these. All factors are drawn at random, from a seed. For two
-keys that differ, whichever they are, one draw in 2**128 gives them the same mark, so that the
-probability of an omission is a matter of the draw and not of the specification. A mark of 64 bits
-is the first two sums, and shared in one draw in 2**64.
+A fingerprint (a *mark* in some names) consists of the upper 32 bits of four sums modulo 2**64. Each
+sum is a factor plus, for every 32 bits of the key, another factor times those bits. All factors are
+drawn at random from a seed. For any two different keys, one draw in 2**128 gives them the same
+fingerprint, so the probability of an omission depends on the draw and not on the specification. A
+64-bit fingerprint uses the first two sums, and collides in one draw in 2**64.
 
 **Source** the family MULTILINEAR of D. Lemire and O. Kaser, "Strongly universal string hashing is
 fast" (The Computer Journal 57, 2014), after J. L. Carter and M. N. Wegman, "Universal classes of
@@ -22,34 +22,34 @@ from .packing import Packing
 __all__ = ["BITS", "LEAST", "MARK", "Marks", "factors_of", "marking"]
 
 MARK = 16
-"""Bytes of a mark at most."""
+"""The maximum size of a fingerprint in bytes."""
 LEAST = MARK
-"""Longer keys are marked, and those longer than their marks. Less is for tests."""
+"""Keys longer than this, or than their fingerprints, are fingerprinted. Tests lower it."""
 BITS = 128
-"""How many bits of a mark are used. Fewer are for tests, which have to see an omission."""
+"""How many bits of a fingerprint are used. Tests lower it to provoke an omission."""
 SUMS = 4
 HALF = (1 << 32) - 1
 ALL = (1 << 64) - 1
 
 
 def halves(packing: Packing) -> int:
-    """How often a key has 32 bits, the last of which it may not fill."""
+    """Return the number of 32-bit pieces of a key. The last may be partial."""
     return -(-packing.size // 4)
 
 
 def factors_of(packing: Packing) -> int:
-    """How many factors there are."""
+    """Return the number of random factors."""
     return SUMS * (1 + halves(packing))
 
 
 def masks(size: int) -> tuple[int, int]:
-    """The bits of the two words of a mark that are used."""
+    """Return the bits that are used in the two words of a fingerprint."""
     used = (1 << min(BITS, 8 * size)) - 1
     return used & ALL, used >> 64
 
 
 class Marks:
-    """The marks of one draw, in Python."""
+    """Computes in Python the fingerprints for one seed."""
 
     def __init__(self, packing: Packing, seed: int, mark: int = MARK) -> None:
         self.size = mark
@@ -61,11 +61,11 @@ class Marks:
         self._halves = halves(packing)
 
     def signed(self) -> Iterator[int]:
-        """The factors as words of a program."""
+        """Yield the factors as signed 64-bit words."""
         return (x - (1 << 64) if x >> 63 else x for x in self.factors)
 
     def of(self, key: bytes) -> bytes:
-        """The mark of a key."""
+        """Return the fingerprint of a key."""
         parts = [int.from_bytes(key[i : i + 4], "little") for i in range(0, len(key), 4)]
         made = 0
         for i in range(SUMS):
@@ -76,8 +76,9 @@ class Marks:
 
 
 def marking(packing: Packing, mark: int = MARK) -> str:
-    """The functions of a program that keeps marks. In a record, the mark follows the hash and the
-    word after it; the hash is one of the mark, so that it can be made again."""
+    """Return the functions of a program that stores fingerprints. In a record, the fingerprint
+    follows the hash and the word after it. The hash is computed from the fingerprint, so that it
+    can be recomputed without the key."""
     count = halves(packing)
     lines = ["def hash_record(q, j, tmp):"]
     for k in range(packing.words):

@@ -1,4 +1,4 @@
-"""What a permutation of elements makes of the words of a state."""
+"""Generate code that applies a permutation of elements to the words of a state."""
 
 from __future__ import annotations
 
@@ -38,7 +38,8 @@ Move = Callable[[Value], Value]
 
 @dataclass
 class Words:
-    """Words in the making: bits that are carried over, and lanes that are computed."""
+    """Collects the words of a permuted state: bits that are only shifted, and lanes that are
+    computed."""
 
     count: int
     carried: dict[tuple[int, int, int], int] = field(default_factory=dict)
@@ -48,7 +49,7 @@ class Words:
         self.carry_bits(source, target, (1 << source.lane.width) - 1)
 
     def carry_bits(self, source: Place, target: Place, bits: int, by: int = 0) -> None:
-        """Carry some bits of a lane over, ``by`` so many places to the left within it."""
+        """Copy some bits of a lane, shifted left within it ``by`` this many positions."""
         if bits:
             key = (source.word, target.word, target.offset - source.offset + by)
             self.carried[key] = self.carried.get(key, 0) | bits << source.offset
@@ -72,7 +73,7 @@ class Words:
 
 
 class Mover:
-    """Writes what a permutation makes of values in lanes."""
+    """Writes code that applies one permutation to values in lanes."""
 
     def __init__(self, function: Writer, symmetry: Symmetry, permutation: Permutation) -> None:
         self.function = function
@@ -82,7 +83,8 @@ class Mover:
         self._movers: dict[Sort, Move | None] = {}
 
     def mover(self, sort: Sort) -> Move | None:
-        """What the permutation does to known values of a sort; None if nothing."""
+        """Return the function that permutes interpreter values of a sort, or None if it is the
+        identity."""
         if sort not in self._movers:
             self._movers[sort] = self.symmetry.mover(sort, self.permutation)
         return self._movers[sort]
@@ -91,7 +93,7 @@ class Mover:
         return self.mover(sort) is not None
 
     def words(self, layout: Layout, names: Sequence[Name]) -> list[Term]:
-        """The words of the state that a state is moved to."""
+        """Return the words of the permuted state."""
         made = Words(len(names))
         for name, shape in layout.fields.items():
             places = layout.places[name]
@@ -106,7 +108,7 @@ class Mover:
         made: Words,
         names: Sequence[Name],
     ) -> None:
-        """Move a value from the lanes ``source`` to the lanes ``target``."""
+        """Permute a value from the lanes ``source`` into the lanes ``target``."""
         match shape:
             case _ if not self.moves(shape.sort):
                 for x, y in zip(source, target, strict=True):
@@ -137,7 +139,7 @@ class Mover:
                         made.compute(y, new)
 
     def key_numbers(self, shape: MapShape) -> list[int]:
-        """Where the entry at each key goes."""
+        """Return the new index of each entry of a map."""
         move = self.mover(shape.sort.key)
         if move is None:
             return list(range(shape.keys))
@@ -145,7 +147,8 @@ class Mover:
         return [self.codec.key_number(shape.sort.key, move(k)) for k in keys]
 
     def bits(self, shape: SetShape) -> dict[tuple[int, int, int], int]:
-        """Which bits of which lane of a set go to which lane, and how far to the left in it."""
+        """Return the bits of a set that move together, by source lane, target lane and left
+        shift."""
         made: dict[tuple[int, int, int], int] = {}
         for part in shape.parts:
             move = self.mover(part.element.sort)
@@ -157,7 +160,8 @@ class Mover:
         return made
 
     def lanes(self, shape: Shape, lanes: tuple[Term, ...], when: Term) -> tuple[Term, ...]:
-        """The lanes of a moved value; lanes of a value that is not there (not ``when``) stay 0."""
+        """Return the lanes of a permuted value. Unless ``when`` holds, the value is absent and
+        stays 0."""
         if not self.moves(shape.sort):
             return lanes
         match shape:
@@ -212,7 +216,7 @@ class Mover:
         return tuple(made)
 
     def moved_code(self, holder: SeqShape | ListShape, code: Code, when: Term) -> Code:
-        """The code of the moved element, or zeros; what is above the code is carried over."""
+        """Return the code of the permuted element, or zeros. Bits above the code are preserved."""
         lanes = lanes_in(holder, code)
         kept = [(1 << 63) - 1] * len(code)
         added: list[Term] = [Const(0)] * len(code)
@@ -226,7 +230,7 @@ class Mover:
         return only_if(when, tuple(map(t.bor, map(t.band, code, map(Const, kept)), added)))
 
     def sorted_list(self, shape: ListShape, lanes: tuple[Term, ...]) -> tuple[Term, ...]:
-        """The codes of the moved elements, the largest first."""
+        """Return the codes of the permuted elements, largest first."""
         f = self.function
         made = [
             tuple(map(f.assigned, self.moved_code(shape, code, t.nonzero(code[0]))))
@@ -239,7 +243,7 @@ class Mover:
         return tuple(word for code in made for word in code)
 
     def sequence(self, shape: SeqShape, lanes: tuple[Term, ...]) -> tuple[Term, ...]:
-        """The codes of the moved elements, each in its place."""
+        """Return the lanes of a sequence whose elements are permuted in place."""
         f = self.function
         old = Computed(shape, (f.named(lanes[0]), *map(f.assigned, lanes[1:])))
         moved = []
@@ -254,7 +258,7 @@ def bits_of(word: Name, offset: int, width: int) -> Term:
 
 
 def entry_of(function: Writer, table: Sequence[int], at: Term, width: int) -> Term:
-    """An entry of a table of small numbers."""
+    """Return a term that looks up an entry in a table of small numbers."""
     if list(table) == [1, 0]:
         return t.subtract(Const(1), at)
     if len(table) * width <= LONGEST_LOOKUP:

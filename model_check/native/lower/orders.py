@@ -1,4 +1,4 @@
-"""Orders in which to try permutations, each a small change of the one before."""
+"""Enumerate permutations in minimal-change order: each is a small change of the previous one."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ __all__ = ["all_orders", "plain_changes", "tour"]
 
 
 def plain_changes(count: int) -> Iterator[int]:
-    """Exchanges of neighbours (each named by the place of the left one) that bring ``count`` things
-    into each of their orders once.
+    """Yield adjacent swaps, each named by its left position, that visit every order of ``count``
+    items once (the Steinhaus-Johnson-Trotter algorithm).
 
     **Source** the plain changes of English bell-ringers; D. E. Knuth, TAOCP 4A, 7.2.1.2.
 
@@ -31,8 +31,8 @@ def plain_changes(count: int) -> Iterator[int]:
 
 
 def all_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
-    """The same for several groups of neighbours, each from a place on and so many: every
-    combination of their orders."""
+    """Yield adjacent swaps that visit every combination of the orders of several groups. A group is
+    given by its first position and its size."""
     if not groups:
         return
     (first, count), *rest = groups
@@ -44,8 +44,7 @@ def all_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
 
 
 def tour(members: Sequence[Permutation]) -> tuple[list[Permutation], list[int]]:
-    """Some permutations, and in which order to apply them, one after the other, so that all members
-    of a group are met."""
+    """Return generators of a permutation group, and a sequence of them that visits every member."""
     names = list(members[0])
     elements = [tuple(tuple(p[x]) for x in names) for p in members]
 
@@ -82,7 +81,7 @@ def _generated(identity: Any, generators: list[Any], then: Any) -> set[Any]:
 
 
 def _way(start: Any, generators: list[Any], wanted: set[Any], then: Any) -> list[int]:
-    """A shortest way to one of those wanted."""
+    """Return a shortest sequence of generators that leads to one of the wanted members."""
     ways: dict[Any, list[int]] = {start: []}
     work = [start]
     for p in work:  # grows while it is read

@@ -25,13 +25,13 @@ WORD = 64
 
 @dataclass(frozen=True)
 class Packing:
-    """How a state of so many bits in each word is packed."""
+    """Converts between the words of a state and its key."""
 
     masks: tuple[int, ...]
-    """The bits of each word that are kept."""
+    """The bits of each word that are stored."""
     never: tuple[tuple[int, tuple[int, ...]], ...] = ()
-    """Bits of each word of which it is believed that they are never set, under the number of the
-    bound that says so."""
+    """The bits of each word that are assumed never to be set, with the number of the bound that
+    assumes it."""
 
     @classmethod
     def of(cls, layout: Layout) -> Packing:
@@ -41,12 +41,12 @@ class Packing:
 
     @classmethod
     def dense(cls, widths: tuple[int, ...]) -> Packing:
-        """All of the lowest so many bits of each word."""
+        """Return a packing that stores the lowest ``widths`` bits of each word."""
         return cls(tuple((1 << width) - 1 for width in widths))
 
     @cached_property
     def widths(self) -> tuple[int, ...]:
-        """Bits kept of each word."""
+        """The number of stored bits of each word."""
         return tuple(mask.bit_count() for mask in self.masks)
 
     @property
@@ -90,7 +90,8 @@ class Packing:
         return [scatter(whole >> start & (1 << w) - 1, mask) for start, w, mask in triples]
 
     def without_place(self, words: list[int]) -> int | None:
-        """The number of a bound that a state breaks, if it has a bit set that is not kept."""
+        """Return the number of the bound that a state violates by setting a dropped bit, or
+        None."""
         for number, row in self.never:
             if any(word & mask for word, mask in zip(words, row, strict=True)):
                 return number
@@ -98,8 +99,8 @@ class Packing:
 
     # ------------------------------------------------------------------------ as a program
     def text(self) -> str:
-        """The functions that do this in a generated program, ``ldu`` and ``stu`` being accesses to
-        eight bytes anywhere."""
+        """Return the packing functions of a generated program. ``ldu`` and ``stu`` are unaligned
+        accesses to eight bytes."""
         return "\n\n".join(
             [
                 f"DROPS_BITS = {int(bool(self.never))}",
@@ -125,7 +126,8 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _pack(self) -> str:
-        """``pack(p, i, q, j)``: the key of the state at word ``i`` of ``p``, to word ``j``."""
+        """Generate ``pack(p, i, q, j)``, which writes the key of the state ``p[i:]`` to
+        ``q[j:]``."""
         lines = ["def pack(p, i, q, j):"]
         for w, mask in enumerate(self.masks):
             word = f"ld(p, i + {w})"
@@ -140,7 +142,7 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _unpack(self) -> str:
-        """``unpack(q, j, p, i)``: back again."""
+        """Generate ``unpack(q, j, p, i)``, the inverse of ``pack``."""
         lines = ["def unpack(q, j, p, i):"]
         for w, (start, width) in enumerate(zip(self.starts, self.widths, strict=True)):
             terms = [
@@ -162,7 +164,8 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _move(self) -> str:
-        """``overwrite_key(q, j, st, b)``: the same, and what follows stays as it is."""
+        """Generate ``overwrite_key(q, j, st, b)``, which stores a key and preserves the bytes after
+        it."""
         lines = ["def overwrite_key(q, j, st, b):"]
         for k in range(self.words):
             word, left = f"ld(q, j + {k})", self.size - 8 * k
@@ -172,13 +175,15 @@ class Packing:
         return "\n".join([*lines, "    return 0"])
 
     def _fetch(self) -> str:
-        """``fetch_key(st, b, q, j)``: a stored key."""
+        """Generate ``fetch_key(st, b, q, j)``, which copies the key stored at byte ``b`` to
+        ``q[j:]``."""
         lines = ["def fetch_key(st, b, q, j):"]
         lines += [f"    sto(q, j + {k}, {self._stored(k)})" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
     def _agree(self) -> str:
-        """``key_equals(st, b, q, j)``: whether the key stored at byte ``b`` is this one."""
+        """Generate ``key_equals(st, b, q, j)``, which compares the key at byte ``b`` with
+        ``q[j:]``."""
         lines = ["def key_equals(st, b, q, j):", "    d = 0"]
         lines += [f"    d = d | {self._stored(k)} ^ ld(q, j + {k})" for k in range(self.words)]
         return "\n".join([*lines, "    return d == 0"])
@@ -190,17 +195,17 @@ class Packing:
 
 
 def _is_low(mask: int) -> bool:
-    """Whether these are the lowest bits."""
+    """Test whether a mask consists of the lowest bits only."""
     return mask & (mask + 1) == 0
 
 
 def _any(columns: list[tuple[int, int]]) -> str:
-    """Whether a bit of these masks is set in the state at word ``i`` of ``p``."""
+    """Return the test whether the state ``p[i:]`` has a bit of these masks set."""
     return " | ".join(f"ld(p, i + {w}) & {mask}" for w, mask in columns if mask)
 
 
 def _shifted(x: str, left: int) -> str:
-    """The word ``x`` shifted; bits beyond either end of 64 are lost."""
+    """Return the word ``x`` shifted left, or right if ``left`` is negative, within 64 bits."""
     if left == 0:
         return x
     if left > 0:

@@ -1,4 +1,4 @@
-"""Values taken apart: their numbers, options, records and entries."""
+"""Take lowered values apart: scalars, options, records, map entries and set classes."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ LARGEST_TABLE = 1 << 14
 
 
 def tabulated(f: Writer, sort: Sort, make: Callable[..., Any], *values: Known) -> Known:
-    """A function of known values."""
+    """Apply a function to compile-time values, for every position of their loops."""
     scans = scans_of(values)
     size = 1
     for s in scans:
@@ -70,7 +70,7 @@ def tabulated(f: Writer, sort: Sort, make: Callable[..., Any], *values: Known) -
 
 
 def looked_up(f: Writer, table: Sequence[int], scans: tuple[Scan, ...]) -> Term:
-    """A term that looks a number up."""
+    """Return a term that looks up a number by the positions of these loops."""
     if table.count(table[0]) == len(table):
         return Const(table[0])
     at: Term = Const(0)
@@ -80,7 +80,7 @@ def looked_up(f: Writer, table: Sequence[int], scans: tuple[Scan, ...]) -> Term:
 
 
 def term_of(f: Writer, v: Val) -> Term:
-    """The one number of a bool, int, element, subset or member of an enumeration."""
+    """Return the term of a bool, int, element, subset or enumeration member."""
     match v:
         case Known():
             numbers = list(map(int, v.table))
@@ -100,14 +100,14 @@ TRUTH = ScalarShape(BOOL, 2)
 
 
 def truth_of(term: Term) -> Val:
-    """A condition as a value."""
+    """Wrap a condition as a Boolean value."""
     if isinstance(term, Const):
         return Known(BOOL, (bool(term.value),))
     return Computed(TRUTH, (term,))
 
 
 def interval_of(v: Val) -> tuple[int, int]:
-    """Between which numbers a scalar lies."""
+    """Return the least and the greatest number that a scalar can be."""
     match v:
         case Known():
             return _cut(int(min(v.table))), _cut(int(max(v.table)))
@@ -121,7 +121,8 @@ def interval_of(v: Val) -> tuple[int, int]:
 
 
 def integer(f: Writer, term: Term, low: int, high: int) -> Val:
-    """An int that has not overflowed its word, and is known to lie between two numbers."""
+    """Wrap a term that has not overflowed its word as an int between ``low`` and ``high``. Write an
+    overflow check if that range is too large for a lane."""
     if isinstance(term, Const):
         return Known(IntSort(), (term.value,))
     if low < -LARGEST_INT or high > LARGEST_INT:
@@ -132,10 +133,11 @@ def integer(f: Writer, term: Term, low: int, high: int) -> Val:
 
 
 def need_size(f: Writer, fits: Term) -> None:
-    """The search stops for good, naming the place, unless an int is small enough."""
+    """Write a check that ends the search, naming the source position, unless an int is small
+    enough."""
     facts = f.facts
     f.need(fits, -2 - f.program.bounds.number("size", str(f.span)))
-    f.facts = facts  # a sum is asked again when it has changed
+    f.facts = facts  # a sum is checked again after it has changed
 
 
 def _cut(x: int) -> int:
@@ -143,7 +145,7 @@ def _cut(x: int) -> int:
 
 
 def option_of(f: Writer, v: Val) -> tuple[Term, Val | None]:
-    """Whether there is a value, and the value if there is one."""
+    """Return the condition that an optional value is present, and its content."""
     match v:
         case Optional():
             return v.present, v.of
@@ -162,7 +164,7 @@ def option_of(f: Writer, v: Val) -> tuple[Term, Val | None]:
 
 
 def is_record(f: Writer, v: Val, record: RecordSort) -> Term:
-    """Whether a record is of this class."""
+    """Return the condition that a record is of this class."""
     match v:
         case Product():
             return TRUE if v.sort == record else FALSE
@@ -182,7 +184,7 @@ def is_record(f: Writer, v: Val, record: RecordSort) -> Term:
 
 
 def as_record(f: Writer, v: Val, record: RecordSort) -> Val:
-    """A record that is known to be of this class."""
+    """Narrow a value that is known to be of this record class."""
     match v:
         case Computed(UnionShape() as shape):
             for seats, r in zip(shape.seats, shape.records, strict=True):
@@ -201,7 +203,7 @@ def as_record(f: Writer, v: Val, record: RecordSort) -> Val:
 
 
 def parts_of(v: Val) -> tuple[Val, ...]:
-    """The parts of a tuple, or of a record whose class is known."""
+    """Return the parts of a tuple, or of a record whose class is known."""
     match v:
         case Product():
             return v.parts
@@ -244,7 +246,7 @@ def entries_of(f: Writer, v: Val) -> tuple[Val, ...]:
 
 
 def unlaned(shape: Shape, lanes: tuple[Term, ...]) -> Val:
-    """A value from its lanes; a map entry by entry."""
+    """Build a value from its lanes. A map is split into its entries."""
     if isinstance(shape, MapShape):
         width = len(shape.of.lanes)
         cut = (lanes[i * width : (i + 1) * width] for i in range(shape.keys))
@@ -259,7 +261,7 @@ def unlaned(shape: Shape, lanes: tuple[Term, ...]) -> Val:
 
 
 def pieces_of(v: Computed) -> list[tuple[Sort, Computed]]:
-    """A set class by class, each with the class of its elements."""
+    """Split a set by record class, and return each piece with the sort of its elements."""
     shape = v.shape
     if isinstance(shape, SplitShape):
         ends = shape.starts[1:]
@@ -272,7 +274,7 @@ def pieces_of(v: Computed) -> list[tuple[Sort, Computed]]:
 
 
 def glued(shape: SplitShape, pieces: Iterable[Computed]) -> Computed:
-    """A set from those of each class."""
+    """Join the pieces of each record class into one set."""
     return Computed(shape, tuple(x for piece in pieces for x in piece.lanes))
 
 
@@ -293,6 +295,6 @@ def slice_bits(word: Term, offset: int, width: int) -> Term:
 
 
 def part_at(v: Known, i: int, places: dict[Scan, int]) -> Value:
-    """Part i of what a known value is, for these places of the scans."""
+    """Return part ``i`` of a compile-time value at these loop positions."""
     found: tuple[Value, ...] = v.at(places)
     return found[i]

@@ -1,16 +1,16 @@
-"""What the elements of a set look like: how their parts compare, as far as that has occurred.
+"""Learn which elements of a bit set never occur, so that their bits need not be stored.
 
-A set of records has a bit for each record that its fields allow. Most of them are often never made:
-a promise never reports a vote of a later ballot. So it is noted of the records that occur, in
-states looked at beforehand, which parts are there and how any two parts of one sort compare. A
-record that compares otherwise gets no bit in what is stored.
+A set of records has a bit for every record that its fields allow, but most of these often never
+occur: a promise never reports a vote of a later ballot. So for the records in sampled states, this
+module notes which optional parts are present and how any two parts of the same sort compare. A
+record that shows a relation never seen gets no bit in the stored key.
 
-That is a guess, and it is never trusted: a program tests every state before it is stored, and stops
-at one that has an element without a bit. Then what occurs there is noted too, and the search goes
-on; a second time, with bits for all elements of the class.
+This guess is never trusted. The program tests every state before storing it, and stops at one with
+an element that has no bit. That element's relations are then noted too, and the search continues.
+The second time, all elements of the class get bits.
 
-Elements of a ``Sort`` are only ever equal or not, so what is noted does not tell states of one
-orbit apart.
+Elements of an unordered ``Sort`` are compared only for equality, so the patterns do not distinguish
+the states of one orbit.
 """
 
 from __future__ import annotations
@@ -33,14 +33,14 @@ from ...ir.sorts import (
 __all__ = ["Patterns", "facts"]
 
 FEWEST = 4
-"""With fewer different elements seen of a class, nothing is concluded."""
+"""No conclusion is drawn about a class until this many distinct elements have been seen."""
 
 Leaf = tuple[str, Sort | None, Any]
 
 
 def facts(sort: Sort, value: Any) -> frozenset[str]:
-    """How the parts of an element compare: ``1<3.0`` says that its field 1 is below the first part
-    of its field 3, and ``3?`` that there is a value in field 3."""
+    """Return how the parts of an element compare. ``1<3.0`` says that field 1 is less than the
+    first part of field 3, and ``3?`` that the optional field 3 has a value."""
     found: list[str] = []
     leaves: list[Leaf] = []
     for path, kind, x in _leaves(sort, value, ""):
@@ -57,7 +57,8 @@ def facts(sort: Sort, value: Any) -> frozenset[str]:
 
 
 def _leaves(sort: Sort, value: Any, path: str) -> Iterator[Leaf]:
-    """The scalar parts of a value, and for each optional one (of no sort) whether it is there."""
+    """Yield the scalar parts of a value. Each optional part also yields a presence marker without a
+    sort."""
     match sort:
         case ElementSort() | SubsetSort() | EnumSort() | IntSort():
             yield path, sort, value
@@ -76,7 +77,7 @@ def _leaves(sort: Sort, value: Any, path: str) -> Iterator[Leaf]:
 
 
 class Patterns:
-    """The facts that have occurred, by the class of the element."""
+    """The relations that have been seen, for each class of set elements."""
 
     def __init__(self) -> None:
         self.seen: dict[str, set[str]] = {}
@@ -86,7 +87,7 @@ class Patterns:
         self._noted: set[tuple[str, Any]] = set()
 
     def note(self, sort: Sort, value: Any) -> None:
-        """An element that occurs."""
+        """Record the relations of an element that occurs."""
         key = (str(sort), value)
         if key not in self._noted:
             self._noted.add(key)
@@ -94,7 +95,7 @@ class Patterns:
             self.number[key[0]] = self.number.get(key[0], 0) + 1
 
     def admits(self, sort: Sort, domain: tuple[Any, ...]) -> list[bool]:
-        """For each possible element whether it gets a bit."""
+        """Return, for each possible element, whether it gets a bit."""
         name = str(sort)
         if name in self.wide or self.number.get(name, 0) < FEWEST:
             return [True] * len(domain)
@@ -102,20 +103,21 @@ class Patterns:
         return [facts(sort, x) <= seen for x in domain]
 
     def widen(self, name: str) -> None:
-        """An element of this class had no bit."""
+        """Record that an element of this class had no bit."""
         if name in self.tried:
             self.wide.add(name)
         self.tried.add(name)
 
     def record(self) -> dict[str, list[Any]]:
-        """What another search needs to conclude the same."""
+        """Return what another search needs to draw the same conclusions."""
         return {
             name: [self.number[name], name in self.wide, sorted(self.seen[name])]
             for name in sorted(self.seen)
         }
 
     def restore(self, record: dict[str, list[Any]], tried: Iterable[str] | None = None) -> None:
-        """Conclude the same. All classes have been widened once, or those that were ``tried``."""
+        """Restore saved patterns. The classes in ``tried``, by default all, count as widened
+        once."""
         self.number = {name: number for name, (number, _, _) in record.items()}
         self.wide = {name for name, (_, wide, _) in record.items() if wide}
         self.seen = {name: set(seen) for name, (_, _, seen) in record.items()}

@@ -1,4 +1,4 @@
-"""Shapes that have room for values that are only computed with."""
+"""Infer shapes that are large enough for intermediate values."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ __all__ = ["changing", "joined", "natural", "nothing", "shape_of"]
 
 
 def shape_of(f: Writer, v: Val) -> Shape:
-    """A shape that has room for a value."""
+    """Return a shape that is large enough for a value."""
     match v:
         case Computed():
             return v.shape
@@ -85,24 +85,24 @@ def shape_of_known(f: Writer, v: Known) -> Shape:
 
 
 def natural(f: Writer, sort: Sort) -> Shape:
-    """The shape of values of a sort that are only computed with."""
+    """Return the shape of intermediate values of a sort."""
     return f.layout.shape(sort, f.layout.bounds.place_of("temporary", sort))
 
 
 def changing(f: Writer, sort: Sort) -> Shape:
-    """The shape of a local that a loop changes. How far is not known beforehand: it has bounds of
-    its own, which are widened like those of a field."""
+    """Return the shape of a local that a loop changes. Its range is not known at compile time, so
+    it has its own bounds, which are widened like those of a field."""
     return f.layout.shape(sort, f.layout.bounds.place_of("local", sort))
 
 
 def nothing(f: Writer, sort: Sort) -> Val:
-    """A value that is never looked at, behind a check that always fails."""
+    """Return a placeholder for a value behind a check that always fails."""
     shape = natural(f, sort)
     return unlaned(shape, (Const(0),) * len(shape.lanes))
 
 
 def joined(f: Writer, shapes: Iterable[Shape]) -> Shape:
-    """A shape with room for values of each of these."""
+    """Return a shape that is large enough for the values of all these shapes."""
     first, *rest = shapes
     for other in rest:
         first = joined_two(f, first, other)

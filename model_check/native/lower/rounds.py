@@ -1,4 +1,4 @@
-"""Loops of the generated program, and values that change from one round to the next."""
+"""Write run-time loops, and the variables that they carry between iterations."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ __all__ = ["Carried", "counting", "each_element", "most_elements", "written_out"
 
 
 class Carried:
-    """Variables for a value that a loop changes.
+    """The variables that hold a value which a loop changes.
 
-    Terms and facts take a name to mean one number for good. So a round reads copies, and ``value``
-    is for what comes after the loop.
+    Terms and facts assume that a name always denotes the same number. So an iteration reads copies,
+    and ``value`` is for the code after the loop.
     """
 
     def __init__(self, f: Writer, first: Computed) -> None:
@@ -46,7 +46,7 @@ class Carried:
 
 @contextmanager
 def counting(f: Writer, low: Term, end: Term, most: int) -> Iterator[Name]:
-    """A loop from ``low`` to before ``end``, of at ``most`` so many rounds."""
+    """Write a loop from ``low`` up to ``end``, exclusive, of at most ``most`` iterations."""
     i, end = f.fresh("i"), f.named(end, 0)
     f.line(f"{i.text} = {t.show(t.subtract(low, Const(1)))}")
     with f.under(f"while {i.text} + 1 < {t.show(end)}:"), f.repeated(most):
@@ -55,7 +55,7 @@ def counting(f: Writer, low: Term, end: Term, most: int) -> Iterator[Name]:
 
 
 def most_elements(collection: Computed) -> int:
-    """How many elements a set or bag has room for."""
+    """Return how many elements a set or bag can hold."""
     shapes = [piece.shape for _, piece in pieces_of(collection)]
     return sum(
         s.room if isinstance(s, ListShape) else sum(x.width for x in s.lanes) for s in shapes
@@ -63,8 +63,8 @@ def most_elements(collection: Computed) -> int:
 
 
 def written_out(f: Writer, collection: Computed, *, copies: bool = False) -> list[tuple[Val, Term]]:
-    """Every possible element of a set or bag, with the condition that it is one; with ``copies``,
-    as often as the bag has it."""
+    """Return every possible element of a set or bag with its membership condition. With ``copies``,
+    an element of a bag is listed once for each copy."""
     made: list[tuple[Val, Term]] = []
     for _, piece in pieces_of(collection):
         shape = piece.shape
@@ -87,7 +87,7 @@ def written_out(f: Writer, collection: Computed, *, copies: bool = False) -> lis
 def each_element(
     f: Writer, collection: Computed, visit: Callable[[Val], None], *, copies: bool = False
 ) -> None:
-    """The same as a loop; one for each class of a set."""
+    """Write a loop over the elements of a set or bag, one for each record class."""
     for _, piece in pieces_of(collection):
         if isinstance(piece.shape, SetShape):
             _each_in_bits(f, piece.shape, piece.lanes, visit)

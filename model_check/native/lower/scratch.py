@@ -1,8 +1,8 @@
-"""Long values in scratch memory, where loops work on them.
+"""Keep long values in scratch memory, where loops can work on them.
 
-As locals, a list with room for hundreds of elements takes as many lines each time it is copied or
-gets an element. In an *area* it takes one call. Its lanes are then loads, which stand for one
-number each for as long as a local would: until the lines that fill the area run again.
+Held in locals, a list of hundreds of elements takes as many lines for each copy or insertion. In an
+*area* of scratch memory it takes one call. Its lanes are then loads, which keep their values as
+long as a local would: until the lines that fill the area run again.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def is_long(lanes: Sequence[object]) -> bool:
 
 
 class Area:
-    """So many words, and after them ``spare`` ones that stay 0."""
+    """An area of scratch memory: ``words`` words, followed by ``spare`` words that stay 0."""
 
     def __init__(self, f: Writer, words: int, spare: int = 1) -> None:
         self._f = f
@@ -39,7 +39,8 @@ class Area:
         f.areas[self.lanes] = self.start
 
     def fill(self, lanes: Sequence[Term]) -> None:
-        """With these, none of which reads the area itself."""
+        """Write code that fills the area with these lanes, none of which may read the area
+        itself."""
         f, lanes = self._f, _trimmed(lanes)
         source = f.areas.get(lanes)
         copied = 0 if source is None else len(lanes)
@@ -58,7 +59,7 @@ class Area:
 
     @classmethod
     def holding(cls, f: Writer, lanes: Sequence[Term]) -> int:
-        """Where a list stands, with a 0 behind it."""
+        """Return the address of a zero-terminated list, copying it to a new area if necessary."""
         if (start := f.areas.get(_trimmed(lanes))) is not None:
             return start
         area = cls(f, len(lanes))
@@ -66,7 +67,8 @@ class Area:
         return area.start
 
     def insert(self, code: Code, *, once: bool) -> Term:
-        """Put an element into the list, which has a code to spare; whether there was room."""
+        """Write code that inserts an element into the sorted list, which has one spare code. Return
+        the condition that it fitted."""
         f, fitted = self._f, self._f.fresh("b")
         given = self.start, self.end, int(once), *map(t.show, code)
         call = _call(f, f"area_inserted_{len(code)}", _inserting(len(code)), *given)
@@ -75,7 +77,7 @@ class Area:
 
 
 def is_part(f: Writer, some: Sequence[Term], whole: Sequence[Term], words: int) -> Term:
-    """Whether all codes of one list are in another, by one pass through both."""
+    """Return the condition that all codes of one sorted list are in another, found in one pass."""
     given, answer = (Area.holding(f, some), Area.holding(f, whole)), f.fresh("b")
     f.line(f"{answer.text} = {_call(f, f'area_part_{words}', _passing(words), *given)}")
     return answer
@@ -89,7 +91,8 @@ def _trimmed(lanes: Sequence[Term]) -> tuple[Term, ...]:
 
 
 def _run(lanes: Sequence[Term], first: int) -> int:
-    """How many lanes from this one on are neighbours of one width in a word."""
+    """Return how many lanes from ``first`` on are adjacent bit fields of equal width in one
+    word."""
     x, count = lanes[first], 1
     while isinstance(x, t.Bits) and first + count < len(lanes):
         if lanes[first + count] != t.Bits(x.word, x.offset + count * x.width, x.width):

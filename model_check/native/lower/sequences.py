@@ -1,8 +1,8 @@
-"""Sequences in lanes: an element at an index, a part, one after another.
+"""Lower indexing, slicing and concatenation of bit-packed sequences.
 
-The codes stand side by side in *rows* of one word, the first lowest. To cut and to join is to shift
-them like the digits of one long number. Where a code has several words, a row has one element, and
-each word is shifted in a *column* of its own.
+Element codes lie side by side in *rows* of one word, the first element lowest. Slicing and
+concatenation shift them like the digits of one long number. If a code has several words, a row has
+one element, and each word is shifted in its own *column*.
 """
 
 from __future__ import annotations
@@ -24,8 +24,8 @@ FEW_ROWS = 4
 
 
 def code_at(f: Writer, v: Computed, i: Term) -> Code:
-    """The code of element number ``i``, which must be there. Unless ``i`` is a constant, other bits
-    stand above it."""
+    """Return the code of element ``i``, which must exist. Unless ``i`` is a constant, the result
+    has other bits above the code."""
     shape = _shape(v)
     row, place = _seat(f, shape, i)
     code = []
@@ -39,12 +39,12 @@ def code_at(f: Writer, v: Computed, i: Term) -> Code:
 
 
 def item_at(f: Writer, v: Computed, i: Term) -> Val:
-    """Element number ``i`` of a sequence, which must have so many."""
+    """Return element ``i`` of a sequence, which must exist."""
     return decoded(_shape(v), code_at(f, v, i))
 
 
 def of_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) -> Computed:
-    """The sequence of these codes, of which those beyond the length are 0."""
+    """Build a sequence from element codes. Those beyond the length must be 0."""
     words: list[Term] = [ZERO] * (len(shape.lanes) - 1)
     for i, code in enumerate(codes):
         row, place = divmod(i, shape.in_a_row)
@@ -54,7 +54,7 @@ def of_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) -> Computed:
 
 
 def cut_out(f: Writer, v: Computed, low: Term, high: Term) -> Computed:
-    """The elements from ``low`` to ``high``, which is not above the length."""
+    """Return the elements from ``low`` to ``high``, which must not exceed the length."""
     shape = _shape(v)
     low, high = f.named(low), f.named(high)
     length = f.named(t.subtract(high, low))
@@ -76,7 +76,7 @@ def cut_out(f: Writer, v: Computed, low: Term, high: Term) -> Computed:
 
 
 def followed_by(f: Writer, a: Computed, b: Computed, shape: SeqShape) -> Computed:
-    """One sequence after the other, in a shape that has room for the elements of both."""
+    """Concatenate two sequences, in a shape that can hold the elements of both."""
     row, place = _seat(f, shape, a.lanes[0])
     columns = []
     for (bits, first), (_, second) in zip(_columns(a), _columns(b), strict=True):
@@ -101,7 +101,7 @@ def _shape(v: Computed) -> SeqShape:
 
 
 def _columns(v: Computed) -> list[tuple[int, tuple[Term, ...]]]:
-    """For each word of a code: its width, and what the rows have of it."""
+    """Return, for each word of a code, its width and its part of every row."""
     widths = _shape(v).widths
     return [(bits, v.lanes[1 + i :: len(widths)]) for i, bits in enumerate(widths)]
 
@@ -111,7 +111,7 @@ def _of_columns(shape: SeqShape, length: Term, columns: list[list[Term]]) -> Com
 
 
 def _seat(f: Writer, shape: SeqShape, i: Term) -> tuple[Term, Term]:
-    """The row of an element, and its place in it."""
+    """Return the row of an element, and its position in that row."""
     if shape.rows == 1:
         return ZERO, i
     each = Const(shape.in_a_row)
@@ -119,8 +119,8 @@ def _seat(f: Writer, shape: SeqShape, i: Term) -> tuple[Term, Term]:
 
 
 def _slid(f: Writer, column: Sequence[Term], by: Term, rows: int, way: int) -> list[Term]:
-    """So many rows, of which number k is row ``k + way * by`` of a column. A long one moves once
-    for each bit of ``by``, which is from 0 to ``rows``."""
+    """Return ``rows`` rows, of which row k is row ``k + way * by`` of the column. ``by`` is from 0
+    to ``rows``. A long column is moved once for each bit of ``by`` (a barrel shifter)."""
     if len(column) <= FEW_ROWS or isinstance(by, Const):
         step = t.add if way > 0 else t.subtract
         return [_word(column, step(Const(k), by)) for k in range(rows)]
@@ -134,7 +134,7 @@ def _slid(f: Writer, column: Sequence[Term], by: Term, rows: int, way: int) -> l
 
 
 def _word(column: Sequence[Term], row: Term) -> Term:
-    """What a column has in a row; 0 beyond its ends."""
+    """Return a column's word in a row, or 0 beyond its ends."""
     if isinstance(row, Const):
         return column[row.value] if 0 <= row.value < len(column) else ZERO
     made: Term = ZERO

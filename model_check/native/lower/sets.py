@@ -1,4 +1,4 @@
-"""Comprehensions that make a set."""
+"""Lower set comprehensions."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from .values import Computed, Known, Scan, Val
 __all__ = ["LARGEST_WRITTEN_OUT", "collected"]
 
 LARGEST_WRITTEN_OUT = 16
-"""A choice among at most so many messages is written out, message by message."""
+"""A choice among at most this many set elements is unrolled."""
 
 MOST_CARRIED = 8
-"""A set is made of another one by at most so many shifts; otherwise element by element."""
+"""A set is mapped to another by at most this many shifts, or else element by element."""
 
 
 def collected(f: Function, e: n.Fold) -> Val:
-    """A set comprehension."""
+    """Lower a set comprehension, by masks and shifts where possible."""
     assert isinstance(e.sort, SetSort)
     by_masks = None if f.program.compact else filtered_set(f, e) or carried_over(f, e)
     if by_masks is not None:
@@ -67,7 +67,7 @@ def collected(f: Function, e: n.Fold) -> Val:
 def roomy(
     f: Function, shape: SetShape | ListShape, generators: tuple[n.Generator, ...]
 ) -> SetShape | ListShape:
-    """A list with room for one element for each binding, if the bindings are few."""
+    """Give a list the capacity for one element per binding, if the bindings are few."""
     if isinstance(shape, SetShape):
         return shape
     bindings = 1
@@ -81,7 +81,7 @@ def roomy(
 
 
 def filtered_set(f: Function, e: n.Fold) -> Val | None:
-    """The elements of a set that satisfy a condition which is known beforehand: one mask."""
+    """Lower a filter whose condition is known at compile time to a mask, or return None."""
     (first, *rest) = e.generators
     if rest or not isinstance(e.body, n.Var) or e.body.name != first.name:
         return None
@@ -121,7 +121,8 @@ def filtered_piece(f: Function, first: n.Generator, domain: Computed) -> Compute
 
 
 def carried_over(f: Function, e: n.Fold) -> Val | None:
-    """One value made of each element of a set by itself: bits that are carried over."""
+    """Lower a comprehension whose body depends only on the element to shifts of bits, or return
+    None."""
     assert isinstance(e.sort, SetSort)
     (first, *rest) = e.generators
     free = f.static.free(e.body)
@@ -165,8 +166,8 @@ def carried_in_lane(
     shape: SetShape,
     known_of: Mapping[str, object],
 ) -> dict[tuple[int, int], int] | None:
-    """Which bits of a lane go to which lane of the new set, and how far to the left; None if
-    that depends on the state."""
+    """Return the bits of a lane by their target lane and left shift, or None if these depend on the
+    state."""
     (first,) = e.generators
     scan, element = scanned(f, part, number)
     outer = f.env

@@ -1,11 +1,11 @@
-"""Shapes of values: every sort as a few small integers, packed into words.
+"""Shapes: how the values of each sort are represented as bit fields.
 
-A value is a fixed number of *lanes*, integers of so many bits each. What a value does not use is 0,
+A value is a fixed number of *lanes*, integers of a fixed width. Unused lanes are 0,
 so that two values of one shape are equal if all their lanes are::
 
     bool, element, subset, enumeration    one lane: its number
     int                                   one lane: the number itself; packed as its distance from
-                                          the least one that has a place
+                                          the lower bound
     T | None                              1 if there is a value, then the lanes of T
     record, tuple                         the lanes of its parts
     union of records                      which record, then lanes that the records share
@@ -61,14 +61,14 @@ __all__ = [
 ]
 
 WORD_BITS = 63
-"""Bits used of a word. The sign is left alone: no value of a state is negative."""
+"""The bits used in a word. The sign bit stays clear, so no word of a state is negative."""
 CODE_BITS = WORD_BITS
-"""Bits of a word that codes fill. Fewer are for tests, which have to see codes of several words."""
+"""The bits of a word that codes may fill. Tests lower it to get codes of several words."""
 
 
 @dataclass(frozen=True, slots=True)
 class Lane:
-    """An integer of ``width`` bits, that holds values from ``low`` on."""
+    """A bit field of ``width`` bits that holds the values from ``low`` upwards."""
 
     width: int
     low: int = 0
@@ -76,7 +76,7 @@ class Lane:
 
 @dataclass(frozen=True)
 class ScalarShape:
-    """An element, subset, member of an enumeration or bool: its number."""
+    """The shape of an element, subset, enumeration member or bool, which is stored as its index."""
 
     sort: Sort
     size: int
@@ -88,7 +88,7 @@ class ScalarShape:
 
 @dataclass(frozen=True)
 class IntShape:
-    """Ints from ``low`` to ``high``. ``place`` is None for what is only computed with."""
+    """The shape of the ints from ``low`` to ``high``. ``place`` is None for intermediate values."""
 
     low: int
     high: int
@@ -106,6 +106,8 @@ class IntShape:
 
 @dataclass(frozen=True)
 class OptionShape:
+    """The shape of an optional value: a presence bit, then the value."""
+
     sort: OptionSort
     of: Shape
 
@@ -116,7 +118,7 @@ class OptionShape:
 
 @dataclass(frozen=True)
 class ProductShape:
-    """A record or tuple."""
+    """The shape of a record or tuple."""
 
     sort: RecordSort | TupleSort
     parts: tuple[Shape, ...]
@@ -127,19 +129,20 @@ class ProductShape:
 
     @cached_property
     def starts(self) -> tuple[int, ...]:
-        """Where the lanes of each part begin."""
+        """The first lane of each part."""
         return tuple(itertools.accumulate((len(p.lanes) for p in self.parts), initial=0))
 
 
 @dataclass(frozen=True)
 class UnionShape:
-    """Records of several classes. ``seats`` says for each lane of each record which lane it has."""
+    """The shape of a union of record classes: a tag, then lanes that the classes share."""
 
     sort: UnionSort
     records: tuple[ProductShape, ...]
 
     @cached_property
     def seats(self) -> tuple[tuple[int, ...], ...]:
+        """For each class, the lane of the union that holds each of its own lanes."""
         return self._seated[0]
 
     @cached_property
@@ -148,7 +151,8 @@ class UnionShape:
 
     @cached_property
     def _seated(self) -> tuple[tuple[tuple[int, ...], ...], list[Lane]]:
-        """Fields of one name and shape sit on the same lanes; the rest where there is room."""
+        """Assign lanes: fields with the same name and shape share theirs, and others take free
+        ones."""
         lanes: list[Lane] = []
         named: dict[tuple[str, Shape], tuple[int, ...]] = {}
         taken: list[set[int]] = [set() for _ in self.records]
@@ -189,19 +193,20 @@ class UnionShape:
 
 
 class Coded:
-    """What keeps elements as codes. The first word of a code leaves ``SPARE`` bits free."""
+    """The base of shapes that store elements as codes. A code's first word leaves ``SPARE`` bits
+    free."""
 
     SPARE: ClassVar[int] = 0
     of: Shape
 
     @cached_property
     def decoded(self) -> dict[tuple[int, ...], Value]:
-        """Some elements by their codes, for :mod:`.encoding`."""
+        """A cache of elements by their codes, for :mod:`.encoding`."""
         return {}
 
     @cached_property
     def groups(self) -> tuple[range, ...]:
-        """For each word of a code, which lanes of the element it has."""
+        """For each word of a code, the lanes of the element that it holds."""
         starts, used = [0], self.SPARE
         for i, lane in enumerate(self.of.lanes):
             if used + lane.width > CODE_BITS:
@@ -212,12 +217,12 @@ class Coded:
 
     @cached_property
     def widths(self) -> tuple[int, ...]:
-        """The bits that these lanes take."""
+        """The bits used in each word of a code."""
         return tuple(sum(self.of.lanes[i].width for i in group) for group in self.groups)
 
     @cached_property
     def seats(self) -> tuple[tuple[int, int], ...]:
-        """For each lane of an element, its word of the code and its lowest bit there."""
+        """For each lane of an element, its word in the code and its lowest bit there."""
         return tuple(
             (word, sum(lane.width for lane in self.of.lanes[i + 1 : group.stop]))
             for word, group in enumerate(self.groups)
@@ -227,7 +232,7 @@ class Coded:
 
 @dataclass(frozen=True)
 class SeqShape(Coded):
-    """A sequence of at most ``room`` elements, each of which is kept as its code."""
+    """The shape of a sequence of at most ``room`` elements, each stored as its code."""
 
     sort: SeqSort
     of: Shape
@@ -252,9 +257,9 @@ class SeqShape(Coded):
 
 @dataclass(frozen=True)
 class SetPart:
-    """The elements of one record class (or all elements): number ``i`` is a bit of a lane.
+    """The possible elements of one record class (or all elements) of a bit set, one bit each.
 
-    ``first`` is the first lane of the part, within the set. ``sizes`` bits are in each lane.
+    ``first`` is the part's first lane within the set. ``sizes`` are the bits in each lane.
     """
 
     element: Shape
@@ -267,7 +272,7 @@ class SetPart:
         return {x: i for i, x in enumerate(self.domain)}
 
     def elements(self, lanes: list[int]) -> list[Value]:
-        """Those whose bits are set in the lanes of a set."""
+        """Return the elements whose bits are set in the lanes of a set."""
         found, start = [], 0
         for lane, size in enumerate(self.sizes, self.first):
             bits = lanes[lane] & (1 << size) - 1
@@ -278,7 +283,7 @@ class SetPart:
         return found
 
     def seat(self, number: int) -> tuple[int, int]:
-        """The lane and the bit of an element."""
+        """Return the lane and the bit of the element with this index."""
         lane = self.first
         for size in self.sizes:
             if number < size:
@@ -290,7 +295,7 @@ class SetPart:
 
 @dataclass(frozen=True)
 class SetShape:
-    """A set as bits, in one part."""
+    """The shape of a set with one bit for each possible element, in a single part."""
 
     sort: SetSort
     parts: tuple[SetPart, ...]
@@ -302,8 +307,8 @@ class SetShape:
 
 @dataclass(frozen=True)
 class ListShape(Coded):
-    """A set or bag as a list of at most ``room`` codes, largest first. A code has one bit more
-    than the element needs, which is always set."""
+    """The shape of a set or bag as a list of at most ``room`` codes, largest first. Each code has
+    one extra bit that is always set, which marks its slot as occupied."""
 
     SPARE: ClassVar[int] = 1
 
@@ -324,7 +329,7 @@ class ListShape(Coded):
 
 @dataclass(frozen=True)
 class SplitShape:
-    """A set of records of several classes: the sets of those of each class, one after the other."""
+    """The shape of a set of several record classes: one set for each class, concatenated."""
 
     sort: SetSort
     parts: tuple[SetShape | ListShape, ...]
@@ -335,12 +340,14 @@ class SplitShape:
 
     @cached_property
     def starts(self) -> tuple[int, ...]:
-        """Where the lanes of each part begin."""
+        """The first lane of each part."""
         return tuple(itertools.accumulate((len(p.lanes) for p in self.parts), initial=0))
 
 
 @dataclass(frozen=True)
 class MapShape:
+    """The shape of a total map: its values in the order of the keys."""
+
     sort: MapSort
     keys: int
     of: Shape
@@ -365,12 +372,12 @@ Shape = (
 
 
 def bits_for(size: int) -> int:
-    """Bits that tell so many values apart."""
+    """Return the number of bits needed to distinguish ``size`` values."""
     return max(0, size - 1).bit_length()
 
 
 def cardinality(shape: Shape) -> int | None:
-    """How many values a shape has, if each int in it has its own number; None for many."""
+    """Return the number of values of a shape, or None if they are too many to enumerate."""
     match shape:
         case ScalarShape():
             return shape.size

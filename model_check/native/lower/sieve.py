@@ -1,8 +1,8 @@
-"""What is known of the elements of a set before any state is: a mask of those for which it holds.
+"""Turn conditions on the elements of a bit set into masks that are computed at compile time.
 
-A question about the messages sent that can be answered message by message becomes a mask. A message
-set is scanned, by its set bits, only where the answer depends on more of the state; what is then
-known of a message is looked up in a table.
+A condition on the sent messages that can be decided message by message becomes a mask. A set is
+scanned at run time, bit by bit, only if the answer depends on more of the state. What is known
+about each message is then looked up in a table.
 """
 
 from __future__ import annotations
@@ -27,9 +27,9 @@ __all__ = ["at_place", "masks_of", "separated", "sifted", "true_in", "union_of",
 def separated(
     f: Function, parts: list[n.Expr], scan: Scan
 ) -> tuple[Known, list[tuple[n.Expr, Env]]]:
-    """Which elements satisfy the parts that are known beforehand, and the parts that are left.
+    """Return which elements satisfy the parts known at compile time, and the remaining parts.
 
-    A part that stands behind one that can fail is left as well, so that the failure is seen.
+    A part after one that can fail also remains, so that the failure is not hidden.
     """
     alive = Known(BOOL, (True,) * len(scan.domain), (scan,))
     left: list[tuple[n.Expr, Env]] = []
@@ -44,7 +44,7 @@ def separated(
 
 
 def still_alive(f: Function, alive: Known, e: n.Expr, env: Env) -> Known | None:
-    """``alive`` and ``e``; None if it is not known beforehand."""
+    """Return ``alive`` and ``e``, or None if ``e`` is not known at compile time."""
     free = f.static.free(e)
     if free is None:
         return None
@@ -66,7 +66,7 @@ def still_alive(f: Function, alive: Known, e: n.Expr, env: Env) -> Known | None:
 
 
 def conjuncts(f: Function, parts: Iterable[n.Expr]) -> Iterator[tuple[n.Expr, Env]]:
-    """What must hold, piece by piece, each with the meaning of its names."""
+    """Yield the conjuncts of the parts, each with the bindings of its names."""
     work: list[tuple[n.Expr, Env]] = [(e, f.env) for e in parts][::-1]
     while work:
         e, env = work.pop()
@@ -97,7 +97,7 @@ def conjuncts(f: Function, parts: Iterable[n.Expr]) -> Iterator[tuple[n.Expr, En
 
 
 def masks_of(alive: Known, scan: Scan) -> Known:
-    """For each place of the other loops, the mask of the elements that are alive."""
+    """Return the mask of the elements that are alive, for each position of the other loops."""
     others = tuple(s for s in alive.scans if s is not scan)
     table, bits = alive.over((*others, scan)), [1 << i for i in range(len(scan.domain))]
     rows = (table[i : i + len(bits)] for i in range(0, len(table), len(bits))) if bits else [()]
@@ -112,8 +112,8 @@ def sifted(
     part: SetPart,
     number: int,
 ) -> tuple[Term, list[tuple[n.Expr, Env]]]:
-    """The elements of a lane for which those parts hold that ask whether the element is in
-    another set of the same shape; and the parts that are left."""
+    """Apply, as masks, the parts that test whether the element is in another set of the same shape.
+    Return the masked lane and the remaining parts."""
     rest: list[tuple[n.Expr, Env]] = []
     for e, env in left:
         asked = e.of if isinstance(e, n.Not) else e
@@ -131,7 +131,7 @@ def sifted(
 def lane_like(
     f: Function, asked: n.In, env: Env, element: Known, part: SetPart, number: int
 ) -> Term | None:
-    """The lane of a field in which the element of a scan is looked for at its own place."""
+    """Return the lane of a field that holds the scanned element at the same bit, or None."""
     if not isinstance(asked.of, n.Var) or env.get(asked.of.name) is not element:
         return None
     match asked.collection:
@@ -163,7 +163,7 @@ def true_in(f: Function, e: n.Expr, env: Env) -> Term:
 
 
 def at_place(v: Val, scan: Scan, place: int) -> Val:
-    """A known value at one place of a loop."""
+    """Specialise a compile-time value to one position of a loop."""
     if not isinstance(v, Known) or scan not in v.scans:
         return v
     rest = tuple(s for s in v.scans if s is not scan)
@@ -171,7 +171,7 @@ def at_place(v: Val, scan: Scan, place: int) -> Val:
 
 
 def where_visited(v: Val, scan: Scan, possible: int) -> Val:
-    """A known value in a loop that visits only these places."""
+    """Simplify a compile-time value for a loop that visits only the ``possible`` positions."""
     if not isinstance(v, Known) or scan not in v.scans:
         return v
     some = (possible & -possible).bit_length() - 1
@@ -186,7 +186,7 @@ def where_visited(v: Val, scan: Scan, possible: int) -> Val:
 
 
 def union_of(masks: Known) -> int:
-    """The elements that are visited at some place of the other loops."""
+    """Return the elements that are visited at some position of the other loops."""
     made = 0
     for mask in masks.table:
         made |= mask

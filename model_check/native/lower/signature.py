@@ -1,4 +1,7 @@
-"""Signatures: what a state says of an element, as a number that goes with the element."""
+"""Generate the element signatures that symmetry reduction sorts by.
+
+A signature summarises what a state says about an element, and follows it under permutations.
+"""
 
 from __future__ import annotations
 
@@ -45,12 +48,12 @@ from .write import Writer
 __all__ = ["Signer"]
 
 PACKED = 62
-"""Bits of a signature that are kept as they are; beyond them it is mixed."""
+"""The bits of a signature that are kept exactly. Wider signatures are hashed."""
 SUMMED = (1 << 48) - 1
 
 
 def mentions(sort: Sort, names: frozenset[str]) -> bool:
-    """Whether a value of the sort may contain an element, or a subset, of these sorts."""
+    """Test whether a value of the sort may contain an element or a subset of the named sorts."""
     match sort:
         case ElementSort():
             return sort.name in names
@@ -71,11 +74,12 @@ def mentions(sort: Sort, names: frozenset[str]) -> bool:
 
 
 Feature = tuple[Term, int]
-"""A number that says something of one element, and its width in bits."""
+"""A term that describes one element, and its width in bits."""
 
 
 class Signer:
-    """Writes signatures of the elements of one sort. ``later`` sorts have no names yet."""
+    """Writes the signatures of one sort's elements. The ``later`` sorts are not canonicalised yet,
+    so their elements must not be told apart."""
 
     def __init__(self, function: Writer, sort: ElementSort, later: frozenset[str]) -> None:
         self.function = function
@@ -95,7 +99,7 @@ class Signer:
         return self.packed(found)
 
     def packed(self, features: Iterable[Feature]) -> Name:
-        """One number for several; mixed up if they are too wide together."""
+        """Concatenate features into one number, hashing them if they are too wide together."""
         f = self.function
         made: Term = Const(0)
         width = 0
@@ -122,7 +126,8 @@ class Signer:
         return name
 
     def summed(self, parts: Sequence[Sequence[Feature]], when: Sequence[Term]) -> Feature:
-        """The same number for the same parts in any order; parts that are not there count 0."""
+        """Combine parts into a feature that does not depend on their order. Absent parts count as
+        0."""
         f = self.function
         total: Term = Const(0)
         for features, there in zip(parts, when, strict=True):
@@ -134,8 +139,8 @@ class Signer:
     def of_value(
         self, shape: Shape, lanes: tuple[Term, ...], x: int, *, own: bool, when: Term = TRUE
     ) -> list[Feature]:
-        """What a value says of element ``x``; all of it if the value is its ``own``. All 0 if the
-        value is not there (not ``when``)."""
+        """Return what a value says about element ``x``, or all of the value if it is that element's
+        ``own``. Unless ``when`` holds, the value is absent and all features are 0."""
         sort = shape.sort
         if not mentions(sort, self.moving):
             widths = [lane.width for lane in shape.lanes]
@@ -170,7 +175,7 @@ class Signer:
                 return self.of_map(shape, lanes, x, own, when)
 
     def of_scalar(self, shape: ScalarShape, lane: Term, x: int, when: Term) -> list[Feature]:
-        """Whether it is ``x``, or whether ``x`` is in it."""
+        """Return whether the scalar is ``x``, or is a subset that contains ``x``."""
         match shape.sort:
             case ElementSort() if shape.sort == self.sort:
                 return [(t.both((when, t.equal(lane, Const(x)))), 1)]
@@ -194,7 +199,7 @@ class Signer:
         return [*tag, (self.function.assigned(made), 64)]
 
     def of_list(self, shape: ListShape, lanes: tuple[Term, ...], x: int, own: bool) -> Feature:
-        """The elements that speak of ``x``, in any order."""
+        """Combine the elements that mention ``x``, independently of their order."""
         parts, there = [], []
         for code in codes_in(shape, tuple(map(self.function.assigned, lanes))):
             speaks, features = self.of_code(shape, code, x, own)
@@ -205,7 +210,7 @@ class Signer:
     def of_code(
         self, holder: SeqShape | ListShape, code: Code, x: int, own: bool
     ) -> tuple[Term, list[Feature]]:
-        """What an element says, and whether it speaks of ``x``."""
+        """Return the condition that an element mentions ``x``, and its features."""
         shape, lanes = holder.of, lanes_in(holder, code)
         features = self.of_value(shape, lanes, x, own=True)
         if own:
@@ -214,7 +219,7 @@ class Signer:
         return t.either(t.nonzero(term) for term, _ in about), features
 
     def of_sequence(self, shape: SeqShape, lanes: tuple[Term, ...], x: int, own: bool) -> Feature:
-        """The elements that speak of ``x``, each with its place."""
+        """Combine the elements that mention ``x``, each with its index."""
         f = self.function
         length = f.named(lanes[0])
         whole = Computed(shape, (length, *map(f.assigned, lanes[1:])))
@@ -230,7 +235,8 @@ class Signer:
     def of_map(
         self, shape: MapShape, lanes: tuple[Term, ...], x: int, own: bool, when: Term
     ) -> list[Feature]:
-        """The entries at keys that look the same to ``x`` in any order, the others one by one."""
+        """Return the features of a map's entries. Entries whose keys look alike to ``x`` are
+        combined independently of their order."""
         width = len(shape.of.lanes)
         alike: dict[Any, list[list[Feature]]] = {}
         for i, key in enumerate(self.codec.values(shape.sort.key)):
@@ -249,8 +255,8 @@ class Signer:
         return made
 
     def of_set(self, part: SetPart, lanes: tuple[Term, ...], x: int, own: bool) -> list[Feature]:
-        """The possible elements that look different to ``x`` one by one; of those that look the
-        same, how many there are."""
+        """Return the bit of each possible element that looks unique to ``x``, and a count for each
+        group of elements that look alike."""
         alike: dict[Any, list[tuple[int, int]]] = {}
         for i, value in enumerate(part.domain):
             look = self.look(part.element.sort, value, x)
@@ -270,7 +276,7 @@ class Signer:
         return made
 
     def gathered(self, seats: list[tuple[int, int]], lanes: tuple[Term, ...]) -> list[Feature]:
-        """Some bits of some lanes, one beside the other."""
+        """Concatenate selected bits of several lanes."""
         made: list[Feature] = []
         for start in range(0, len(seats), PACKED):
             pieces: dict[tuple[int, int], int] = {}
@@ -291,7 +297,8 @@ class Signer:
         return made
 
     def look(self, sort: Sort, v: Value, x: int) -> Any:
-        """A known value as ``x`` sees it: itself, others of its sort, and what has no name yet."""
+        """Return a constant as ``x`` sees it: it distinguishes only itself, other elements of its
+        sort, and elements of later sorts."""
         if not mentions(sort, self.moving):
             return ("=", _plain(v))
         match sort:
@@ -319,7 +326,7 @@ class Signer:
 
 
 def _speaks(look: Any) -> bool:
-    """Whether something that is looked at has the element itself in it."""
+    """Test whether an anonymised value contains the element itself."""
     match look:
         case "x":
             return True
@@ -334,7 +341,7 @@ def _speaks(look: Any) -> bool:
 
 
 def _plain(v: Value) -> Any:
-    """A known value in a form that has an order."""
+    """Convert a constant to a form that can be ordered."""
     match v:
         case tuple():
             return tuple(map(_plain, v))

@@ -1,6 +1,6 @@
-"""What can be computed before the search: expressions that no state has a part in.
+"""Evaluate at compile time the expressions that do not depend on the state.
 
-The interpreter computes them, and the values are its own (:mod:`...backends.codec`).
+The interpreter evaluates them, so the values are in its representation (:mod:`...backends.codec`).
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ Env = Mapping[str, Value]
 
 
 class Mistake(Exception):
-    """The expression has no value, such as None where a value is used."""
+    """The expression has no value, for example because None is used as one."""
 
 
 def can_fail(e: n.Expr) -> bool:
-    """Whether evaluating the expression can be a mistake, by its form alone."""
+    """Test whether evaluating an expression can raise an error, by its syntax alone."""
     return any(
         isinstance(x, n.Unwrap | n.At | n.Slice | n.Without | n.Div | n.Mod | n.Call)
         or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
@@ -45,20 +45,22 @@ class Static:
         self._derived: dict[tuple[int, ...], tuple[object, n.Expr]] = {}
 
     def free(self, e: n.Expr) -> frozenset[str] | None:
-        """The variables that the value depends on; None if it depends on the state."""
+        """Return the variables on which an expression depends, or None if it depends on the
+        state."""
         known = self._free.get(id(e))
         if known is None:
             known = self._free[id(e)] = (e, self._find_free(e))
         return known[1]
 
     def variables(self, e: n.Expr) -> set[str]:
-        """All that an expression mentions."""
+        """Return all variables that an expression mentions."""
         if id(e) not in self._variables:
             self._variables[id(e)] = e, walk.variables(e)
         return self._variables[id(e)][1]
 
     def derived(self, of: tuple[object, ...], make: Callable[[], n.Expr]) -> n.Expr:
-        """An expression made of others: the same object each time, so that it is known again."""
+        """Build an expression from others once, and return the same object each time, so that
+        caches keyed by identity recognise it."""
         key = tuple(map(id, of))
         if key not in self._derived:
             self._derived[key] = of, make()
@@ -114,7 +116,7 @@ class Static:
 
     # -------------------------------------------------------------------------- evaluation
     def remembered(self, e: n.Expr, env: Env) -> Value:
-        """The value of an expression that may be asked for again. **Errors** Mistake."""
+        """Evaluate an expression, with memoisation. **Errors** StaticEvaluationError."""
         function = self.function(e)
         given = [env[x] for x in self.free(e) or ()]
         try:
@@ -123,9 +125,10 @@ class Static:
             raise Mistake from None
 
     def function(self, e: n.Expr) -> Callable[..., Value]:
-        """An expression as a function of its :meth:`free` variables, in the order in which that set
-        gives them. It remembers its values, and raises one of ``MISTAKES`` where there is none."""
-        found = self._functions.get(id(e))  # not given to another one: _free keeps the expression
+        """Return an expression as a memoised function of its :meth:`static_dependencies`, in that
+        set's iteration order. The function raises one of ``EVALUATION_ERRORS`` where there is no
+        value."""
+        found = self._functions.get(id(e))  # the id stays unique: _free keeps the expression alive
         if found is None:
             free = self.free(e)
             assert free is not None
@@ -144,5 +147,5 @@ class Static:
 
 
 def in_order(found: frozenset[Value]) -> list[Value]:
-    """The elements of a set in a fixed order."""
+    """Return the elements of a set in a fixed order."""
     return list(order(found))

@@ -1,9 +1,9 @@
-"""Integer expressions of the generated program, simplified as they are built.
+"""Terms: the integer expressions of a generated program, simplified as they are built.
 
-Every value here is a 64-bit integer; truth is 1 and falsity 0. The state lives in *words* of which
-63 bits are used, so that no value of a state is negative. What matters for speed happens in
-:func:`both` and :func:`either`: questions about bits of one word become one masked comparison, so
-"all members of this quorum have voted" is ``w & 0b0110 == 0b0110``.
+Every value is a 64-bit integer, with 1 for true and 0 for false. A state is held in *words* of
+which 63 bits are used, so none is negative. The simplification that matters most for speed is in
+:func:`conjunction` and :func:`disjunction`: tests of bits of one word merge into one masked
+comparison, so "all members of this quorum have voted" becomes ``w & 0b0110 == 0b0110``.
 """
 
 from __future__ import annotations
@@ -111,7 +111,8 @@ def multiply(a: Term, b: Term) -> Term:
 
 
 def quotient(a: Term, b: Term) -> Term:
-    """Rounded down. By 0 it is 0, so that it can be computed where it is not asked for."""
+    """Return the floor quotient. Division by 0 gives 0, so the term may be evaluated
+    speculatively."""
     match a, b:
         case Const(x), Const(y):
             return Const(x // y if y else 0)
@@ -123,7 +124,7 @@ def quotient(a: Term, b: Term) -> Term:
 
 
 def remainder(a: Term, b: Term) -> Term:
-    """What :func:`quotient` leaves; by 0 it is 0."""
+    """Return the remainder of :func:`quotient`, or 0 for division by 0."""
     match a, b:
         case Const(x), Const(y):
             return Const(x % y if y else 0)
@@ -197,7 +198,7 @@ def shift_left(a: Term, b: Term) -> Term:
 
 
 def shift_right(a: Term, b: Term) -> Term:
-    """Of a value that is not negative."""
+    """Shift a non-negative value to the right."""
     match a, b:
         case Const(x), Const(y):
             return Const(x >> y)
@@ -211,8 +212,8 @@ def shift_right(a: Term, b: Term) -> Term:
 
 
 def side_by_side(parts: Iterable[tuple[Term, int]]) -> Term:
-    """Numbers that do not overlap, each from its offset on. Bits that were neighbours in a word
-    move together."""
+    """Combine non-overlapping numbers, each at its bit offset. Fields that were adjacent in a word
+    are moved together."""
     runs: list[tuple[Term, int]] = []
     constant = 0
     for x, at in sorted(parts, key=itemgetter(1)):
@@ -239,7 +240,7 @@ def popcount(a: Term) -> Term:
 
 @lru_cache(1 << 10)
 def bit(a: Term, number: int) -> Term:
-    """Whether bit ``number`` is set."""
+    """Return the condition that bit ``number`` is set."""
     return nonzero(band(a, Const(1 << number)))
 
 
@@ -257,7 +258,7 @@ def nonzero(a: Term) -> Term:
 
 
 def tested(a: Term, mask: int, value: int) -> Term:
-    """``a & mask == value``."""
+    """Return the condition ``a & mask == value``."""
     if value & ~mask:
         return FALSE
     match a:
@@ -316,7 +317,7 @@ def less_equal(a: Term, b: Term) -> Term:
 
 
 # ------------------------------------------------------------------------------------- logic
-@lru_cache(1 << 13)  # each quantifier turns all that is inside it round several times
+@lru_cache(1 << 13)  # each quantifier negates its body several times
 def negation(a: Term) -> Term:
     if isinstance(a, Const):
         return FALSE if a.value else TRUE
@@ -338,14 +339,15 @@ def negation(a: Term) -> Term:
 
 
 def both(parts: Iterable[Term]) -> Term:
-    """All of these hold. They can be asked in any order: none of them can fail."""
+    """Return the conjunction of the parts. None of them can fail, so their order does not
+    matter."""
     given = tuple([part for part in parts if part is not TRUE])
     if len(given) < 2 and not (given and type(given[0]) is Const):
         return given[0] if given else TRUE
     return _both(given)
 
 
-@lru_cache(1 << 12)  # claims and actions ask much the same
+@lru_cache(1 << 12)  # properties and actions share many conditions
 def _both(parts: tuple[Term, ...]) -> Term:
     work = list(parts[::-1])
     kept: dict[Term, None] = {}
@@ -386,7 +388,7 @@ def _both(parts: tuple[Term, ...]) -> Term:
 
 
 def _refuted(a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int, int]]) -> bool:
-    """Whether a condition is false where all of these hold."""
+    """Test whether a condition is false wherever all the others hold."""
     if isinstance(a, Test):
         mask, value = tests.get(a.word, (0, 0))
         if (value ^ a.value) & mask & a.mask:
@@ -395,7 +397,8 @@ def _refuted(a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int,
 
 
 def either(parts: Iterable[Term]) -> Term:
-    """Some of these hold. They can be asked in any order: none of them can fail."""
+    """Return the disjunction of the parts. None of them can fail, so their order does not
+    matter."""
     return negation(both(map(negation, parts)))
 
 
@@ -421,7 +424,7 @@ def index(table: Name, at: Term) -> Term:
 # ------------------------------------------------------------------------------------- text
 @lru_cache(1 << 12)
 def size_of(t: Term) -> int:
-    """A measure of the work to compute a term."""
+    """Return a measure of the work needed to evaluate a term."""
     if type(t) is Op:
         return 1 + sum(map(size_of, t.args))
     if type(t) is Test:
@@ -434,7 +437,7 @@ def number(value: int) -> str:
 
 
 def show(t: Term) -> str:
-    """The term as Python source."""
+    """Return the term as Python source."""
     text = _text(t)
     return text[1:-1] if text.startswith("(") else text  # no term begins with a part in brackets
 
@@ -468,7 +471,7 @@ def _text(t: Term) -> str:
 
 
 def _chain(op: str, args: tuple[Term, ...]) -> list[Term]:
-    """What a chain of one operation combines, from the left: it needs no brackets."""
+    """Return the operands of a left-nested chain of one operator, which needs no brackets."""
     right: list[Term] = []
     while True:
         first, *others = args

@@ -1,4 +1,4 @@
-"""Values while a program is written: what is known of them already, and what is left to compute."""
+"""Partially evaluated values: what is known at compile time, and what is left for run time."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ __all__ = ["Computed", "Display", "Entries", "Known", "Optional", "Product", "Sc
 
 @dataclass(frozen=True, eq=False)
 class Scan:
-    """The variable of a loop over known values: ``index`` is the place in ``domain``. Two loops are
-    never the same."""
+    """The variable of a run-time loop over constants: ``index`` is the position in ``domain``.
+    Scans are compared by identity."""
 
     index: Name
     domain: tuple[Value, ...]
 
 
 class Known(Struct, frozen=True):
-    """A value known beforehand, or as soon as one knows where some loops are.
+    """A value known at compile time, possibly as a function of the positions of some loops.
 
-    ``table`` has one value for each combination of places, the last scan running fastest; exactly
-    one if there are no scans.
+    ``table`` has one value for each combination of positions, with the last scan varying fastest.
+    It has exactly one value if there are no scans.
     """
 
     sort: Sort
@@ -49,14 +49,14 @@ class Known(Struct, frozen=True):
         return self.table[0]
 
     def at(self, places: dict[Scan, int]) -> Value:
-        """The value at these places of the loops."""
+        """Return the value at these loop positions."""
         number = 0
         for scan in self.scans:
             number = number * len(scan.domain) + places[scan]
         return self.table[number]
 
     def over(self, scans: tuple[Scan, ...]) -> Sequence[Value]:
-        """The table for these loops, among which are its own."""
+        """Return the table for these loops, which include the value's own."""
         if scans == self.scans:
             return self.table
         if not self.scans:
@@ -73,7 +73,7 @@ class Known(Struct, frozen=True):
 
 
 class Computed(Struct, frozen=True):
-    """A value in lanes."""
+    """A value that is computed at run time, in the lanes of a shape."""
 
     shape: Shape
     lanes: tuple[Term, ...]
@@ -84,14 +84,14 @@ class Computed(Struct, frozen=True):
 
 
 class Product(Struct, frozen=True):
-    """A record or tuple, part by part."""
+    """A record or tuple whose parts are separate values."""
 
     sort: RecordSort | TupleSort
     parts: tuple[Val, ...]
 
 
 class Optional(Struct, frozen=True):
-    """A value that is there if ``present``; if it is not, ``of`` means nothing."""
+    """An optional value. ``of`` is meaningless unless ``present`` holds."""
 
     sort: OptionSort
     present: Term
@@ -99,14 +99,14 @@ class Optional(Struct, frozen=True):
 
 
 class Display(Struct, frozen=True):
-    """A sequence, set or bag with its elements written out; a set may have one of them twice."""
+    """A sequence, set or bag given by its elements. A set may list an element twice."""
 
     sort: SeqSort | SetSort | BagSort
     items: tuple[Val, ...]
 
 
 class Entries(Struct, frozen=True):
-    """A map, entry by entry in the order of the keys."""
+    """A map whose entries are separate values, in the order of the keys."""
 
     sort: MapSort
     entries: tuple[Val, ...]
@@ -116,12 +116,12 @@ Val = Known | Computed | Product | Optional | Display | Entries
 
 
 def scans_of(values: Iterable[Val]) -> tuple[Scan, ...]:
-    """All loops on which these known values depend."""
+    """Return all loops on which these compile-time values depend."""
     return tuple(dict.fromkeys(s for v in values if isinstance(v, Known) for s in v.scans))
 
 
 def places_of(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
-    """Every combination of places, in the order of a table."""
+    """Return every combination of loop positions, in table order."""
     made: list[dict[Scan, int]] = [{}]
     for scan in scans:
         made = [{**m, scan: i} for m in made for i in range(len(scan.domain))]
@@ -129,12 +129,14 @@ def places_of(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
 
 
 def known(sort: Sort, scans: tuple[Scan, ...], value: Callable[[dict[Scan, int]], Any]) -> Known:
-    """The value at every combination of places; without the scans if it is always the same."""
+    """Evaluate a function at every combination of loop positions. The scans are dropped if the
+    result is constant."""
     return tabled(sort, scans, map(value, places_of(scans)))
 
 
 def tabled(sort: Sort, scans: tuple[Scan, ...], values: Iterable[Value]) -> Known:
-    """The same, of the values in the order of a table."""
+    """Build a compile-time value from its values in table order. The scans are dropped if all are
+    equal."""
     table = tuple(values)
     if not table or (table.count(table[0]) == len(table) and len(set(map(type, table))) == 1):
         return Known(sort, table[:1])

@@ -1,7 +1,8 @@
-"""Writing a function of the generated program: lines, names, and what is known to be true.
+"""Write the functions of a generated program: lines, fresh names, and the facts known at each
+point.
 
-Whatever can go wrong in a step of the specification, and every bound that a value may break, is
-asked for where it happens: the function then returns a negative number, and the search stops.
+Every error that a step of the specification can raise, and every bound that a value can exceed, is
+checked where it happens. The function then returns a negative number, and the search stops.
 """
 
 from __future__ import annotations
@@ -41,45 +42,45 @@ __all__ = [
 R = TypeVar("R")
 
 MISTAKE = -1
-"""What a function returns when the specification makes a mistake there. ``-2 - k`` says that the
-bound number ``k`` is too narrow."""
+"""What a function returns for an error in the specification. ``-2 - k`` means that bound number
+``k`` is too narrow."""
 
 MOST_LINES = 120_000
-"""A longer program is not written, as to compile it would take minutes."""
+"""A longer program is refused, because compiling it would take minutes."""
 
 WRITTEN_OUT = 20_000
-"""Choices, loops and quantifiers are written out case by case, which runs fastest; so a few lines
-of a specification can come to very many. A function that comes to more than this is written anew,
-*compact*: with a loop for each of them."""
+"""The most lines of an unrolled function. Unrolling choices, loops and quantifiers gives the
+fastest code, but can turn a few lines into very many. A longer function is generated again in
+*compact* form, with run-time loops."""
 
 AT_FIRST = 1_200
-"""The same while the search may still be a short one, which the compiler would outlast."""
+"""The same limit while the search may still be shorter than the compilation."""
 
 ENTRIES = 100
-"""So many entries of tables count as a line."""
+"""This many table entries count as one line."""
 
 DEEPEST = 60
-"""Blocks within each other that are written out; Python reads no more than 100."""
+"""The deepest nesting of blocks in an unrolled function. Python's parser allows 100."""
 
 FLAT = 64
-"""From this depth on, blocks stand one after the other, each behind a flag."""
+"""From this depth on, blocks are flattened into a sequence, each guarded by a flag."""
 
 FRAMES = 4_000
-"""Enough to write a compact function of the deepest text that the front end reads."""
+"""A recursion limit that suffices for the most deeply nested text that the front end accepts."""
 
 LONG_LINE = 500
-"""A line counts as one more for each so many characters."""
+"""A line counts as one more for every this many characters."""
 
 Lines = list["str | Lines"]
 
 
 class TooLong(Exception):
-    """The function is not to be written out."""
+    """The function is too long to be unrolled."""
 
 
 class Line(str):
-    """A line of the program that knows what it is made of. Of others, it is what the line before
-    them is made of."""
+    """A generated line with its source span. A plain string inherits the span of the line before
+    it."""
 
     __slots__ = ("guard", "span")
     span: Span | None
@@ -95,16 +96,16 @@ def if_line(condition: Term) -> Line:
 
 @dataclass(frozen=True)
 class Written:
-    """A function of the program; ``successors`` bounds how many states it can write."""
+    """A function of the program. ``successors`` bounds how many states it can write."""
 
     name: str
     text: str
     constant: int | None = None
     successors: int = 0
     spans: tuple[Span | None, ...] = ()
-    """What each line of the text is made of."""
+    """The source span of each line of the text."""
     result: Shape | None = None
-    """What a helper gives."""
+    """The shape of a helper's result."""
     guards: tuple[Term, ...] = ()
     """The conditions of the function's ``if`` statements."""
 
@@ -136,9 +137,9 @@ def _guards_in(lines: Lines) -> Iterator[Term]:
 
 @dataclass
 class Program:
-    """The module that is being written: constant tables, functions, and scratch memory.
+    """The program being generated: its constant tables, functions and scratch memory.
 
-    With ``checked`` it asks of every number that is packed whether it has room.
+    With ``checked``, the program tests that every number fits where it is packed.
     """
 
     bounds: Bounds
@@ -152,7 +153,8 @@ class Program:
     _tables: dict[tuple[int, ...], str] = field(default_factory=dict)
 
     def function(self, name: str, write: Callable[[], Written]) -> Written:
-        """What ``write`` makes: written out or, if that is too long, compact."""
+        """Call ``write`` to generate a function unrolled, and again in compact form if that is too
+        long."""
         outer, frames = (self.compact, self._left), sys.getrecursionlimit()
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
@@ -182,32 +184,32 @@ class Program:
             sys.setrecursionlimit(frames)
 
     def helper(self, name: str, write: Callable[[], Written], *which: Hashable) -> Written:
-        """A function that is written when it is first asked for."""
+        """Return a helper function, generating it on first use."""
         key = name, *which
         if key not in self.helpers:
             self.helpers[key] = self.function(name, write)
         return self.helpers[key]
 
     def spend(self, lines: float = 0, *, entries: int = 0) -> None:
-        """Count work on the function at hand. **Errors** TooLong."""
+        """Charge work to the current function's budget. **Errors** UnrollLimitExceeded."""
         self._left -= lines + entries / ENTRIES
         if self._left < 0:
             raise TooLong
 
     def table(self, numbers: tuple[int, ...]) -> Name:
-        """The name of a constant table."""
+        """Return the name of the constant table with these numbers."""
         if numbers not in self._tables:
             self._tables[numbers] = f"T{len(self._tables)}"
         return Name(self._tables[numbers])
 
     def scratch(self, words: int) -> int:
-        """Room for so many words that no other function uses."""
+        """Reserve words of scratch memory that no other function uses, and return their start."""
         start = self.scratch_words
         self.scratch_words += words
         return start
 
     def text(self) -> str:
-        """The tables and functions."""
+        """Return the source of the tables and functions."""
         lines = []
         for numbers, name in self._tables.items():
             shown = ", ".join(map(t.number, numbers))
@@ -217,7 +219,8 @@ class Program:
 
 
 class Writer:
-    """A function in the making, of which only the lines are known."""
+    """Collects the lines of one function, and tracks the conditions known to hold at the current
+    line."""
 
     def __init__(self, program: Program, layout: Layout) -> None:
         self.program = program
@@ -228,7 +231,7 @@ class Writer:
         self.repeats = 1
         self.span: Span | None = None
         self.needed: list[Term] | None = None
-        self.checks = 0  # that were asked for, whether or not they had to be written
+        self.checks = 0  # checks requested, including those proved unnecessary
         self.areas: dict[tuple[Term, ...], int] = {}  # where these lanes are: see .scratch
         self._fresh = 0
 
@@ -236,7 +239,7 @@ class Writer:
         self.lines.append(self.made(text, self.span))
 
     def made(self, text: str, span: Span | None) -> Line:
-        """A line that is made of something in the specification."""
+        """Return a line with its source span, and charge it to the size limits."""
         size = 1 + len(text) // LONG_LINE
         self.program.spend(size)
         self.program.lines += size
@@ -251,7 +254,8 @@ class Writer:
         return Name(f"{prefix}{self._fresh}")
 
     def apart(self, write: Callable[[], R], *facts: Term) -> tuple[Lines, R]:
-        """What ``write`` writes, kept apart, where these terms are known to be true."""
+        """Call ``write`` with these facts assumed, and return its lines separately, with its
+        result."""
         before, before_facts = self.lines, self.facts
         self.lines = []
         self.facts += facts
@@ -263,7 +267,8 @@ class Writer:
 
     @contextmanager
     def under(self, head: str, *facts: Term) -> Iterator[None]:
-        """A block below ``if ...:`` or ``while ...:``; nothing if the block stays empty."""
+        """Write a block under ``if ...:`` or ``while ...:``, or nothing if the block stays
+        empty."""
         before, before_facts, span = self.lines, self.facts, self.span
         self.lines = []
         self.assume(*facts)
@@ -274,7 +279,7 @@ class Writer:
 
     @contextmanager
     def when(self, condition: Term) -> Iterator[None]:
-        """A block that is done if the condition holds."""
+        """Write a block that runs if the condition holds."""
         if condition == TRUE:
             yield
         else:
@@ -283,14 +288,15 @@ class Writer:
 
     @contextmanager
     def repeated(self, times: int) -> Iterator[None]:
-        """What is inside runs at most so many times for each time outside."""
+        """Note that the enclosed code runs at most ``times`` times for each run of the code around
+        it."""
         before = self.repeats
         self.repeats *= max(1, times)
         yield
         self.repeats = before
 
     def named(self, term: Term, limit: int = 2) -> Term:
-        """The term itself if it is small, else a local variable with its value."""
+        """Return a small term itself, and assign a larger one to a local."""
         if t.size_of(term) <= limit:
             return term
         return self.assigned(term)
@@ -303,7 +309,7 @@ class Writer:
         return name
 
     def named_value(self, v: Val, limit: int = 2) -> Val:
-        """The value with its parts that are larger than the limit in local variables."""
+        """Assign the parts of a value that are larger than the limit to locals."""
         named = partial(self.named, limit=limit)
         whole = partial(self.named_value, limit=limit)
         match v:
@@ -321,15 +327,15 @@ class Writer:
                 return v
 
     def assume(self, *facts: Term) -> None:
-        """These terms are true from here on."""
+        """Record that these terms are true from here on."""
         self.facts += facts
 
     def follows(self, term: Term) -> bool:
-        """Whether a term is true because of what is known here."""
+        """Test whether the facts known here imply a term."""
         return term == TRUE or follows(term, self.facts)
 
     def need(self, condition: Term, code: int = MISTAKE, when: Term = TRUE) -> None:
-        """The function stops with ``code`` unless the condition holds."""
+        """Write a check that returns ``code`` unless the condition holds."""
         self.checks += condition != TRUE
         if self.follows(condition):
             return
@@ -342,7 +348,7 @@ class Writer:
             self.assume(condition)
 
     def need_bound(self, which: str, place: str | None, condition: Term, when: Term = TRUE) -> None:
-        """The function stops, naming the bound, unless the condition holds."""
+        """Write a check that returns the number of a bound unless the condition holds."""
         if self.needed is not None:
             self.needed.append(t.either((t.negation(when), condition)))
         elif condition != TRUE:
@@ -350,7 +356,8 @@ class Writer:
             self.need(condition, -2 - number, when)
 
     def tried(self, write: Callable[[], R]) -> tuple[R, Term]:
-        """What ``write`` makes, and whether it keeps all bounds: it does not stop at one."""
+        """Call ``write`` without writing its bound checks. Return its result, and the condition
+        that all those bounds hold."""
         before, self.needed = self.needed, []
         try:
             return write(), t.both(self.needed)
@@ -362,9 +369,9 @@ class Writer:
         return Unsupported(f"{at}{what}; {ELSEWHERE}")
 
     def lazily(self, asks: Iterable[Callable[[], Term]], stop: bool) -> Term:
-        """All of the conditions, or with ``stop`` some of them, asked one after the other and only
-        as long as the answer is open."""
-        so_far: list[Term] = []  # what holds while it is
+        """Lower a conjunction or, with ``stop``, a disjunction. Each operand is evaluated only
+        while the result is undecided."""
+        so_far: list[Term] = []  # what holds while the result is undecided
         for ask in asks:
             lines, term = self.apart(ask, *so_far)
             if lines:
@@ -386,14 +393,14 @@ class Writer:
 
 
 def render(lines: Lines, indent: int = 1) -> list[str]:
-    """Lines of source; a block stands below the line before it."""
+    """Render nested lines as indented source. A block belongs to the line before it."""
     return [text for text, _ in rendered(lines, indent)]
 
 
 def rendered(
     lines: Lines, indent: int = 1, span: Span | None = None
 ) -> list[tuple[str, Span | None]]:
-    """The same, each with what it is made of."""
+    """Render nested lines as indented source, each with its span."""
     made: list[tuple[str, Span | None]] = []
     for x in lines:
         if isinstance(x, str):
@@ -408,7 +415,8 @@ def rendered(
 
 
 def _flattened(lines: Lines, flag: str, numbers: Iterator[int]) -> Lines:
-    """Lines that do the same if the flag is 1, and nothing if it is 0. Only loops nest in them."""
+    """Return lines that have the same effect if the flag is 1, and none if it is 0. Only loops
+    remain nested."""
     made: Lines = []
     inner = ""
     for x, block in itertools.pairwise([*lines, ""]):

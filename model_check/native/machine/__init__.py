@@ -1,1 +1,1 @@
-"""The restricted Python of generated programs, and what runs it: machine code, or CPython."""
+"""Compile and run generated programs, which are written in a subset of Python."""

@@ -1,8 +1,8 @@
-"""One function of LLVM assembly, written as text while it is made.
+"""Build one function of LLVM assembly as text, with value numbering.
 
-A value is the text by which instructions name it. What was computed on every way to an instruction
-is not computed again, and a local gets memory only if it is used where its value depends on the
-way. So there is little left for LLVM to tidy, which is what takes its time.
+A value is the text by which instructions refer to it. An expression that was computed on every path
+to an instruction is not computed again, and a local gets a stack slot only if it is used where its
+value depends on the path. This leaves little for LLVM to clean up, which is what takes its time.
 
 **Source** the LLVM Language Reference.
 """
@@ -15,7 +15,7 @@ __all__ = ["Assembly"]
 
 
 class Assembly:
-    """The instructions of a function of so many words, in the order of its text."""
+    """The instructions of one LLVM function with 64-bit parameters, in textual order."""
 
     def __init__(self, parameters: list[str]) -> None:
         self.block = "entry"
@@ -33,6 +33,7 @@ class Assembly:
             self.assign(name, f"%a{i}")
 
     def text(self, name: str, linkage: str, attributes: str) -> str:
+        """Return the finished function definition."""
         made = [
             f"define {linkage} i64 @{name}({self._parameters}) nounwind {attributes} {{\nentry:"
         ]
@@ -46,16 +47,18 @@ class Assembly:
 
     # ------------------------------------------------------------------------ instructions
     def do(self, instruction: str) -> None:
+        """Emit an instruction that has no result."""
         self._lines.append(instruction)
 
     def anew(self, instruction: str) -> str:
-        """The value of an instruction that may have another one each time."""
+        """Emit an instruction whose result may differ each time, and return that result."""
         value = f"%v{len(self._lines)}"
         self._lines.append(f"{value} = {instruction}")
         return value
 
     def pure(self, instruction: str) -> str:
-        """The value of an instruction that depends on its operands alone."""
+        """Return the result of an instruction that depends only on its operands, reusing an earlier
+        one."""
         value = self._known.get(instruction)
         if value is None:
             value = self._known[instruction] = self.anew(instruction)
@@ -69,7 +72,8 @@ class Assembly:
         self._learnt.append(name)
 
     def renew(self, name: str) -> None:
-        """A local is 0 at the start of a round. Said of an inner loop, it replaces the outer."""
+        """Set a local to 0 at the start of a loop iteration. A reset in an inner loop replaces one
+        in the outer loop."""
         if name in self._renewed:
             self._lines[self._renewed[name]] = ""
         self._renewed[name] = len(self._lines)
@@ -87,13 +91,14 @@ class Assembly:
         for name in names:
             self._known.pop(name, None)
 
-    # -------------------------------------------------------------------------------- ways
+    # ------------------------------------------------------------------------ control flow
     def mark(self) -> int:
-        """What follows is not done on every way: see :meth:`back_to`."""
+        """Start code that is not executed on every path, and return a mark for
+        :meth:`end_scope`."""
         return len(self._learnt)
 
     def back_to(self, mark: int) -> None:
-        """Forget all that was computed or assigned since a mark."""
+        """Forget all values that were computed or assigned since the mark."""
         self.forget(self._learnt[mark:])
         del self._learnt[mark:]
 
@@ -102,7 +107,7 @@ class Assembly:
         return f"b{self._labels}"
 
     def begin(self, label: str) -> bool:
-        """Go on in a block, if anything leads there."""
+        """Continue in a new basic block, and return whether anything branches to it."""
         self.block, self.open = label, label in self._entered
         if self.open:
             self._lines.append(f"{label}:")

@@ -1,4 +1,4 @@
-"""A bound that a generated program has broken: a mistake of ours, with what helps to find it."""
+"""The internal error raised when a checked program fails one of its bounds checks."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ __all__ = ["BoundBroken", "Breach"]
 
 
 class Breach(IntEnum):
-    """Which bound a checked program has broken."""
+    """The kind of bounds check that failed."""
 
     INDEX = 0
     VALUE = 1
@@ -20,9 +20,9 @@ class Breach(IntEnum):
 class BoundBroken(InternalError):
     """A checked program has met an index, a value or a shift that is out of bounds.
 
-    ``line`` counts the lines of the program from 1; ``number`` is what was out of bounds, and
-    ``limit`` the number of places there are, or the largest value. ``span`` is where the
-    specification says what the line is made of, None in what is the same for all.
+    ``line`` counts the lines of the program from 1. ``number`` is what was out of bounds, and
+    ``limit`` is the number of elements or the largest value. ``span`` is the part of the
+    specification from which the line was generated, or None for a line of the search kernels.
     """
 
     def __init__(
@@ -39,7 +39,7 @@ class BoundBroken(InternalError):
         super().__init__(self._text())
 
     def at(self, span: Span | None) -> BoundBroken:
-        """The same, with what the line is made of."""
+        """Return the same error with the source span of its line."""
         return BoundBroken(self.source, self.line, self.breach, self.number, self.limit, span)
 
     def _text(self) -> str:
@@ -47,13 +47,13 @@ class BoundBroken(InternalError):
         before = (x for x in reversed(lines[: self.line]) if x.startswith("def "))
         function = next(before, "def ?(")[4:].split("(")[0]
         what = {
-            Breach.INDEX: f"index {self.number:,} where there are {max(0, self.limit):,} places",
-            Breach.VALUE: f"the value {self.number:,} where there is room up to {self.limit:,}",
-            Breach.SHIFT: f"a shift by {self.number:,} bits of a word that has 64",
+            Breach.INDEX: f"index {self.number:,} into {max(0, self.limit):,} elements",
+            Breach.VALUE: f"the value {self.number:,} where the maximum is {self.limit:,}",
+            Breach.SHIFT: f"a shift by {self.number:,} bits of a 64-bit word",
         }[self.breach]
         made_of = "the search itself" if self.span is None else str(self.span)
         return (
-            f"a bound is broken in the generated program: {what}\n"
+            f"a bounds check failed in the generated program: {what}\n"
             f"  line {self.line}, in {function}:  {lines[self.line - 1].strip()}\n"
-            f"  made of {made_of}"
+            f"  generated from {made_of}"
         )

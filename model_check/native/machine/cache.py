@@ -1,14 +1,14 @@
-"""What is kept between runs: generated programs, and the machine code of each.
+"""The on-disk, content-addressed cache of generated programs and their native code.
 
-An entry is found by the hash of everything that it was made from, and of nothing else. For machine
-code that is the text of the generated program, the translator, LLVM, and the processor; for a
-program it is what the front end has just read, see :mod:`..program.programs`. So an edit anywhere
-that changes what is searched, in a helper, a base class, a constant, changes the name; and an edit
-that changes nothing finds the entry again. No time stamp is asked.
+The key of an entry is a hash of all its inputs and nothing else. For native code, these are the
+text of the generated program, the translator, LLVM and the processor. For a program, they are what
+the front end has just read: see :mod:`..program.programs`. So any edit that changes what is
+searched, in a helper, a base class or a constant, changes the key, and an edit that changes nothing
+finds the entry again. Time stamps play no part.
 
-Entries hold a digest and the content. One that is damaged is ignored and made again. A writer
-makes a file of its own and renames it, so that readers, other processes among them, see all of an
-entry or nothing. Only files of the user who runs the program are read: what is loaded is run.
+An entry holds a digest and the content. A damaged entry is ignored and rebuilt. A writer creates a
+temporary file and renames it, so readers in any process see a whole entry or none. Only files of
+the current user are read, because what is loaded is executed.
 """
 
 from __future__ import annotations
@@ -27,28 +27,28 @@ from ....spec.lang.classes import dataclass
 __all__ = ["MOST_BYTES", "PROGRAM", "VARIABLE", "Cache", "folder", "key"]
 
 VARIABLE = "BALLOTPROOF_CACHE"
-"""The environment variable that names the folder; ``off`` for none."""
+"""The environment variable that names the cache folder; ``off`` disables the cache."""
 
 MOST_BYTES = 256 << 20
-"""When entries take more, those that were not used for longest are removed."""
+"""Above this size, the least recently used entries are removed."""
 
 LOOKS = 200
-"""About so many times the folder is listed while that much is written: listing thousands of entries
-takes longer than to compile one."""
+"""About how often the folder is listed while MOST_BYTES are written. Listing thousands of entries
+takes longer than compiling one."""
 
 ABANDONED_S = 3600.0
 """A temporary file this old belongs to a writer that was killed."""
 
 TEMPORARY = "tmp-ballotproof-"
-"""How its name begins: the folder may hold the temporary files of others too."""
+"""The prefix of our temporary files: the folder may also hold those of other programs."""
 
 DIGEST = 32
 OBJECT, PROGRAM = ".o", ".program"
-"""How the names of entries end, by their kind."""
+"""The file suffixes of the two kinds of entries."""
 
 
 def key(parts: Iterable[str]) -> str:
-    """A name for what these parts make. Two lists of parts have two names.
+    """Return a hash of these parts that also depends on where each one ends.
 
     >>> key(["ab", "c"]) == key(["a", "bc"])
     False
@@ -62,9 +62,9 @@ def key(parts: Iterable[str]) -> str:
 
 
 def folder() -> Path | None:
-    """Where entries are kept; None when they are not.
+    """Return the cache folder, or None if caching is off.
 
-    ``BALLOTPROOF_CACHE`` if it is set, else the folder for caches that the system has.
+    It is ``BALLOTPROOF_CACHE`` if that is set, else a folder in the platform's cache directory.
     """
     given = os.environ.get(VARIABLE)
     if given:
@@ -80,9 +80,9 @@ def folder() -> Path | None:
 
 @dataclass(frozen=True, slots=True)
 class Cache:
-    """The entries in one folder; of None, a cache that keeps nothing.
+    """The cache entries in one folder. With None as the folder, nothing is cached.
 
-    No method fails: a cache that cannot be read is empty, one that cannot be written stays so.
+    No method fails: an unreadable cache is empty, and an unwritable one stays as it is.
     """
 
     folder: Path | None
@@ -90,7 +90,7 @@ class Cache:
     kind: str = OBJECT
 
     def get(self, name: str) -> bytes | None:
-        """What is kept under a name, if it is there, whole, and our own."""
+        """Return an entry if it exists, is undamaged, and belongs to the current user."""
         if self.folder is None:
             return None
         path = self.folder / f"{name}{self.kind}"
@@ -109,7 +109,7 @@ class Cache:
         return code
 
     def put(self, name: str, code: bytes) -> None:
-        """Keep something under a name, at once or not at all; then remove what is too much."""
+        """Store an entry atomically, and occasionally evict old ones."""
         if self.folder is None or len(code) + DIGEST > self.most_bytes:
             return
         try:
@@ -132,7 +132,7 @@ class Cache:
             self._keep_small()
 
     def _keep_small(self) -> None:
-        """Remove what was not used for longest, and what killed writers have left behind."""
+        """Remove the least recently used entries, and temporary files left by killed writers."""
         assert self.folder is not None
         entries: list[tuple[float, int, str]] = []
         long_ago_s = time.time() - ABANDONED_S
@@ -157,7 +157,7 @@ class Cache:
 
 
 def _is_ours(at: os.stat_result) -> bool:
-    """Whether a file belongs to the user that runs this, and nobody else can have written it."""
+    """Test that a file belongs to the current user and that nobody else may write it."""
     if sys.platform == "win32":
         return True
     return at.st_uid == os.geteuid() and not at.st_mode & (stat.S_IWGRP | stat.S_IWOTH)

@@ -1,4 +1,5 @@
-"""From functions of a program to an object file, with one of three efforts."""
+"""Compile functions of a generated program to an object file, at one of three optimisation
+tiers."""
 
 from __future__ import annotations
 
@@ -12,7 +13,7 @@ __all__ = ["Order", "object_of"]
 
 
 class Order(NamedTuple):
-    """What is to be compiled: these functions of a program, and all that they call."""
+    """A request to compile these functions of a program, and all that they call."""
 
     source: str
     functions: tuple[str, ...]

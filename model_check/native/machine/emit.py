@@ -1,14 +1,16 @@
-"""The restricted Python of generated programs, as machine code.
+"""Translate the restricted Python of generated programs to LLVM assembly.
 
-A program is a module of constant tables (tuples of ints) and functions of ints that return an int.
-Statements: assignment to a local, ``if``/``else``, ``while``, ``break``, ``continue``, ``return``,
-and calls. Every value is a signed 64-bit integer, and a local is 0 until it is assigned. The same
-text runs in CPython (:mod:`.machine`); the machine code does what CPython does as long as no number
-leaves 64 bits, and wraps around where it would, which only the hash does. A *numbered* local, such
-as ``x1``, that is mentioned only within a loop must not be relied on from one round to the next:
-LLVM would carry thousands of them round every loop, which takes it seconds.
+A program is a module of constants, constant tables (tuples of ints), and functions from ints to an
+int. The statements are assignment to a local, ``if``/``else``, ``while``, ``break``, ``continue``,
+``return`` and calls. Every value is a signed 64-bit integer, and a local is 0 until it is assigned.
+The same text runs in CPython (:mod:`.runtime`). Native code behaves like CPython as long as no
+number exceeds 64 bits, and otherwise wraps around, which only hashing does.
 
-**Source** the instruction set is that of LLVM; llvmlite turns it into code of this machine.
+A *numbered* local, such as ``x1``, that is mentioned only within a loop does not keep its value
+from one iteration to the next. Otherwise LLVM would carry thousands of them around every loop,
+which takes it seconds.
+
+**Source** the instruction set is that of LLVM; llvmlite compiles it for this processor.
 """
 
 from __future__ import annotations
@@ -37,19 +39,19 @@ INTRINSICS = {
     "ld8": 2,  # the byte number i, from 0 to 255
     "st8": 3,
     "matches": 3,  # a bit for each of the 16 bytes from byte number i on that has this value
-    "equal": 5,  # whether so many words, a constant number, are the same in two memories
-    "transfer": 5,  # make them the same
+    "equal": 5,  # whether a constant number of words are equal in two memories
+    "transfer": 5,  # copy a constant number of words
     "ctz": 1,  # the number of the lowest bit that is set
     "popcount": 1,
     "min": 2,
     "max": 2,
     "div": 2,  # the quotient, rounded down; 0 if the divisor is
-    "mod": 2,  # what the quotient leaves
+    "mod": 2,  # the remainder of div
     "lshr": 2,  # shift right of an unsigned number
     "wmul": 2,  # the product modulo 2**64
     "prefetch": 2,
     "gather": 2,  # the bits of a word that are in a mask, side by side
-    "scatter": 2,  # the word that they were gathered from
+    "scatter": 2,  # the inverse of gather
     "fit": 2,  # nothing; a checked program tests that the first is from 0 to the second
 }
 """Functions that a program may call without defining them, with their number of arguments."""
@@ -58,7 +60,7 @@ ACCESSES = {
     "ld": (64, 64), "sto": (64, 64), "ld32": (32, 32), "sto32": (32, 32), "ldu": (8, 64),
     "stu": (8, 64), "ld8": (8, 8), "st8": (8, 8),
 }  # fmt: skip
-"""The bits by which an index counts, and those that are read or written."""
+"""For each memory access, the unit of its index and the width of its value, in bits."""
 
 ARITHMETIC: dict[type, str] = {
     ast.Add: "add", ast.Sub: "sub", ast.Mult: "mul", ast.BitAnd: "and", ast.BitOr: "or",
@@ -68,19 +70,19 @@ COMPARISONS: dict[type, tuple[str, str]] = {
     ast.Eq: ("eq", "ne"), ast.NotEq: ("ne", "eq"), ast.Lt: ("slt", "sge"), ast.LtE: ("sle", "sgt"),
     ast.Gt: ("sgt", "sle"), ast.GtE: ("sge", "slt"),
 }  # fmt: skip
-"""Each with its opposite."""
+"""The LLVM predicate of each comparison, and that of its negation."""
 
 MOST_RUNS = 2
-"""With more runs of bits, x86's instructions of its own for them are used where it has them."""
+"""For a mask with more runs of ones, x86's PEXT and PDEP are used where they exist."""
 
 MOVES = ("@llvm.x86.bmi.pdep.64", "@llvm.x86.bmi.pext.64")
 
 SMALL = 900
-"""A function of at most so many characters is written out where it is called."""
+"""A function of at most this many characters is inlined."""
 
 EAGER = 250
-"""An operand of at most so many characters that can do no harm is computed whether it is needed or
-not: that costs less than a jump which the processor cannot foresee."""
+"""A harmless operand of at most this many characters is evaluated even if it is not needed: that is
+cheaper than an unpredictable branch."""
 
 HARMFUL = re.compile(r"\w(?<!\bmin)(?<!\bmax)[(\[](?!(?<=\bld.)tmp, \d+\))")
 HARMFUL_IF_CHECKED = re.compile(r"\w[(\[]|(<<|>>) (?!\d+\))")
@@ -115,7 +117,7 @@ define i64 @broken(i64 %i) {
   store i64 0, ptr %place
   ret i64 %found
 }"""
-"""How a checked program notes the first bound that it breaks, and tells it."""
+"""The functions by which a checked program records and reports its first failed bounds check."""
 
 
 def to_llvm(
@@ -127,20 +129,22 @@ def to_llvm(
     given: dict[str, str] | None = None,
     apart: tuple[str, ...] = (),
 ) -> str:
-    """The program as LLVM assembly. Functions that are ``inlined`` are so however long they are,
-    and those ``apart`` never. It may call those that are ``given`` in assembly.
+    """Translate a program to LLVM assembly.
 
-    With ``checked``, every index is tested: into a memory against the number of words that stands
-    before it (at index -1), into a table against its size; and so are the distances of shifts, and
-    what ``fit`` is asked. The first that is wrong is noted, and told by the function ``broken(i)``:
-    its line times 4 plus its :class:`.broken.Breach`, then the number itself, then the limit. From
-    then on place 0 is taken instead, and no loop goes on.
+    The functions in ``inlined`` are inlined however long they are, and those in ``apart`` never
+    are. The program may call functions that are ``given`` in assembly.
+
+    With ``checked``, the code tests every memory index against the word count stored before the
+    memory (at index -1), every table index against the table's size, every shift distance, and the
+    arguments of ``fit``. The first failure is recorded, and ``broken(i)`` reports it: first its
+    line times 4 plus its :class:`.bounds_violation.BoundsCheckKind`, then the offending number,
+    then the limit. After a failure, index 0 is used instead and all loops exit.
     """
     module = _Module(source, checked)
     module.given = given or {}
     module.parts += module.given.values()
     needed = [name for name in exported if name in module.functions]
-    for name in needed:  # grows while it is read: what nobody calls is not translated
+    for name in needed:  # a work list: functions that are never called are not translated
         text, line = module.functions[name]
         linkage = "" if name in exported else "internal"
         size = sum(map(len, text.split('"""')[::2]))
@@ -153,13 +157,13 @@ def to_llvm(
 
 
 def forget() -> None:
-    """Give back the memory of the translations that are kept."""
+    """Free the memory of the cached translations."""
     _KEPT.clear()
 
 
 class _Kept(NamedTuple):
-    """The translation of a function, which holds wherever its constants have these values. Its
-    syntax is kept only if it has some, as those of the search do."""
+    """The translation of a function, valid wherever its constants have these values. The syntax
+    tree is kept only if the function uses constants, as the kernels do."""
 
     constants: dict[str, str]
     made: Assembly | None
@@ -171,7 +175,8 @@ MOST_KEPT = 400
 
 
 def _translated(module: _Module, text: str, line: int) -> Assembly:
-    """Most functions are asked for again: for better code, wider bounds or another model."""
+    """Translate a function, or reuse its translation for another tier, wider bounds or another
+    model."""
     key = text, module.gathers
     constants, made, definition = _KEPT.get(key, _Kept({}, None, None))
     if made and not module.checked and constants.items() <= module.constants.items():
@@ -190,15 +195,18 @@ def _translated(module: _Module, text: str, line: int) -> Assembly:
 def _parsed(text: str) -> ast.FunctionDef:
     try:
         (definition,) = ast.parse(text).body
-    except SyntaxError as error:  # Python reads no more than 200 parentheses within each other
+    except SyntaxError as error:  # Python's parser allows at most 200 nested parentheses
         raise Unsupported(
-            f"an expression nests too deeply ({error}); the engine interpret can"
+            f"an expression nests too deeply ({error}); "
+            "the interpreter can run it (--engine interpret)"
         ) from error
     assert isinstance(definition, ast.FunctionDef)
     return definition
 
 
 class _Module:
+    """The constants, tables and functions of a program, and the assembly emitted so far."""
+
     def __init__(self, source: str, checked: bool) -> None:
         self.checked = checked
         self.gathers = bool(llvm.get_host_cpu_features().get("bmi2"))
@@ -215,7 +223,7 @@ class _Module:
                 try:
                     self.constant(text)
                 except ValueError:
-                    said = f"generated line {line + 1}: no statement of a program"
+                    said = f"generated line {line + 1}: not a statement of the restricted language"
                     raise InternalError(said) from None
             line += text.count("\n") + 1
 
@@ -234,6 +242,8 @@ class _Module:
 
 
 class _Function:
+    """Translates the syntax tree of one function to LLVM instructions."""
+
     def __init__(
         self, module: _Module, text: str, before: int, definition: ast.FunctionDef
     ) -> None:
@@ -317,7 +327,7 @@ class _Function:
             first, last = self.mentions.get(name, (0, 0))
             if s.lineno < first and last <= (s.end_lineno or 0):
                 out.renew(name)
-        if self.module.checked:  # what is wrong may go on for ever
+        if self.module.checked:  # after a failed check, a loop might never end
             on, stop = out.label(), out.label()
             out.fork(out.pure(f"icmp eq i64 {out.anew('load i64, ptr @broken_at')}, 0"), on, stop)
             out.begin(stop)
@@ -330,7 +340,8 @@ class _Function:
         out.begin(end)
 
     def branch(self, test: ast.expr, then: str, orelse: str) -> None:
-        """Go to ``then`` if the test holds, else to ``orelse``; lazily, as Python does."""
+        """Branch to ``then`` if the test holds, else to ``orelse``, short-circuiting as Python
+        does."""
         out = self.out
         if isinstance(test, ast.BoolOp) and not self.eager(test.values[1], test.values[-1]):
             mark = None
@@ -351,7 +362,8 @@ class _Function:
 
     # ------------------------------------------------------------------------- expressions
     def eager(self, first: ast.expr, last: ast.expr) -> bool:
-        """Whether these operands, and those between, are computed even if they are not needed."""
+        """Test whether the operands from ``first`` to ``last`` may be evaluated without a
+        branch."""
         start, end = first.col_offset, last.end_col_offset or 0
         harmful = HARMFUL_IF_CHECKED if self.module.checked else HARMFUL
         return (
@@ -361,7 +373,7 @@ class _Function:
         )
 
     def truth(self, e: ast.expr, opposite: bool = False) -> str:
-        """One bit."""
+        """Emit an expression as an ``i1`` value, negated if ``opposite`` is set."""
         pure = self.out.pure
         if isinstance(e, ast.Compare):
             signs = COMPARISONS.get(type(e.ops[0]))
@@ -386,7 +398,7 @@ class _Function:
         return pure(f"icmp {'eq' if opposite else 'ne'} i64 {value}, 0")
 
     def choice(self, test: ast.expr, yes: ast.expr, no: ast.expr) -> str:
-        """One of two values, each of which is computed only if it is the one."""
+        """Emit a conditional expression that evaluates only the chosen operand."""
         out = self.out
         then, orelse, end = out.label(), out.label(), out.label()
         self.branch(test, then, orelse)
@@ -482,8 +494,8 @@ class _Function:
                 return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
 
     def divided(self, rest: bool, x: str, y: str) -> str:
-        """The quotient rounded down, or the rest: the machine rounds towards 0, and must not be
-        asked to divide by 0."""
+        """Emit Python's floor division or, with ``rest``, its remainder. The processor rounds
+        towards 0, and must not divide by 0."""
         pure = self.out.pure
         none = pure(f"icmp eq i64 {y}, 0")
         quotient = pure(f"sdiv i64 {x}, {self.select(none, '1', y)}")
@@ -498,8 +510,8 @@ class _Function:
         return self.select(none, "0", found)
 
     def moved(self, together: bool, x: str, mask: int) -> str:
-        """Bits gathered or scattered: in one instruction where there is one and it pays, else run
-        by run."""
+        """Gather or scatter bits under a constant mask: with one instruction where that exists and
+        pays, else run by run."""
         pure = self.out.pure
         runs = [found.span() for found in re.finditer("1+", f"{mask:b}"[::-1])]
         if len(runs) > MOST_RUNS and self.module.gathers:
@@ -526,7 +538,7 @@ class _Function:
         return x if bits == 64 else out.pure(f"{widened} i{bits} {x} to i64")
 
     def matches(self, place: str, byte: str) -> str:
-        """Sixteen comparisons in one vector instruction."""
+        """Compare sixteen bytes with one value in a single vector instruction."""
         anew, row = self.out.anew, "<16 x i8>"
         x = anew(f"trunc i64 {byte} to i8")
         x = anew(f"insertelement {row} poison, i8 {x}, i32 0")
@@ -536,7 +548,7 @@ class _Function:
         return anew(f"zext i16 {x} to i64")
 
     def rows(self, compare: bool, args: list[str], e: ast.expr) -> str:
-        """Words compared or copied in vectors of up to four, of which the last two may overlap."""
+        """Compare or copy words in vectors of up to four. The last two vectors may overlap."""
         anew, words = self.out.anew, int(args[4])
         width = min(4, 1 << words.bit_length() - 1)
         row = f"<{width} x i64>" if width > 1 else "i64"
@@ -561,7 +573,8 @@ class _Function:
         return self.out.pure(f"getelementptr i{unit}, ptr {start}, i64 {index}")
 
     def place(self, memory: str, index: str, unit: int, bits: int, e: ast.expr) -> str:
-        """Where so many bits begin."""
+        """Emit the address of an access of ``bits`` bits, with a bounds check in a checked
+        program."""
         if self.module.checked:
             pure = self.out.pure
             size = pure(f"load i64, ptr {self.address(memory, '-1', 64)}")
@@ -571,12 +584,11 @@ class _Function:
 
     # ----------------------------------------------------------------------------- checking
     def within(self, index: str, size: str, e: ast.expr) -> str:
-        """The index; in a checked program 0 if it is none of so many places."""
+        """Return the index. A checked program replaces it by 0 unless it is below ``size``."""
         return self.tested("ult", index, size, e, Breach.INDEX) if self.module.checked else index
 
     def distance(self, by: str, e: ast.expr) -> str:
-        """By how much is shifted: never by more than a word has bits, of which LLVM could make
-        anything."""
+        """Return a shift distance below 64, because LLVM leaves larger shifts undefined."""
         if by.isdigit() and int(by) < 64:
             return by
         if self.module.checked:
@@ -584,7 +596,7 @@ class _Function:
         return self.out.pure(f"and i64 {by}, 63")
 
     def tested(self, sign: str, number: str, limit: str, e: ast.expr, breach: Breach) -> str:
-        """The number, if it keeps a bound; else 0, and the place is noted."""
+        """Return the number if it is within the limit; else record the failure and return 0."""
         out = self.out
         bad, good = out.label(), out.label()
         holds = out.pure(f"icmp {sign} i64 {number}, {limit}")

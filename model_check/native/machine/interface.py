@@ -1,4 +1,4 @@
-"""The words through which Python and a program talk: what is called, and what stands where."""
+"""The calling interface between Python and a generated program: entry points and shared words."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ __all__ = [
 ]
 
 WALKS_EXPORTED = ("run_walks", "rehash", "all_successors", "within_constraint")
-"""The functions of a program for random walks that are called from outside."""
+"""The entry points of a program for random walks."""
 
 OF_GRAPH = (
     "graph_add_roots",
@@ -61,11 +61,12 @@ EXPORTED = (
     "store_states",
     "max_rank",
 )
+"""The entry points of the programs for search, liveness and widening."""
 
 FIRST = ("run", "rehash", "recount_steps", "canonical", "clear_table")
-"""Those of them that a small search needs."""
+"""The entry points that a small search needs."""
 SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
-"""What threads need besides, and has most of its code in common with those."""
+"""The further entry points that threads need, which share most of their code with FIRST."""
 
 LOOPS = (
     "fill_area",
@@ -88,9 +89,9 @@ LOOPS = (
     "compressed_key_equals",
     "all_successors",
 )
-"""Functions that are never written out where they are called: each needs the registers."""
+"""Functions that are never inlined, because each needs all registers."""
 SWITCHES = ("apply_action", "check_step", "visit_successor")
-"""And those that always are."""
+"""Functions that are always inlined."""
 
 NEVER = (1 << 62) - 1
 
@@ -101,13 +102,13 @@ ROWS = 2
 of them that the current component neglects."""
 
 BUCKET = 12
-"""States in eight words of the table."""
+"""States in one bucket of the hash table, which takes eight words."""
 SORTED_BITS = 16
-"""By so many bits of its keys a level is sorted."""
+"""The number of key bits by which a level is sorted."""
 TRAILED = 200
-"""So many levels are begun within one call, at most."""
+"""The most levels that are started within one call."""
 APART = 16
-"""Words between what two threads write, so that their processors share no line of a cache."""
+"""Words of padding between what two threads write, to prevent false sharing."""
 
 
 class Status(IntEnum):
@@ -117,17 +118,20 @@ class Status(IntEnum):
     GROW = 1  # the store or the table is full, or a box
     STATES = 2  # one state more than the limit was met
     DEPTH = 3  # a state below the depth limit was met
-    BROKEN = 4  # the last state stored breaks an invariant
-    BROKEN_STEP = 5  # a step breaks a step invariant or refinement
-    STUCK = 6  # nothing leads out of a state that is not terminal
-    FAILED = 7  # the program could not go on at a state, or at a step from it
-    ENTER = 8  # a walk begins at an initial state that was not judged
+    BROKEN = 4  # the last state stored violates an invariant
+    BROKEN_STEP = 5  # a step violates a step invariant or refinement
+    STUCK = 6  # deadlock: a state that is not terminal has no successor
+    FAILED = 7  # an error or an exceeded bound at a state, or at a step from it
+    ENTER = 8  # a walk begins at an initial state that has not been checked
 
 
 class Meta(IntEnum):
-    """The words through which Python and ``run`` talk. Positions are counted from the first state
-    of the level, numbers from the first in memory. While states are expanded that were read from
-    disk, FROM is the number of the state at position 0 among these, and may be negative."""
+    """The indices of the words that Python and ``run`` share.
+
+    Positions count from the first state of the level, and numbers from the first state in memory.
+    While states read from disk are expanded, FROM is the number among those of the state at
+    position 0, and may be negative.
+    """
 
     NEXT = 0  # the position of the next state to expand
     END = 1  # expand the states before this position
@@ -141,7 +145,7 @@ class Meta(IntEnum):
     FRESH = 9  # the number of the first state of the next level
     PENDING = 10  # reachable properties and premises not seen yet, one bit each
     SOURCE = 11  # where it stopped: the place in its level of the state being expanded
-    CODE = 12  # what a function returned that could not go on
+    CODE = 12  # the error code of the function that failed
     BUDGET = 13  # states to expand before returning
     DEADLOCK = 14  # whether a state without successors is an error
     TARGET = 15  # 1 if what went wrong is at a step to the state saved in scratch memory
@@ -150,24 +154,24 @@ class Meta(IntEnum):
     SHARD = 18  # which this is
     BOX = 19  # records that a box has room for
     SEEN = 20  # how many witnesses follow
-    SETTLED = 21  # the number of the first candidate, see .external; NEVER if there can be none
+    SETTLED = 21  # the number of the first candidate, see kernels.disk; NEVER if there can be none
     BEFORE = 22  # states of the next level that are on disk
     STRUCKS = 23  # candidates that were struck out
     ROW = 24  # whose boxes to fill, of those that shards share
     HOMED = 25  # whether only some bits of a key are hashed for its shard
-    RANK = 26  # that of all successors, see .rank; 0 if it may be any; -1 once one had another
+    RANK = 26  # the rank expected of successors; 0 for any; -1 after a mismatch
     COMING = 27  # what has stopped a group of states: a status
     FULLEST = 28  # records in the fullest box
     HALVED = 29  # whether there are two shards, and a parity decides
-    ONWARD = 30  # so many further levels may be begun, see ..search.thin
-    BEGUN = 31  # and so many were
+    ONWARD = 30  # how many further levels may be started, see ..search.thin
+    BEGUN = 31  # how many were started
     FORGETS = 32  # whether successors beyond the constraint are only checked
     WITNESS = 33  # numbers of states in which something pending was seen
     TRAIL = 97  # INSIDE at the start of the level; then COUNT and INSIDE at that of each one begun
 
 
 class Walk(IntEnum):
-    """The words through which Python and ``walks`` talk, besides those of ``Meta``."""
+    """The indices of the words that Python and ``run_walks`` share, besides those of ``Meta``."""
 
     SEED = 0
     CHANCE = 1  # the state of the generator
@@ -179,13 +183,14 @@ class Walk(IntEnum):
     STEPS = 7  # steps to take before returning
     INITIALS = 8  # how many initial states there are
     CHOSEN = 9  # which of them it begins at
-    JUDGED = 10  # whether that has been judged
+    JUDGED = 10  # whether that state has been checked
     FULL = 11  # whether no more states can be kept
 
 
 class Node(IntEnum):
-    """What is known of a state. RANK is 0 before it is visited, its place on the stack from 1
-    while it is there, then -1, or -2 if it is to be visited again."""
+    """The indices of a state's half words in the liveness graph. RANK is 0 before the state is
+    visited, its stack position from 1 while it is on the stack, and then -1, or -2 if it is to be
+    visited again."""
 
     PARENT = 0
     DEPTH = 1
@@ -198,10 +203,11 @@ class Node(IntEnum):
 
 
 class Tally(IntEnum):
-    """The words of ``meta``. Each count is followed by its limit."""
+    """The indices of the words that Python and the liveness kernel share. Each count is followed by
+    its capacity."""
 
     STATES = 0
     LABELS = 2
     EDGES = 4
     WIDE = 6
-    AT = 7  # the state that could not be judged, or where a fair component begins on the stack
+    AT = 7  # the state that could not be evaluated, or where a fair component begins on the stack

@@ -1,6 +1,6 @@
-"""Running a generated program: as machine code, or by CPython, which the tests compare.
+"""Run a generated program: as native code with tiered compilation, or in CPython for the tests.
 
-Machine code is kept between runs (:mod:`.cache`).
+Native code is cached between runs (:mod:`.cache`).
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ Function = Callable[..., int]
 
 
 class Memory(Protocol):
-    """So many words, zero at first."""
+    """An array of words, initially zero."""
 
     def __getitem__(self, at: int, /) -> int: ...
     def __setitem__(self, at: int, value: int, /) -> None: ...
@@ -42,13 +42,13 @@ class Memory(Protocol):
 
 
 class Code(Protocol):
-    """A program that can be run, and memories for it. ``half`` memories hold half words.
+    """A runnable program, and an allocator for its memories. ``half`` memories hold 32-bit words.
 
-    A memory that has ``grown`` replaces the one that it was made of. ``view`` is a memory as so
-    many bytes from one on, to be released before the memory grows. ``release`` says that the bytes
-    from ``first`` to ``end`` are needed no more, as was said of those up to ``before``. ``shed``
-    gives back the memory of the compiler, and says whether that had run since the last time.
-    ``expect`` says how many times the work so far is still to come.
+    The result of ``grown`` replaces the memory passed to it. ``view`` exposes a byte range of a
+    memory, and must be released before the memory grows. ``release`` declares the bytes from
+    ``first`` to ``end`` unused; those up to ``before`` were released earlier. ``shed`` frees the
+    compiler's memory, and returns whether code was loaded since the last call. ``expect`` forecasts
+    the remaining work, as a multiple of the work done so far.
     """
 
     def function(self, name: str) -> Function: ...
@@ -62,7 +62,7 @@ class Code(Protocol):
 
 # --------------------------------------------------------------------------------- by CPython
 class Interpreted:
-    """The program run by CPython: for tests, and to see what it does."""
+    """A program run by CPython, for tests and debugging."""
 
     def __init__(self, source: str) -> None:
         self._names: dict[str, Any] = {x: getattr(intrinsics, x) for x in intrinsics.__all__}
@@ -74,7 +74,7 @@ class Interpreted:
                 exec(_compiled(part), self._names)  # made by kernel, of the IR alone
 
     def _first_call(self, name: str, text: str, *given: Any) -> int:
-        """A small search calls few of the functions, so each is compiled when it is needed."""
+        """Compile a function when it is first called: a small search calls few of them."""
         if isinstance(self._names[name], partial):
             exec(_compiled(text), self._names)
         return self.function(name)(*given)
@@ -111,13 +111,12 @@ ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
 
 @lru_cache(maxsize=512)
 def _compiled(part: str) -> CodeType:
-    """Most functions are those of the search, which programs have in common."""
+    """Compile a piece of a program for CPython. Cached, because programs share the kernels."""
     return compile(_from_zero(part), "<native>", "exec")
 
 
 def _from_zero(source: str) -> str:
-    """The program, with every local of a function given the value that it has in machine code
-    before any other."""
+    """Initialise every local to 0 at the start of its function, as native code does."""
     first, *functions = re.split(r"^(?=def )", source, flags=re.MULTILINE)
     made = [first]
     for text in functions:
@@ -129,12 +128,12 @@ def _from_zero(source: str) -> str:
     return "".join(made)
 
 
-# ---------------------------------------------------------------------------- by the machine
+# ------------------------------------------------------------------------------- native code
 class NativeMemory:
-    """Words outside of Python's heap. They are given by the system when they are first written, so
-    that room which is not used costs nothing."""
+    """An array of words in an anonymous memory mapping. The system provides pages when they are
+    first written, so unused capacity costs nothing."""
 
-    HEADER = 8  # words before the first, a line of the cache; the last says how many follow
+    HEADER = 8  # one cache line before the data; its last word holds the word count
 
     def __init__(self, words: int, *, half: bool = False) -> None:
         self._kind: Any = ctypes.c_int32 if half else ctypes.c_int64
@@ -148,11 +147,11 @@ class NativeMemory:
     def _bytes(self, words: int) -> int:
         whole = -(-words * ctypes.sizeof(self._kind) // 8)
         size = 8 * (whole + self.HEADER)
-        # Linux keeps a memory of whole huge pages on their borders, also when it is moved.
+        # Linux keeps a mapping of whole huge pages aligned, even when it is moved.
         return size if size < LARGE_BYTES else -(-size // HUGE_PAGE) * HUGE_PAGE
 
     def _seat(self, words: int) -> None:
-        """Learn where the memory lies."""
+        """Look up the address of the mapping, and write the size into its header."""
         self._held: Any = ctypes.c_char.from_buffer(self._map)
         self.address = ctypes.addressof(self._held) + 8 * self.HEADER
         self._words = (self._kind * words).from_address(self.address)
@@ -178,8 +177,8 @@ class NativeMemory:
         return memoryview(self._map)[first : first + size]
 
     def resize(self, words: int) -> bool:
-        """More room, without a copy; False where the system cannot do that.
-        **Errors** OSError, ValueError when there is none."""
+        """Grow the memory without copying, or return False where the system cannot do that.
+        **Errors** OSError or ValueError when memory is exhausted."""
         if sys.platform != "linux":
             return False
         self._held = None
@@ -193,7 +192,7 @@ class NativeMemory:
         return True
 
     def release(self, first: int, before: int, end: int) -> None:
-        """Give whole huge pages back to the system."""
+        """Return the whole huge pages of a byte range to the system."""
         if sys.platform == "linux":
             at = self.address
             start = max(-(-(at + first) // HUGE_PAGE), (at + before) // HUGE_PAGE) * HUGE_PAGE
@@ -208,30 +207,30 @@ class NativeMemory:
 
 HUGE_PAGE = 1 << 21
 LARGE_BYTES = 1 << 22
-"""Memories of this size are asked for in huge pages: they are reached into at random."""
+"""Memories of this size use huge pages, because they are accessed at random."""
 
 
 PATIENCE_S = 3e-6
-"""For each character of a program, how much time it must have before it to win back fair code."""
+"""Per character of a program, the expected remaining run time at which the fair tier pays off."""
 FOR_BEST = 14
-"""And how many times as much for the best."""
+"""The best tier needs this many times as much."""
 AGAIN = 3
-"""The best code of a program that is run again from the cache needs this many times less."""
+"""A program that is run again from the cache needs this many times less for the best tier."""
 GAIN = 0.6
-"""The time of fair code, as a part of that of quick code."""
+"""The run time of fair code as a fraction of that of quick code."""
 AHEAD = 4.5
 MOST_AHEAD = 20.0
-"""How many times its work so far a program is thought to have before it, unless told, and at most.
-Half of that work is always added, so that no wrong forecast keeps it from being optimised."""
+"""The default and the maximum forecast of the remaining work, as a multiple of the work so far.
+Half of the work so far is always added, so that a wrong forecast cannot prevent optimisation."""
 
 
 class Compiled:
-    """The program as code of this machine.
+    """A program as native code, with tiered compilation.
 
-    Most searches are over before LLVM could have optimised them. So the first code is made
-    ``quick``, and replaced between two calls once that is likely to pay; a program keeps nothing
-    but in its memories. Until it is the best, what only large searches need is compiled when it is
-    called.
+    Most searches end before LLVM could have optimised them. So the first code is compiled
+    ``quick``, and replaced between two calls once that is likely to pay. This is safe because a
+    program keeps all its state in its memories. Below the best tier, functions that only large
+    searches need are compiled when they are first called.
     """
 
     def __init__(
@@ -300,10 +299,10 @@ class Compiled:
             self._spent_s *= GAIN
 
     def _improve(self) -> None:
-        """Take better code if it is ready, or have it made if it would pay."""
+        """Recompile at a higher tier if the expected remaining work pays for it."""
         coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
         quick = self.tier is Tier.QUICK
-        sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # to wait costs little by now
+        sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
             self._load(self._order(Tier.BEST))
         elif quick and coming_s > fair_s:

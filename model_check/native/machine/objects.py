@@ -1,6 +1,6 @@
-"""Objects: machine code for this processor, made of LLVM assembly, and loaded.
+"""Compile LLVM assembly to an object file for this processor, and load it with LLVM's JIT.
 
-**Source** llvmlite brings LLVM.
+**Source** llvmlite provides LLVM.
 """
 
 from __future__ import annotations
@@ -11,18 +11,18 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-import llvmlite  # type: ignore[import-untyped]  # it says nothing about its types
+import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
 
 __all__ = ["Tier", "identity", "loaded", "machine_code", "object_code"]
 
 
 class Tier(IntEnum):
-    """How much the compiler does for code that runs fast."""
+    """The optimisation level of native code."""
 
     QUICK = 0
-    """Nothing."""
+    """No optimisation."""
     FAIR = 1
-    """It keeps values in registers: most of what can be gained, for a fifth of the best's cost."""
+    """Values stay in registers: most of the possible gain, for a fifth of the best tier's cost."""
     BEST = 2
 
 
@@ -37,8 +37,8 @@ PASSES: tuple[Callable[[Any], None], ...] = (
     lambda p: p.add_instruction_combine_pass(),
     lambda p: p.add_aggressive_dce_pass(),
 )
-"""What pays for programs of this kind: they run as fast as with all that LLVM does at level 2, and
-are compiled in a third of the time. NewGVN is left out: on large programs it aborts the process."""
+"""The passes that pay for generated programs. The code runs as fast as with LLVM's full level 2,
+and compiles in a third of the time. NewGVN is left out because it aborts on large programs."""
 
 TRANSLATOR = (
     "emit.py",
@@ -48,23 +48,23 @@ TRANSLATOR = (
     "objects.py",
     "compiler.py",
 )
-"""The modules that decide what code a program becomes."""
+"""The modules that determine the native code of a program."""
 
 
 def binding() -> Any:
-    """LLVM, which a run with all its code in the cache need not load."""
+    """Import LLVM, which is slow, on first use."""
     return import_module("llvmlite.binding")
 
 
 def machine_code(assembly: str, *, quick: bool = False, inlined: bool = False) -> tuple[Any, bytes]:
-    """Code for this machine: the engine that holds it, and the object file for the cache. What is
-    made ``quick`` is not optimised; with ``inlined`` it still has its calls written out."""
+    """Compile and load assembly. Return the engine that holds the code, and the object file for the
+    cache. ``quick`` code is not optimised, but with ``inlined`` its calls are still inlined."""
     code = object_code(assembly, Tier.QUICK if quick else Tier.BEST, inlined=inlined)
     return loaded(code), code
 
 
 def object_code(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
-    """The object file alone."""
+    """Compile assembly to an object file."""
     llvm, target = binding(), target_machine(tier.value)
     module = llvm.parse_assembly(assembly)
     module.verify()
@@ -74,7 +74,7 @@ def object_code(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
         for add in PASSES if tier is Tier.BEST else PASSES[:4]:
             add(passes)
         passes.run(module, llvm.create_pass_builder(target, options))
-    if tier is Tier.FAIR:  # the quick choice of instructions, with the good choice of registers
+    if tier is Tier.FAIR:  # fast instruction selection, but the good register allocator
         for function in module.functions:
             if not function.is_declaration:
                 function.add_function_attribute("noinline")
@@ -84,7 +84,8 @@ def object_code(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
 
 
 def identity() -> tuple[str, ...]:
-    """What machine code depends on besides its source: this translator, LLVM, the processor."""
+    """Return what native code depends on besides its source: the translator, LLVM, the
+    processor."""
     texts = ((Path(__file__).parent / name).read_text(encoding="utf-8") for name in TRANSLATOR)
     return (*texts, llvmlite.__version__, host())
 
@@ -108,7 +109,7 @@ def target_machine(level: int = 2) -> Any:
 
 
 def loaded(code: bytes) -> Any:
-    """An engine with an object file in memory."""
+    """Load an object file, and return the execution engine that holds it."""
     llvm, target = binding(), target_machine()
     empty = llvm.parse_assembly(f'target triple = "{llvm.get_default_triple()}"')
     engine = llvm.create_mcjit_compiler(empty, target)

@@ -1,7 +1,7 @@
-"""Memory that a library has needed and needs no more, given back to the system.
+"""Return to the system the memory that a shared library no longer needs.
 
-The code of LLVM that has run takes as much as millions of states. Pages that are as they stand in
-their file can be dropped at any time: Linux brings them back when they are used again.
+The pages of LLVM that have been executed take as much memory as millions of states. Pages that are
+unchanged from their file can be dropped at any time: Linux reads them again when they are used.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ READ_ONLY = re.compile(
 
 
 def shed(library: str) -> None:
-    """Drop the unchanged pages of files with this in their name, and what ``malloc`` has spare."""
+    """Drop the clean pages of the mapped files whose name contains ``library``, and trim
+    ``malloc``."""
     if sys.platform == "linux":
         with suppress(OSError, AttributeError):  # no /proc; a C library that cannot trim
             libc = ctypes.CDLL(None)

@@ -154,7 +154,7 @@ def test_the_command_ends_with_exit_code_70(monkeypatch: pytest.MonkeyPatch) -> 
     )
     result = CliRunner().invoke(main, target)
     assert result.exit_code == 70
-    assert "a bound is broken in the generated program" in result.output
+    assert "a bounds check failed in the generated program" in result.output
     assert "made of spec/commit/two_phase.py:" in result.output
     assert "Traceback" not in result.output
     answer = json.loads(CliRunner().invoke(main, [*target, "--json"]).stdout)

@@ -79,7 +79,7 @@ def test_a_checked_program_says_that_it_left_its_memory() -> None:
     store = code.function("rehash")
     assert store(memory, 3, 42) == 42
     for outside in (4, -1, 1 << 40):
-        with pytest.raises(InternalError, match=r"index .* where there are \d+ places"):
+        with pytest.raises(InternalError, match=r"index .* into \d+ elements"):
             store(code.memory(4), outside, 42)
 
 
