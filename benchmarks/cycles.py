@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from ballotproof.model_check.native.machine import objects
+from ballotproof.model_check.native.machine import object_code
 from ballotproof.model_check.native.search import rounds
 from ballotproof.model_check.native.search.store import Shard
 from ballotproof.model_check.native.search.team import Team
@@ -99,7 +99,7 @@ def by_thread(settings: Settings) -> list[Row]:
 
 def main() -> None:
     names = Path(f"/tmp/perf-{os.getpid()}.map")
-    load = objects.loaded
+    load = object_code.load_object
 
     def named(code: bytes) -> Any:
         engine = load(code)
@@ -113,7 +113,7 @@ def main() -> None:
         names.write_text("".join(lines), encoding="ascii")
         return engine
 
-    with patch.object(objects, "loaded", named):
+    with patch.object(object_code, "load_object", named):
         measured(MODELS[sys.argv[1]], 1, False, "all")
     print(names)
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 
 __all__ = ["Probes", "probes"]
 

@@ -17,7 +17,7 @@ from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir import walk
-from ballotproof.model_check.native.lower.components import (
+from ballotproof.model_check.native.lower.read_write_sets import (
     Component,
     components_read,
     components_written,

@@ -16,7 +16,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.machine import Code, Compiled
+from ballotproof.model_check.native.machine.runtime import Code, Compiled
 from ballotproof.model_check.native.search import reached
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.model import Model

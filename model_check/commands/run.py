@@ -613,11 +613,13 @@ def run_show(options: Options) -> int:
     spec = read(made.model.protocol, made.model)
     if options.form == "native":
         from ..languages.python_search import by_orbits  # noqa: PLC0415  # only for this form
-        from ..native.readable import readable  # noqa: PLC0415  # brings the compiler
+        from ..native.standalone_program import render_standalone_program  # noqa: PLC0415  # brings the compiler
 
         symmetric = by_orbits(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
         bounds = str(bounds_of(made.model, made.model.universe()))
-        text = readable(f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric)
+        text = render_standalone_program(
+            f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric
+        )
     else:
         text = show(spec) if options.form == "ir" else source(spec, made.model)
     say(text.rstrip("\n"))

@@ -220,7 +220,7 @@ def natively(
     """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
     from ..native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
-    from ..native.machine.machine import Compiled  # noqa: PLC0415  # likewise
+    from ..native.machine.runtime import Compiled  # noqa: PLC0415  # likewise
     from ..native.search.search import native  # noqa: PLC0415  # likewise
 
     assert isinstance(system, Interpreter)

@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound, Why
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import Model

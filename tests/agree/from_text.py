@@ -25,7 +25,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction import witnesses
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir.wellformed import Stage, wellformed
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.prove import prove
 from ballotproof.spec import lang
 from ballotproof.spec.lang import Model, Proof

@@ -18,8 +18,8 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why, path_of
-from ballotproof.model_check.native.machine.machine import Compiled
-from ballotproof.model_check.native.machine.objects import Tier
+from ballotproof.model_check.native.machine.object_code import Tier
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import search, store
 from ballotproof.model_check.native.search.levels import Native
 
@@ -34,13 +34,13 @@ class Improving(Compiled):
 
     rounds = 0
 
-    def _provide(self, name):
+    def _ensure_compiled(self, name):
         self.rounds += name == "run"
-        super()._provide(name)
+        super()._ensure_compiled(name)
 
-    def _improve(self):
+    def _tier_up_if_worthwhile(self):
         if self.rounds // 4 > self.tier and len(self._source) < 100_000:
-            self._load(self._order(Tier(self.tier + 1)))
+            self._load_or_compile(self._compile_request(Tier(self.tier + 1)))
 
 
 IMPROVING = partial(Improving, cache=False)

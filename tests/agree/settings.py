@@ -10,13 +10,13 @@ from unittest.mock import patch
 from ballotproof.model_check.backends import steps
 from ballotproof.model_check.native.lower import (
     bounds,
-    calls,
-    choice,
+    code_writer,
+    equality_and_selection,
+    helper_calls,
     layout,
-    scratch,
+    scratch_areas,
     sequences,
     shapes,
-    write,
 )
 from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.program import builder, scratch_layout
@@ -45,7 +45,7 @@ def quickly(seed: int) -> Iterator[None]:
     beforehand, so that programs turn out too narrow, and of every seventh the words are short and
     the sets are lists. Of two in five, all helpers stay functions, with tiny tables."""
     with ExitStack() as stack:
-        stack.enter_context(patch.object(write, "WRITTEN_OUT", LINES[seed % len(LINES)]))
+        stack.enter_context(patch.object(code_writer, "WRITTEN_OUT", LINES[seed % len(LINES)]))
         stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
         stack.enter_context(patch.object(steps, "BEGINNING", 3))
         if seed % 7 == 1:
@@ -54,16 +54,16 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.object(bounds, "LONG_LIST", 3))
         if seed % 5 < 2:
             stack.enter_context(patch.multiple(inline, LARGE=0, SMALL=0))
-            stack.enter_context(patch.multiple(calls, TABLE_WORDS=8, FEW=1))
+            stack.enter_context(patch.multiple(helper_calls, TABLE_WORDS=8, FEW=1))
         if seed % 11 < 5:
-            stack.enter_context(patch.object(scratch, "LONG", seed % 11 // 2))
+            stack.enter_context(patch.object(scratch_areas, "LONG", seed % 11 // 2))
         if seed % 4 < 2:
-            stack.enter_context(patch.object(choice, "FEW_ENTRIES", 0))
+            stack.enter_context(patch.object(equality_and_selection, "FEW_ENTRIES", 0))
             stack.enter_context(patch.object(sequences, "FEW_ROWS", 0))
         if seed % 13 < 4:
             stack.enter_context(patch.object(interface, "MANY_INITIAL_STATES", 0))
         if seed % 19 < 3:
-            stack.enter_context(patch.object(write, "FLAT", 1 + seed % 19))
+            stack.enter_context(patch.object(code_writer, "FLAT", 1 + seed % 19))
         if seed % 17 == 3:
             stack.enter_context(patch.object(room, "LONG", 10))
         yield

@@ -35,7 +35,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
 from . import from_text, large, random_expanded

@@ -35,7 +35,7 @@ from ballotproof.model_check.explore.system import State
 from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.nodes import Expr, Property, PropertyKind, Return
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects

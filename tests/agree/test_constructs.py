@@ -23,8 +23,8 @@ from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import everything_in, statements_in
-from ballotproof.model_check.native.lower import write
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.lower import code_writer
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search import room
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
@@ -150,7 +150,7 @@ def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
         formulas.compare(chosen(explored(system, 30), 10))
         code = CHECKED if "self.long" in example else Interpreted
         agree(model, Limits(states=40), code, checked=True, system=system)
-        monkeypatch.setattr(write, "WRITTEN_OUT", 0)
+        monkeypatch.setattr(code_writer, "WRITTEN_OUT", 0)
         agree(model, Limits(states=40), Interpreted, checked=True, system=system)
         assert has_formulas(model) == (proved == "yes")
 

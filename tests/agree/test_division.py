@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
 from .test_native import agree

@@ -9,7 +9,7 @@ from ballotproof.model_check.check import Walks, check, simulate
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.lower import layout
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 from .random_specs import from_seed

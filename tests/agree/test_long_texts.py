@@ -3,7 +3,7 @@
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.spec.lang.errors import Unsupported
 
 from .test_constructs import text_of

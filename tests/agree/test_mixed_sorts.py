@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.spec.lang.errors import SpecError
 
 from .formulas import by_formulas

@@ -18,8 +18,8 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.discover import shipped
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.lower import lower, write
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.lower import code_writer, lowering
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.spec.lang.errors import Unsupported
 
 from . import large
@@ -66,17 +66,17 @@ def test_a_field_of_a_class_that_the_record_is_known_not_to_have() -> None:
 def test_loops_within_loops_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     """Once a RecursionError: hundreds of steps of a loop, each inside of the one before."""
 
-    def endless(lowering: lower.Lowering, *given: object) -> object:
+    def endless(lowering: lowering.Lowering, *given: object) -> object:
         return endless(lowering, *given)
 
     compare(100, states=10)
-    monkeypatch.setattr(lower.Lowering, "action", endless)
+    monkeypatch.setattr(lowering.Lowering, "action", endless)
     with pytest.raises(Unsupported):
         compare(100, states=10)
 
 
 def test_a_program_that_would_be_too_long_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     compare(100, states=10)
-    monkeypatch.setattr(write, "MOST_LINES", 20)
+    monkeypatch.setattr(code_writer, "MOST_LINES", 20)
     with pytest.raises(Unsupported):
         compare(100, states=10)

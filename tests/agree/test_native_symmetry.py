@@ -23,11 +23,11 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound
 from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.lower import write
+from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.lower.bounds import Bounds, OutOfBounds
-from ballotproof.model_check.native.lower.flow import kinds_of
-from ballotproof.model_check.native.lower.orders import plain_changes, tour
-from ballotproof.model_check.native.machine.machine import Code, Interpreted
+from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
+from ballotproof.model_check.native.lower.permutation_orders import plain_changes, tour_of_group
+from ballotproof.model_check.native.machine.runtime import Code, Interpreted
 from ballotproof.model_check.native.program.builder import generate_program
 from ballotproof.model_check.native.search.room import cells_of, sample, targets_of
 from ballotproof.model_check.native.search.search import native
@@ -171,7 +171,7 @@ REFUSED = (1013, 1014, 1030, 1031, 1042, 1077, 1080, 1084, 1140, 1142, 1152, 116
 @pytest.mark.slow
 @pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(write, "MOST_LINES", 3_000)  # the few that are longer take an hour
+    monkeypatch.setattr(code_writer, "MOST_LINES", 3_000)  # the few that are longer take an hour
     refused = []
     for seed in range(start, start + 25):
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
@@ -194,9 +194,9 @@ def lawful(model: Model, states: int) -> None:
     symmetry = system.symmetry()
     if symmetry.order == 1 or symmetry.order > LARGEST_GROUP:
         return
-    bounds = Bounds(kinds_of(inline(system.spec)))
+    bounds = Bounds(find_int_flow_groups(inline(system.spec)))
     sample(system, bounds)
-    bounds.level()
+    bounds.equalise_related_ints()
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
     source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
     code = Interpreted(source.text)
@@ -266,7 +266,7 @@ def test_a_tour_meets_every_member_of_a_group() -> None:
     name = next(i for i in BY_IDENTITY if i.startswith("paxos.flexible/grid"))
     system = system_of(BY_IDENTITY[name].model)
     (grid,) = [f for f in system.symmetry().factors if f.members]
-    generators, steps = tour(grid.members)
+    generators, steps = tour_of_group(grid.members)
     here: Permutation = grid.members[0]
     met = [here]
     for k in steps:

@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
 from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.machine import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import levels
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager

@@ -1,7 +1,7 @@
 """State storage that keeps a fingerprint of each state instead of its key (hash compaction).
 
-:mod:`..lower.marks` defines the fingerprint and generates ``hash_record``. The memory ``extra``
-holds the keys of the level being built. :mod:`.full_keys` is the alternative.
+:mod:`..lower.fingerprints` defines the fingerprint and generates ``hash_record``. The memory
+``extra`` holds the keys of the level being built. :mod:`.full_keys` is the alternative.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Fill the areas of scratch memory that hold long values (:mod:`..lower.scratch`)."""
+"""Fill the areas of scratch memory that hold long values (:mod:`..lower.scratch_areas`)."""
 
 from __future__ import annotations
 

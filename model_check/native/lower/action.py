@@ -13,25 +13,37 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import RecordSort, SeqSort, Sort, UnionSort, common_sort
 from . import terms as t
-from .choice import are_equal, chosen
-from .domains import domain_of, each_bit, listing, loop_over, scanned
-from .expressions import Body
-from .fit import fit
-from .function import Env, Fields
-from .guards import Block, hoisted
+from .code_writer import Lines, ProgramWriter, if_line
+from .coercion import coerce
+from .domains import (
+    lower_domain,
+    new_lane_scan,
+    unroll_domain,
+    write_domain_loop,
+    write_set_bit_loop,
+)
+from .element_masks import restrict_to_positions
+from .equality_and_selection import are_equal, select_value
+from .expressions import ExpressionWriter
+from .guard_hoisting import Block, hoist_guards
 from .layout import Layout
-from .parts import as_record, entries_of, is_record, pieces_of, unlaned
-from .rooms import changing
-from .rounds import Carried, most_elements, written_out
-from .sets import LARGEST_WRITTEN_OUT
-from .shapes import MapShape, SetPart, SetShape, Shape, SplitShape
-from .sieve import where_visited
-from .static import Static
+from .loops import LoopCarriedValue, collection_capacity, unroll_collection
+from .set_comprehensions import LARGEST_WRITTEN_OUT
+from .shape_inference import loop_variable_shape
+from .shapes import BitSetPart, BitSetShape, MapShape, Shape, SplitSetShape
+from .state_function import Env, Fields
+from .static_evaluation import StaticEvaluator
 from .terms import FALSE, TRUE, Const, Name, Term
-from .values import Computed, Entries, Known, Scan, Val, known
-from .write import Lines, Program, if_line
+from .value_access import (
+    is_record_class,
+    map_entries,
+    narrow_to_record,
+    split_set_by_class,
+    value_from_lanes,
+)
+from .values import MapValue, RuntimeValue, Scan, StaticValue, Val, tabulate
 
-__all__ = ["Action", "Arrival"]
+__all__ = ["StepTestWriter", "SuccessorWriter"]
 
 MERGED = 30
 """A value merged after a branch is assigned to a local if its term is larger than this."""
@@ -45,7 +57,7 @@ too coarse, so successors are counted at run time and this bound is widened like
 
 
 @dataclass(frozen=True)
-class Change:
+class WordUpdate:
     """An update of the bits ``mask`` of a word to ``bits``, shifted left by ``offset``. With
     ``only_sets``, all of these bits become 1 and need not be cleared first."""
 
@@ -56,10 +68,12 @@ class Change:
     only_sets: bool = False
 
 
-class Action(Body):
+class SuccessorWriter(ExpressionWriter):
     """Generates the function that writes the successors of a state under one action."""
 
-    def __init__(self, program: Program, layout: Layout, static: Static, action: n.Action) -> None:
+    def __init__(
+        self, program: ProgramWriter, layout: Layout, static: StaticEvaluator, action: n.Action
+    ) -> None:
         super().__init__(program, layout, static)
         self.action = action
         self.successors = 0
@@ -68,67 +82,67 @@ class Action(Body):
         self._blocks: dict[int, bool] = {}
         self.assigned_at: dict[str, Span] = {}
 
-    def write(self) -> None:
+    def write_action(self) -> None:
         """Write all instances of the action in turn, each starting from the same state."""
         self.loaded_fields = dict(self.fields)
         parameters = [p for p in self.action.parameters if not p.drawn]
         if self.program.compact:
-            self.write_compact(parameters)
+            self.write_action_with_loops(parameters)
         else:
-            self.instances(parameters, self.action.body)
+            self.write_instances(parameters, self.action.body)
 
-    def write_compact(self, parameters: list[n.Parameter]) -> None:
-        room = STEPS * self.program.bounds.length("steps of one action") ** 2
-        self.line(f"end = o + {room * self.layout.words}")
-        self.instances(parameters, self.action.body)
+    def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
+        room = STEPS * self.program.bounds.capacity("steps of one action") ** 2
+        self.add_line(f"end = o + {room * self.layout.words}")
+        self.write_instances(parameters, self.action.body)
         self.successors = min(self.successors, room)
 
-    def instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
+    def write_instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
         """Write the body for all values of these parameters, behind the guards that need none of
         them."""
         if not parameters:
-            first, body = self.hoisted(body, parameters)
-            self.instance((*first, *body))
+            first, body = self.split_hoistable(body, parameters)
+            self.write_instance((*first, *body))
             return
         domains = [tuple(self.codec.values(p.sort)) for p in parameters]
-        first, body = self.hoisted(body, parameters) if all(domains) else ((), body)
+        first, body = self.split_hoistable(body, parameters) if all(domains) else ((), body)
         p, *rest = parameters
 
-        def each() -> None:
+        def enumerate_parameter() -> None:
             env, fields, facts = self.env, self.fields, self.facts
 
-            def visit(x: Val) -> None:
+            def bind_parameter(x: Val) -> None:
                 self.env, self.fields = {**env, p.name: x}, fields
-                self.instances(rest, body)
+                self.write_instances(rest, body)
 
             if self.program.compact:
-                loop_over(self, Known(SeqSort(p.sort), (domains[0],)), visit)
+                write_domain_loop(self, StaticValue(SeqSort(p.sort), (domains[0],)), bind_parameter)
                 return
             for x in domains[0]:
-                visit(Known(p.sort, (x,)))
+                bind_parameter(StaticValue(p.sort, (x,)))
                 self.facts = facts
 
-        self.run(first, each)
+        self.write_statements(first, enumerate_parameter)
 
-    def hoisted(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+    def split_hoistable(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
         """Return the guards and locals that can precede these parameters, and the remaining
         statements."""
         key = id(body), len(parameters)
         if key not in self._hoisted:
-            self._hoisted[key] = hoisted(body, {p.name for p in parameters})
+            self._hoisted[key] = hoist_guards(body, {p.name for p in parameters})
         return self._hoisted[key]
 
-    def instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_instance(self, body: tuple[n.Stmt, ...]) -> None:
         """Write the rest of the action for the chosen arguments."""
-        self.run(body, self.emit)
+        self.write_statements(body, self.write_successor)
 
-    def run(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
+    def write_statements(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write the statements. The continuation ``done`` writes what follows them."""
         for i, s in enumerate(body):
             if self.may_block(s):
-                self.statement(s, body[i + 1 :], done)
+                self.write_statement(s, body[i + 1 :], done)
                 return
-            self.statement(s, (), lambda: None)  # avoids deep recursion in a long action
+            self.write_statement(s, (), lambda: None)  # avoids deep recursion in a long action
         done()
 
     def may_block(self, s: n.Stmt) -> bool:
@@ -138,68 +152,75 @@ class Action(Body):
             self._blocks[id(s)] = any(isinstance(x, n.Require | n.Choose) for x in inside)
         return self._blocks[id(s)]
 
-    def statement(self, s: n.Stmt, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
+    def write_statement(
+        self, s: n.Stmt, rest: tuple[n.Stmt, ...], done: Callable[[], None]
+    ) -> None:
         self.span = s.span
         match s:
             case n.Require():
-                condition = self.test(s.condition)
+                condition = self.lower_condition(s.condition)
                 if condition != FALSE:
-                    with self.when(condition):
-                        self.run(rest, done)
+                    with self.if_block(condition):
+                        self.write_statements(rest, done)
             case n.Choose():
-                self.choose(s, rest, done)
+                self.write_choice(s, rest, done)
             case n.Let():
-                value = self.named_value(self.value(s.value))
+                value = self.name_large_parts(self.lower_expression(s.value))
                 self.env = {**self.env, s.name: value}
-                self.run(rest, done)
+                self.write_statements(rest, done)
             case n.Assign():
-                self.fields = {**self.fields, s.field: self.stored(s.field, self.value(s.value))}
+                self.fields = {
+                    **self.fields,
+                    s.field: self.coerce_to_field(s.field, self.lower_expression(s.value)),
+                }
                 self.assigned_at[s.field] = s.span
-                self.run(rest, done)
+                self.write_statements(rest, done)
             case n.Branch():
-                self.branch(s, rest, done)
+                self.write_if_statement(s, rest, done)
             case n.Loop():
-                self.unrolled(s, rest, done)
+                self.write_for_loop(s, rest, done)
             case n.Perform() | n.Return():
                 raise InternalError(f"{s.span}: a statement that was to be expanded")
             case _:
                 assert_never(s)
 
-    def stored(self, name: str, v: Val) -> Val:
+    def coerce_to_field(self, name: str, v: Val) -> Val:
         """Convert a value to the shape in which a field stores it."""
         shape = self.layout.fields[name]
-        return self._stored(shape, v, self.fields.get(name))
+        return self._coerce_changed_parts(shape, v, self.fields.get(name))
 
-    def _stored(self, shape: Shape, v: Val, old: Val | None) -> Val:
+    def _coerce_changed_parts(self, shape: Shape, v: Val, old: Val | None) -> Val:
         if isinstance(shape, MapShape):
-            entries = entries_of(self, v)
-            before = entries_of(self, old) if old is not None else (None,) * shape.keys
+            entries = map_entries(self, v)
+            before = map_entries(self, old) if old is not None else (None,) * shape.keys
             pairs = zip(entries, before, strict=True)
-            return Entries(shape.sort, tuple(self._stored(shape.of, x, y) for x, y in pairs))
+            return MapValue(
+                shape.sort, tuple(self._coerce_changed_parts(shape.of, x, y) for x, y in pairs)
+            )
         if v is old:
             return v
-        made = fit(self, v, shape)
-        return self.named_value(made)
+        made = coerce(self, v, shape)
+        return self.name_large_parts(made)
 
-    def choose(self, s: n.Choose, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
+    def write_choice(self, s: n.Choose, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write one step for each element of the domain that has the chosen variable's sort."""
-        domain = domain_of(self, s.domain)
+        domain = lower_domain(self, s.domain)
         outer_env, outer_fields = self.env, self.fields
 
-        def take(x: Val) -> None:
+        def continue_with_element(x: Val) -> None:
             self.env, self.fields = {**outer_env, s.name: x}, outer_fields
-            self.run(rest, done)
+            self.write_statements(rest, done)
             self.env, self.fields = outer_env, outer_fields
 
-        if isinstance(domain, Computed) and isinstance(domain.shape, SplitShape):
+        if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
             wanted = s.sort.records if isinstance(s.sort, UnionSort) else (s.sort,)
-            for record, piece in pieces_of(domain):
+            for record, piece in split_set_by_class(domain):
                 if record in wanted:
-                    self.choose_among(s, rest, piece, take)
+                    self.write_choice_in_domain(s, rest, piece, continue_with_element)
         else:
-            self.choose_among(s, rest, domain, take)
+            self.write_choice_in_domain(s, rest, domain, continue_with_element)
 
-    def choose_among(
+    def write_choice_in_domain(
         self,
         s: n.Choose,
         rest: tuple[n.Stmt, ...],
@@ -207,39 +228,39 @@ class Action(Body):
         take: Callable[[Val], None],
     ) -> None:
         if (
-            isinstance(domain, Computed)
-            and isinstance(domain.shape, SetShape)
+            isinstance(domain, RuntimeValue)
+            and isinstance(domain.shape, BitSetShape)
             and not self.program.compact
         ):
             for part in domain.shape.parts:
                 for k in range(len(part.sizes)):
-                    self.choose_in_lane(s, rest, domain, part, k, take)
+                    self.write_choice_in_lane(s, rest, domain, part, k, take)
             return
-        listed = self.listed_choice(domain)
+        listed = self.unrolled_choices(domain)
         if listed is not None:
             for x, condition in listed:
-                is_it = self.is_of(x, s.sort)
+                is_it = self.has_sort(x, s.sort)
                 facts = self.facts
-                with self.when(t.both((condition, is_it))):
-                    if t.both((condition, is_it)) != FALSE:
-                        take(self.as_sort(x, s.sort))
+                with self.if_block(t.conjunction((condition, is_it))):
+                    if t.conjunction((condition, is_it)) != FALSE:
+                        take(self.narrow_to_sort(x, s.sort))
                 self.facts = facts
             return
 
-        def visit(x: Val) -> None:
-            is_it = self.is_of(x, s.sort)
+        def visit_element(x: Val) -> None:
+            is_it = self.has_sort(x, s.sort)
             if is_it != FALSE:
-                with self.when(is_it):
-                    take(self.as_sort(x, s.sort))
+                with self.if_block(is_it):
+                    take(self.narrow_to_sort(x, s.sort))
 
-        loop_over(self, domain, visit, once=True)
+        write_domain_loop(self, domain, visit_element, once=True)
 
-    def choose_in_lane(
+    def write_choice_in_lane(
         self,
         s: n.Choose,
         rest: tuple[n.Stmt, ...],
-        domain: Computed,
-        part: SetPart,
+        domain: RuntimeValue,
+        part: BitSetPart,
         number: int,
         take: Callable[[Val], None],
     ) -> None:
@@ -249,32 +270,34 @@ class Action(Body):
         keys, so that each loop knows which entries of the state it accesses.
         """
         lane = domain.lanes[part.first + number]
-        scan, _ = scanned(self, part, number)
+        scan, _ = new_lane_scan(self, part, number)
         facts = self.facts
         if len(scan.domain) <= LARGEST_WRITTEN_OUT:
             for i, x in enumerate(scan.domain):
-                with self.when(t.bit(lane, i)):
-                    take(Known(part.element.sort, (x,)))
+                with self.if_block(t.is_bit_set(lane, i)):
+                    take(StaticValue(part.element.sort, (x,)))
                 self.facts = facts
             return
-        for mask in self.groups(s, rest, part, scan):
-            scan = Scan(self.fresh("i"), scan.domain)
-            inside = known(
+        for mask in self.group_by_map_keys(s, rest, part, scan):
+            scan = Scan(self.fresh_name("i"), scan.domain)
+            inside = tabulate(
                 part.element.sort,
                 (scan,),
-                partial(_element_at, scan),
+                partial(_scanned_element, scan),
             )
-            visit = partial(take, where_visited(inside, scan, mask))
-            each_bit(self, t.band(lane, Const(mask)), scan, visit)
+            visit = partial(take, restrict_to_positions(inside, scan, mask))
+            write_set_bit_loop(self, t.bitwise_and(lane, Const(mask)), scan, visit)
             self.facts = facts
 
-    def groups(self, s: n.Choose, rest: tuple[n.Stmt, ...], part: SetPart, scan: Scan) -> list[int]:
+    def group_by_map_keys(
+        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: Scan
+    ) -> list[int]:
         """Return masks that group a lane's elements by the fields that the statements use as map
         keys."""
         record = part.element.sort
         if not isinstance(record, RecordSort):
             return [(1 << len(scan.domain)) - 1]
-        keys = keys_used(s.name, rest)
+        keys = fields_used_as_map_keys(s.name, rest)
         numbers = [i + 1 for i, (name, _) in enumerate(record.fields) if name in keys]
         found: dict[tuple[object, ...], int] = {}
         for i, x in enumerate(scan.domain):
@@ -284,45 +307,47 @@ class Action(Body):
             return [(1 << len(scan.domain)) - 1]
         return list(found.values())
 
-    def listed_choice(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
+    def unrolled_choices(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
         """Return the elements to choose from without duplicates, or None if they are too many to
         unroll."""
-        listed = listing(self, domain)
+        listed = unroll_domain(self, domain)
         if listed is None or isinstance(domain, n.Range) or not isinstance(domain.sort, SeqSort):
             return listed
         once: list[tuple[Val, Term]] = []
         for x, condition in listed:
-            new = [t.negation(t.both((c, are_equal(self, x, y)))) for y, c in once]
-            once.append((x, t.both((condition, *new))))
+            new = [t.negation(t.conjunction((c, are_equal(self, x, y)))) for y, c in once]
+            once.append((x, t.conjunction((condition, *new))))
         return once
 
-    def is_of(self, x: Val, sort: Sort) -> Term:
+    def has_sort(self, x: Val, sort: Sort) -> Term:
         """Return the condition that an element has this sort."""
         match sort:
             case RecordSort():
-                return is_record(self, x, sort)
+                return is_record_class(self, x, sort)
             case UnionSort():
-                return t.either(is_record(self, x, r) for r in sort.records)
+                return t.disjunction(is_record_class(self, x, r) for r in sort.records)
             case _:
                 return TRUE
 
-    def as_sort(self, x: Val, sort: Sort) -> Val:
-        return as_record(self, x, sort) if isinstance(sort, RecordSort) else x
+    def narrow_to_sort(self, x: Val, sort: Sort) -> Val:
+        return narrow_to_record(self, x, sort) if isinstance(sort, RecordSort) else x
 
-    def branch(self, s: n.Branch, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
-        test = self.test(s.test)
+    def write_if_statement(
+        self, s: n.Branch, rest: tuple[n.Stmt, ...], done: Callable[[], None]
+    ) -> None:
+        test = self.lower_condition(s.test)
         if isinstance(test, Const):
-            self.run((*(s.then if test.value else s.orelse), *rest), done)
+            self.write_statements((*(s.then if test.value else s.orelse), *rest), done)
             return
-        self.forked(
-            self.assigned(test, "b") if t.size_of(test) > 3 else test,
-            partial(self.run, s.then),
-            partial(self.run, s.orelse),
+        self.write_branches_and_merge(
+            self.assign_to_local(test, "b") if t.term_size(test) > 3 else test,
+            partial(self.write_statements, s.then),
+            partial(self.write_statements, s.orelse),
             self.may_block(s),
-            lambda: self.run(rest, done),
+            lambda: self.write_statements(rest, done),
         )
 
-    def forked(
+    def write_branches_and_merge(
         self,
         test: Term,
         then: Callable[[Callable[[], None]], None],
@@ -335,23 +360,23 @@ class Action(Body):
         start_env, start_fields = self.env, self.fields
         ends: list[tuple[Env, Fields] | None] = []
         blocks: list[Lines] = []
-        going = self.fresh("b") if may_block else None
+        going = self.fresh_name("b") if may_block else None
         for way, fact in ((then, test), (orelse, t.negation(test))):
             reached: list[tuple[Env, Fields]] = []
 
-            def arrive(reached: list[tuple[Env, Fields]] = reached) -> None:
+            def record_branch_end(reached: list[tuple[Env, Fields]] = reached) -> None:
                 reached.append((self.env, self.fields))
                 if going is not None:
-                    self.line(f"{going.text} = 1")
+                    self.add_line(f"{going.text} = 1")
 
             self.env, self.fields = start_env, start_fields
-            lines, _ = self.apart(partial(way, arrive), fact)
+            lines, _ = self.capture_lines(partial(way, record_branch_end), fact)
             if len(reached) > 1:
                 raise InternalError(f"{self.span}: a choice inside a branch")
             ends.append(reached[0] if reached else None)
             blocks.append(lines)
         if going is not None:
-            self.line(f"{going.text} = 0")
+            self.add_line(f"{going.text} = 0")
         then_lines, else_lines = blocks
         if then_lines:
             self.lines += [if_line(test), then_lines]
@@ -368,61 +393,78 @@ class Action(Body):
             self.env, self.fields = one
         else:
             self.fields = {
-                name: self.merged(test, first[1][name], second[1][name]) for name in start_fields
+                name: self.merge_values(test, first[1][name], second[1][name])
+                for name in start_fields
             }
             names = first[0].keys() & second[0].keys()
-            self.env = {x: self.merged(test, first[0][x], second[0][x]) for x in sorted(names)}
+            self.env = {
+                x: self.merge_values(test, first[0][x], second[0][x]) for x in sorted(names)
+            }
         if going is not None:
-            with self.when(going):
+            with self.if_block(going):
                 after()
         else:
             after()
 
-    def merged(self, test: Term, a: Val, b: Val) -> Val:
+    def merge_values(self, test: Term, a: Val, b: Val) -> Val:
         """Select between two values. A large result is assigned to a local: the following code may
         be written in both arms of the next branch, and the text would double at each branch."""
-        return a if a is b or a == b else self.named_value(chosen(self, test, a, b), MERGED)
+        return (
+            a if a is b or a == b else self.name_large_parts(select_value(self, test, a, b), MERGED)
+        )
 
-    def unrolled(self, s: n.Loop, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
+    def write_for_loop(self, s: n.Loop, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write a loop's body once for each possible element, guarded by its membership. If there
         are too many, write a run-time loop."""
-        domain = domain_of(self, s.domain)
-        listed = self.listed_loop(domain)
+        domain = lower_domain(self, s.domain)
+        listed = self.unrolled_loop_elements(domain)
         if listed is None:
-            self.rounds(s, domain, partial(self.run, rest, done))
+            self.write_runtime_loop(s, domain, partial(self.write_statements, rest, done))
             return
         hidden = self.env.get(s.name)
 
-        def step(number: int) -> None:
+        def write_iteration(number: int) -> None:
             if number == len(listed):
                 env = {x: v for x, v in self.env.items() if x != s.name}
                 self.env = env if hidden is None else {**env, s.name: hidden}
-                self.run(rest, done)
+                self.write_statements(rest, done)
                 return
             x, condition = listed[number]
 
-            def body(arrived: Callable[[], None]) -> None:
+            def write_loop_body(arrived: Callable[[], None]) -> None:
                 self.env = {**self.env, s.name: x}
-                self.run(s.body, arrived)
+                self.write_statements(s.body, arrived)
 
             if condition == TRUE:
-                body(lambda: step(number + 1))
+                write_loop_body(lambda: write_iteration(number + 1))
             elif condition == FALSE:
-                step(number + 1)
+                write_iteration(number + 1)
             else:
                 blocks = any(isinstance(y, n.Require) for y in walk.statements_in(s.body))
-                self.forked(condition, body, _skip, blocks, lambda: step(number + 1))
+                self.write_branches_and_merge(
+                    condition,
+                    write_loop_body,
+                    _write_empty_branch,
+                    blocks,
+                    lambda: write_iteration(number + 1),
+                )
 
-        step(0)
+        write_iteration(0)
 
-    def listed_loop(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
+    def unrolled_loop_elements(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
         if self.program.compact:
             return None
-        if isinstance(domain, Computed) and not isinstance(domain.sort, SeqSort):
-            return written_out(self, domain) if most_elements(domain) <= MOST_ROUNDS else None
-        return listing(self, domain)
+        if isinstance(domain, RuntimeValue) and not isinstance(domain.sort, SeqSort):
+            return (
+                unroll_collection(self, domain)
+                if collection_capacity(domain) <= MOST_ROUNDS
+                else None
+            )
+        return unroll_domain(self, domain)
 
-    def rounds(self, s: n.Loop, domain: Val | n.Range, after: Callable[[], None]) -> None:
+    def write_runtime_loop(
+        self, s: n.Loop, domain: Val | n.Range, after: Callable[[], None]
+    ) -> None:
         """Write the body once, in a loop that carries the values it changes between iterations."""
         env, fields = self.env, self.fields
         sorts: dict[str, Sort] = {}
@@ -431,59 +473,67 @@ class Action(Body):
                 sort = common_sort(sorts.get(let.name, env[let.name].sort), let.value.sort)
                 if sort is not None:  # else the name is left over from a block that has ended
                     sorts[let.name] = sort
-        names = {x: Carried(self, fit(self, env[x], changing(self, sorts[x]))) for x in sorts}
+        names = {
+            x: LoopCarriedValue(self, coerce(self, env[x], loop_variable_shape(self, sorts[x])))
+            for x in sorts
+        }
         written = {
-            x: Carried(self, fit(self, fields[x], self.layout.fields[x]))
+            x: LoopCarriedValue(self, coerce(self, fields[x], self.layout.fields[x]))
             for x in sorted(walk.fields_written(s.body))
         }
-        going = self.assigned(TRUE, "b")
+        going = self.assign_to_local(TRUE, "b")
 
-        def look(at: Callable[[Carried], Computed]) -> None:
-            self.env = {**env, **{x: unlaned(c.shape, at(c).lanes) for x, c in names.items()}}
-            self.fields = fields | {x: unlaned(c.shape, at(c).lanes) for x, c in written.items()}
+        def bind_carried_values(at: Callable[[LoopCarriedValue], RuntimeValue]) -> None:
+            self.env = {
+                **env,
+                **{x: value_from_lanes(c.shape, at(c).lanes) for x, c in names.items()},
+            }
+            self.fields = fields | {
+                x: value_from_lanes(c.shape, at(c).lanes) for x, c in written.items()
+            }
 
-        def arrive() -> None:
+        def store_carried_values() -> None:
             for carried, now in ((names, self.env), (written, self.fields)):
                 for x, c in carried.items():
-                    c.write(fit(self, now[x], c.shape))
-            self.line(f"{going.text} = 1")
+                    c.write(coerce(self, now[x], c.shape))
+            self.add_line(f"{going.text} = 1")
 
-        def visit(x: Val) -> None:
-            with self.under(f"if {going.text}:"):
-                self.line(f"{going.text} = 0")
-                look(Carried.read)
+        def write_iteration(x: Val) -> None:
+            with self.indented_block(f"if {going.text}:"):
+                self.add_line(f"{going.text} = 0")
+                bind_carried_values(LoopCarriedValue.read)
                 self.env = {**self.env, s.name: x}
-                self.run(s.body, arrive)
+                self.write_statements(s.body, store_carried_values)
 
-        loop_over(self, domain, visit)
-        look(lambda c: c.value)
-        with self.when(going if any(walk.conditions_of(s.body)) else TRUE):
+        write_domain_loop(self, domain, write_iteration)
+        bind_carried_values(lambda c: c.value)
+        with self.if_block(going if any(walk.conditions_of(s.body)) else TRUE):
             after()
 
-    def emit(self) -> None:
+    def write_successor(self) -> None:
         """Write the code that stores the successor."""
-        self.program.spend(self.repeats / 2)
+        self.program.charge_unroll_budget(self.repeats / 2)
         if self.program.compact:
             facts = self.facts
-            self.need_bound("room", "steps of one action", t.less(Name("o"), Name("end")))
+            self.require_bound("room", "steps of one action", t.less(Name("o"), Name("end")))
             self.facts = facts  # the check must be repeated for the next successor
-        for i, word in enumerate(self.successor(self.changed())):
+        for i, word in enumerate(self.successor_words(self.word_updates())):
             place_of = f"o + {i}" if i else "o"
-            self.line(f"sto(out, {place_of}, {t.show(word)})")
-        self.line(f"o = o + {self.layout.words}")
+            self.add_line(f"sto(out, {place_of}, {t.to_source(word)})")
+        self.add_line(f"o = o + {self.layout.words}")
         self.successors += self.repeats
 
-    def changed(self) -> list[Change]:
+    def word_updates(self) -> list[WordUpdate]:
         """Return the updates of all bits that the assignments so far may have changed."""
         layout = self.layout
-        changes: list[Change] = []
+        changes: list[WordUpdate] = []
         for name, shape in layout.fields.items():
             if self.fields[name] is self.loaded_fields[name]:
                 continue
-            made = fit(self, self.fields[name], shape)
+            made = coerce(self, self.fields[name], shape)
             if self.program.checked and self.fields[name] != self.loaded_fields[name]:
                 self.span = self.assigned_at.get(name, self.action.span)
-                self.keep(made)
+                self.write_range_checks(made)
             for place, x in zip(layout.places[name], made.lanes, strict=True):
                 old: Term = t.Bits(Name(f"w{place.word}"), place.offset, place.lane.width)
                 if place.lane.width == 0 or x == t.add(old, Const(place.lane.low)):
@@ -491,13 +541,13 @@ class Action(Body):
                 bits = t.subtract(x, Const(place.lane.low)) if place.lane.low else x
                 match bits:
                     case t.Op("|", (t.Bits(_, at, _) as whole, Const(new))) if whole == old:
-                        changes.append(Change(place.word, new << at, at, Const(new), True))
+                        changes.append(WordUpdate(place.word, new << at, at, Const(new), True))
                     case _:
                         mask = ((1 << place.lane.width) - 1) << place.offset
-                        changes.append(Change(place.word, mask, place.offset, bits))
+                        changes.append(WordUpdate(place.word, mask, place.offset, bits))
         return changes
 
-    def successor(self, changes: list[Change]) -> list[Term]:
+    def successor_words(self, changes: list[WordUpdate]) -> list[Term]:
         """Return the words of the successor."""
         words: list[Term] = [Name(f"w{i}") for i in range(self.layout.words)]
         for word in dict.fromkeys(c.word for c in changes):
@@ -505,36 +555,42 @@ class Action(Body):
             cleared = 0
             for c in mine:
                 cleared |= 0 if c.only_sets else c.mask
-            added = t.side_by_side((c.bits, c.offset) for c in mine)
-            kept = t.band(words[word], Const((1 << 63) - 1 ^ cleared)) if cleared else words[word]
-            words[word] = t.bor(kept, added)
+            added = t.concatenate_bit_fields((c.bits, c.offset) for c in mine)
+            kept = (
+                t.bitwise_and(words[word], Const((1 << 63) - 1 ^ cleared))
+                if cleared
+                else words[word]
+            )
+            words[word] = t.bitwise_or(kept, added)
         return words
 
 
-class Arrival(Action):
+class StepTestWriter(SuccessorWriter):
     """Generates a function that tests whether an action leads to the state in ``v0``, ``v1``, ...
 
     Guards cost more than effects. So the bits that an instance of the action leaves unchanged or
     sets to constants are compared before anything is computed, unless that could hide an error.
     """
 
-    def __init__(self, program: Program, layout: Layout, static: Static, action: n.Action) -> None:
+    def __init__(
+        self, program: ProgramWriter, layout: Layout, static: StaticEvaluator, action: n.Action
+    ) -> None:
         super().__init__(program, layout, static, action)
         self._kept: list[int] = []
         self._set: list[dict[int, int]] = []
 
-    def write_compact(self, parameters: list[n.Parameter]) -> None:
-        self.instances(parameters, self.action.body)
+    def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
+        self.write_instances(parameters, self.action.body)
 
-    def hoisted(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+    def split_hoistable(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
         return (), body
 
-    def instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words
         self._kept = [(1 << 63) - 1] * words  # bits that no path through the action changes
         self._set = []  # for each path, the bits that become constants
-        lines, _ = self.apart(partial(super().instance, body))
-        if any(x.startswith("return ") and x != "return 1" for x in flat(lines)):
+        lines, _ = self.capture_lines(partial(super().write_instance, body))
+        if any(x.startswith("return ") and x != "return 1" for x in flatten_lines(lines)):
             self.lines += lines
             return
         if not self._set:
@@ -542,17 +598,17 @@ class Arrival(Action):
         tests: list[Term] = []
         for k in range(words):
             before, after, kept = Name(f"w{k}"), Name(f"v{k}"), Const(self._kept[k])
-            tests.append(t.equal(t.band(before, kept), t.band(after, kept)))
+            tests.append(t.equal(t.bitwise_and(before, kept), t.bitwise_and(after, kept)))
             for bit in range(63):
                 found = {way.get(64 * k + bit) for way in self._set}
                 if len(found) == 1 and None not in found:
                     (value,) = found
-                    tests.append(t.tested(after, 1 << bit, (value or 0) << bit))
-        with self.when(t.both(tests)):
+                    tests.append(t.masked_equal(after, 1 << bit, (value or 0) << bit))
+        with self.if_block(t.conjunction(tests)):
             self.lines += lines
 
-    def emit(self) -> None:
-        changes = self.changed()
+    def write_successor(self) -> None:
+        changes = self.word_updates()
         constant: dict[int, int] = {}
         for c in changes:
             self._kept[c.word] &= ~c.mask
@@ -562,22 +618,22 @@ class Arrival(Action):
                     if c.mask >> bit & 1:
                         constant[64 * c.word + bit] = value >> bit & 1
         self._set.append(constant)
-        words = self.successor(changes)
-        reached = t.both(t.equal(w, Name(f"v{i}")) for i, w in enumerate(words))
-        with self.when(reached):
-            self.line("return 1")
+        words = self.successor_words(changes)
+        reached = t.conjunction(t.equal(w, Name(f"v{i}")) for i, w in enumerate(words))
+        with self.if_block(reached):
+            self.add_line("return 1")
 
 
-def flat(lines: Lines) -> Iterator[str]:
+def flatten_lines(lines: Lines) -> Iterator[str]:
     """Yield all lines, including those of nested blocks."""
     for x in lines:
         if isinstance(x, str):
             yield x
         else:
-            yield from flat(x)
+            yield from flatten_lines(x)
 
 
-def keys_used(name: str, body: Iterable[n.Stmt]) -> set[str]:
+def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
     """Return the fields of the record ``name`` that the statements use as map keys."""
     meaning: dict[str, n.Expr] = {}
     for s in walk.statements_in(body):
@@ -587,33 +643,33 @@ def keys_used(name: str, body: Iterable[n.Stmt]) -> set[str]:
         if isinstance(e, n.Bind):
             meaning.setdefault(e.name, e.value)
 
-    def field(e: n.Expr, depth: int = 0) -> Iterator[str]:
+    def record_fields_in(e: n.Expr, depth: int = 0) -> Iterator[str]:
         match e:
             case n.Attr(of=n.Var(name=x), name=attribute) if x == name:
                 yield attribute
             case n.Var(name=x) if x in meaning and depth < 8:
-                yield from field(meaning[x], depth + 1)
+                yield from record_fields_in(meaning[x], depth + 1)
             case n.Item(of=n.Var(name=x), index=i) if x in meaning and depth < 8:
                 value = meaning[x]
                 if isinstance(value, n.Tuple):
-                    yield from field(value.items[i], depth + 1)
+                    yield from record_fields_in(value.items[i], depth + 1)
             case n.Tuple():
                 for item in e.items:
-                    yield from field(item, depth + 1)
+                    yield from record_fields_in(item, depth + 1)
             case _:
                 pass
 
     found: set[str] = set()
     for e in walk.everything_in(body):
         if isinstance(e, n.Get | n.Put):
-            found.update(field(e.key))
+            found.update(record_fields_in(e.key))
     return found
 
 
-def _element_at(scan: Scan, places: dict[Scan, int]) -> Value:
+def _scanned_element(scan: Scan, places: dict[Scan, int]) -> Value:
     """Return the element of a scan's domain at these loop positions."""
     return scan.domain[places[scan]]
 
 
-def _skip(arrived: Callable[[], None]) -> None:
+def _write_empty_branch(arrived: Callable[[], None]) -> None:
     arrived()

@@ -23,18 +23,18 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .flow import Kinds
-from .patterns import Patterns
+from .element_patterns import ElementPatterns
+from .int_flow import IntFlowGroups
 
 __all__ = [
     "BRIEF",
-    "Bounds",
     "DENSE",
-    "ELSEWHERE",
     "LARGEST_INT",
-    "OutOfBounds",
     "TOO_LARGE",
-    "observe",
+    "USE_INTERPRETER",
+    "Bounds",
+    "OutOfBounds",
+    "widen_for_value",
 ]
 
 BRIEF = "lines of a function"
@@ -46,8 +46,8 @@ LONG_LIST = 64
 
 LARGEST_INT = (1 << 62) - 1
 """The largest magnitude of an int. Such an int fits a lane, and the sum of two fits a word."""
-ELSEWHERE = "the interpreter can run it (--engine interpret)"
-TOO_LARGE = f"an int reaches 2**62 or -2**62, which is too large for native code; {ELSEWHERE}"
+USE_INTERPRETER = "the interpreter can run it (--engine interpret)"
+TOO_LARGE = f"an int reaches 2**62 or -2**62, which is too large for native code; {USE_INTERPRETER}"
 
 
 class Bounds:
@@ -57,9 +57,9 @@ class Bounds:
     occurs), or ``x[]`` (the elements of ``x``). Bounds only ever grow.
     """
 
-    def __init__(self, kinds: Kinds | None = None) -> None:
-        self.kinds = Kinds() if kinds is None else kinds
-        self.patterns = Patterns()
+    def __init__(self, kinds: IntFlowGroups | None = None) -> None:
+        self.kinds = IntFlowGroups() if kinds is None else kinds
+        self.patterns = ElementPatterns()
         self.low: dict[str, int] = {}
         self.high: dict[str, int] = {}
         self.room: dict[str, int] = {}
@@ -68,14 +68,14 @@ class Bounds:
         self._widened: set[int] = set()
         self._met: dict[str, set[Any]] = {}
 
-    def new_among(self, place: str, elements: Iterable[Any]) -> list[Any]:
+    def take_unseen_elements(self, place: str, elements: Iterable[Any]) -> list[Any]:
         """Return the elements not seen at this place before, and remember them."""
         met = self._met.setdefault(place, set())
         new = [x for x in elements if x not in met]
         met.update(new)
         return new
 
-    def number(self, which: str, place: str) -> int:
+    def bound_number(self, which: str, place: str) -> int:
         """Return the number by which a program reports that it exceeded this bound."""
         key = (which, place)
         if key not in self._numbers:
@@ -96,39 +96,39 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
-    def extent(self) -> dict[str, int]:
+    def sizes_by_place(self) -> dict[str, int]:
         """Return, for each place, a number that grows whenever its bounds are widened."""
         facts = {f"facts {x}": len(seen) for x, seen in self.patterns.seen.items()}
         ints = {f"ints {x}": high - self.low[x] for x, high in self.high.items()}
         return facts | ints | self.room
 
-    def spare(self) -> None:
+    def add_spare_capacity(self) -> None:
         """Add a third to the capacity of the sampled sets. The fullest sets are too rare to be
         sampled, and widening would add a half."""
         for place, elements in self._met.items():
             if (room := self.room[place]) > 3:
-                self.admit_length(place, min(len(elements), room + room // 3))
+                self.include_length(place, min(len(elements), room + room // 3))
 
-    def brevity(self) -> int | None:
+    def unroll_limit_number(self) -> int | None:
         """Return the number of the bound :data:`BRIEF` if it has made the program slower, else
         None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
 
-    def set_apart(self, kind: str, sort: Sort) -> str:
+    def create_own_place(self, kind: str, sort: Sort) -> str:
         """Give the computed values of a sort their own place, and return its name."""
-        self.length(f"{kind} {sort}")
+        self.capacity(f"{kind} {sort}")
         return self.place_of(kind, sort)
 
     def place_of(self, kind: str, sort: Sort) -> str:
         """Return the place of ``temporary`` values of a sort, or of those ``local`` to a loop."""
         return own if (own := f"{kind} {sort}") in self.room else kind
 
-    def ints(self, place: str) -> tuple[int, int]:
+    def int_range(self, place: str) -> tuple[int, int]:
         """Return the least and the greatest int that fit at a place. The range always includes
         0."""
         return self.low.setdefault(place, 0), self.high.setdefault(place, 1)
 
-    def length(self, place: str) -> int:
+    def capacity(self, place: str) -> int:
         """Return how many elements fit at a place."""
         return self.room.setdefault(place, 1)
 
@@ -139,11 +139,13 @@ class Bounds:
             case "size":
                 raise Unsupported(f"{place}: {TOO_LARGE}")
             case "low":
-                self.low[place] = -_wider(-self.low[place])
+                self.low[place] = -_next_wider_limit(-self.low[place])
             case "high" if place.startswith(("temporary", "local")):  # mostly what some field holds
-                self.high[place] = max(_wider(self.high[place]), min(63, max(self.high.values())))
+                self.high[place] = max(
+                    _next_wider_limit(self.high[place]), min(63, max(self.high.values()))
+                )
             case "high":
-                self.high[place] = _wider(self.high[place])
+                self.high[place] = _next_wider_limit(self.high[place])
             case "brief":
                 del self.room[place]
             case "pattern":
@@ -155,16 +157,16 @@ class Bounds:
             case _:
                 self.room[place] += max(1, self.room[place] // 2)
         if which == "room" and self.room[place] >= LONG_LIST:
-            self.length(DENSE)
-        self.level()
+            self.capacity(DENSE)
+        self.equalise_related_ints()
 
-    def level(self) -> None:
+    def equalise_related_ints(self) -> None:
         """Give each int the same upper bound as the ints that flow into or out of it."""
         done: set[str] = set()
         for place in list(self.high):
             if place in done:
                 continue
-            same = self.kinds.like(place)
+            same = self.kinds.group_of(place)
             done.update(same)
             places = [x for x in same if x in self.high]
             lengths = [
@@ -174,22 +176,22 @@ class Bounds:
             for x in places:
                 self.high[x] = high
                 for length in lengths:
-                    self.admit(x, length)
+                    self.include_int(x, length)
 
-    def admit(self, place: str, value: int) -> None:
+    def include_int(self, place: str, value: int) -> None:
         """Widen a place's range, by whole bits, to include a value."""
-        low, high = self.ints(place)
+        low, high = self.int_range(place)
         while value < low and low > -LARGEST_INT:  # the search may never come to a larger one
             low = 2 * low - 1
         while value > high and high < LARGEST_INT:
             high = 2 * high + 1
         self.low[place], self.high[place] = low, high
 
-    def admit_length(self, place: str, value: int) -> None:
-        self.room[place] = max(self.length(place), value)
+    def include_length(self, place: str, value: int) -> None:
+        self.room[place] = max(self.capacity(place), value)
 
 
-def _wider(most: int) -> int:
+def _next_wider_limit(most: int) -> int:
     """Add one bit to a limit, or half as many bits again to a large one, which is likely to keep
     growing."""
     more = most.bit_length() // 2 if most >= 1023 else 1
@@ -205,42 +207,42 @@ class OutOfBounds(Exception):
         self.place = place
 
 
-def observe(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) -> None:
+def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) -> None:
     """Widen the bounds so that a value fits at a place."""
     match sort:
         case IntSort():
-            bounds.admit(place, value)
+            bounds.include_int(place, value)
         case OptionSort():
             if value is not None:
-                observe(sort.of, value, place, bounds, codec)
+                widen_for_value(sort.of, value, place, bounds, codec)
         case TupleSort():
             for i, (s, x) in enumerate(zip(sort.items, value, strict=True)):
-                observe(s, x, f"{place}.{i}", bounds, codec)
+                widen_for_value(s, x, f"{place}.{i}", bounds, codec)
         case RecordSort():
             for (name, s), x in zip(sort.fields, value[1:], strict=True):
-                observe(s, x, f"{sort.name}.{name}", bounds, codec)
+                widen_for_value(s, x, f"{sort.name}.{name}", bounds, codec)
         case UnionSort():
-            observe(codec.records[value[0]], value, place, bounds, codec)
+            widen_for_value(codec.records[value[0]], value, place, bounds, codec)
         case SeqSort():
-            bounds.admit_length(place, len(value))
+            bounds.include_length(place, len(value))
             for x in dict.fromkeys(value):
-                observe(sort.of, x, f"{place}[]", bounds, codec)
+                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case SetSort(UnionSort(records)):
             for record in records:
                 tag = codec.tags[record]
                 mine = [x for x in value if x[0] == tag]
-                observe(SetSort(record), mine, f"{place}.{record}", bounds, codec)
+                widen_for_value(SetSort(record), mine, f"{place}.{record}", bounds, codec)
         case SetSort():
-            bounds.admit_length(place, len(value))
-            for x in bounds.new_among(place, value):
-                bounds.patterns.note(sort.of, x)
-                observe(sort.of, x, f"{place}[]", bounds, codec)
+            bounds.include_length(place, len(value))
+            for x in bounds.take_unseen_elements(place, value):
+                bounds.patterns.record_element(sort.of, x)
+                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case BagSort():
-            bounds.admit_length(place, sum(copies for _, copies in value))
+            bounds.include_length(place, sum(copies for _, copies in value))
             for x, _ in value:
-                observe(sort.of, x, f"{place}[]", bounds, codec)
+                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case MapSort():
             for x in value:
-                observe(sort.value, x, place, bounds, codec)
+                widen_for_value(sort.value, x, place, bounds, codec)
         case _:
             pass

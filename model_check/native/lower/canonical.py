@@ -28,14 +28,14 @@ from typing import Any
 from ...backends.symmetry import Factor, Permutation, Symmetry
 from ...ir.sorts import ElementSort
 from . import terms as t
+from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
 from .layout import Layout
-from .moving import Mover
-from .orders import all_orders, tour
-from .signature import Signer
+from .permutation import Permuter
+from .permutation_orders import swaps_for_all_orders, tour_of_group
+from .signature import SignatureWriter
 from .terms import Name
-from .write import Program, Writer, Written, render
 
-__all__ = ["canonical", "is_exact"]
+__all__ = ["generate_canonicaliser", "has_unique_representatives"]
 
 MOST_TRIED = 720
 """The most orders that are tried on one level."""
@@ -46,19 +46,21 @@ MOST_TIED = 9
 NONE = "def canonical(st, s, tmp):\n    return 0"
 
 
-def is_exact(symmetry: Symmetry | None) -> bool:
+def has_unique_representatives(symmetry: Symmetry | None) -> bool:
     """Test whether all states of an orbit are certain to yield the same representative."""
     for f in () if symmetry is None else symmetry.factors:
-        if f.blocks and f.order > _most_tried(sum(len(b) - 1 for b in f.blocks)):
+        if f.blocks and f.order > _max_orders_tried(sum(len(b) - 1 for b in f.blocks)):
             return False
     return True
 
 
-def _most_tried(pairs: int) -> int:
+def _max_orders_tried(pairs: int) -> int:
     return 1 if pairs > MOST_TIED else MOST_TRIED if pairs < 6 else FEWER_TRIED
 
 
-def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> str:
+def generate_canonicaliser(
+    layout: Layout, program: ProgramWriter, symmetry: Symmetry | None
+) -> str:
     """Return ``canonical(st, s, tmp)``, which replaces the state at ``st[s:]`` by the
     representative of its orbit. Its helper functions are added to the program."""
     factors = () if symmetry is None else symmetry.factors
@@ -70,13 +72,13 @@ def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> st
     ordered.sort(key=lambda f: f.order)
     levels = [*listed, *ordered]
     words = layout.words
-    starts = [program.scratch(words) for _ in levels]
-    end = program.scratch(words)
+    starts = [program.allocate_scratch(words) for _ in levels]
+    end = program.allocate_scratch(words)
     for i, factor in enumerate(levels):
         following = starts[i + 1] if i + 1 < len(levels) else None
         later = frozenset(s.name for f in levels[i + 1 :] for s in f.sorts)
-        level = _Level(layout, program, symmetry, i, starts[i], end, following, later)
-        level.write(factor)
+        level = _FactorWriter(layout, program, symmetry, i, starts[i], end, following, later)
+        level.write_factor(factor)
     lines = ["def canonical(st, s, tmp):"]
     lines += [f"    sto(tmp, {starts[0] + k}, ld(st, s + {k}))" for k in range(words)]
     lines.append("    r = least_0(tmp)")
@@ -84,14 +86,14 @@ def canonical(layout: Layout, program: Program, symmetry: Symmetry | None) -> st
     return "\n".join([*lines, "    return 0"])
 
 
-class _Level:
+class _FactorWriter:
     """Generates ``least_k(tmp)``, which returns the address of the least state that the
     permutations of level ``k`` and later levels produce from the state at ``start``."""
 
     def __init__(
         self,
         layout: Layout,
-        program: Program,
+        program: ProgramWriter,
         symmetry: Symmetry,
         number: int,
         start: int,
@@ -110,67 +112,78 @@ class _Level:
         self.words = layout.words
         self.names = [Name(f"w{i}") for i in range(self.words)]
 
-    def write(self, factor: Factor) -> None:
+    def write_factor(self, factor: Factor) -> None:
         if factor.blocks:
-            self.ordered(factor.sorts[0], factor.blocks)
+            self.write_signature_sort(factor.sorts[0], factor.blocks)
         else:
-            generators, steps = tour(factor.members)
-            self.moves(generators)
-            lines = self.leading()
+            generators, steps = tour_of_group(factor.members)
+            self.add_permutation_function(generators)
+            lines = self.load_state_lines()
             lines += [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
-            table = self.program.table((*steps, -1))
-            self.finish([*lines, *self.descend(), *self.tries(table.text, "0")])
+            table = self.program.intern_table((*steps, -1))
+            self.add_level_function(
+                [*lines, *self.next_level_lines(), *self.try_all_orders_lines(table.text, "0")]
+            )
 
     # ------------------------------------------------------------------------------ a sort
-    def ordered(self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]) -> None:
+    def write_signature_sort(self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]) -> None:
         """Write a level that sorts elements by their signatures."""
         size = self.layout.codec.size(sort)
-        f = Writer(self.program, self.layout)
-        signer = Signer(f, sort, self.later)
+        f = FunctionWriter(self.program, self.layout)
+        signer = SignatureWriter(f, sort, self.later)
         neighbours = [(x, y) for b in blocks for x, y in itertools.pairwise(b)]
-        exchanges = {(x, y): self.exchange(sort, size, x, y) for x, y in neighbours}
+        exchanges = {(x, y): self.transposition(sort, size, x, y) for x, y in neighbours}
         for x in sorted({x for b in blocks for x in b}):
-            name = signer.signature(self.layout, self.names, x)
-            f.line(f"g{x} = {name.text}")
+            name = signer.write_signature(self.layout, self.names, x)
+            f.add_line(f"g{x} = {name.text}")
         if len(neighbours) > MOST_TIED:
-            self.moves(list(exchanges.values()))
-            self.finish([*self.leading(), *_flat(f.lines), *self.sorting(blocks), *self.descend()])
+            self.add_permutation_function(list(exchanges.values()))
+            self.add_level_function(
+                [
+                    *self.load_state_lines(),
+                    *_render_unindented(f.lines),
+                    *self.sorting_loop_lines(blocks),
+                    *self.next_level_lines(),
+                ]
+            )
             return
         for block in blocks:
             for end in range(len(block) - 1, 0, -1):
                 for x, y in itertools.pairwise(block[: end + 1]):
-                    with f.under(f"if g{y} < g{x}:"):
-                        self.apply(f, exchanges[x, y])
-                        f.line(f"g = g{x}")
-                        f.line(f"g{x} = g{y}")
-                        f.line(f"g{y} = g")
-        f.line("tied = 0")
-        f.line("open = 0")
+                    with f.indented_block(f"if g{y} < g{x}:"):
+                        self.write_permutation(f, exchanges[x, y])
+                        f.add_line(f"g = g{x}")
+                        f.add_line(f"g{x} = g{y}")
+                        f.add_line(f"g{y} = g")
+        f.add_line("tied = 0")
+        f.add_line("open = 0")
         for k, (x, y) in enumerate(neighbours):
-            with f.under(f"if g{x} == g{y}:"):
-                f.line(f"tied = tied | {1 << k}")
-                with f.under("if open == 0:"):
-                    new = Mover(f, self.symmetry, exchanges[x, y]).words(self.layout, self.names)
-                    same = t.both(map(t.equal, new, self.names))
-                    f.line(f"open = {t.show(t.negation(same))}")
+            with f.indented_block(f"if g{x} == g{y}:"):
+                f.add_line(f"tied = tied | {1 << k}")
+                with f.indented_block("if open == 0:"):
+                    new = Permuter(f, self.symmetry, exchanges[x, y]).permute_state(
+                        self.layout, self.names
+                    )
+                    same = t.conjunction(map(t.equal, new, self.names))
+                    f.add_line(f"open = {t.to_source(t.negation(same))}")
         for k, word in enumerate(self.names):
-            f.line(f"sto(tmp, {self.next + k}, {word.text})")
-        self.moves([exchanges[pair] for pair in neighbours])
-        lines = [*self.leading(), *_flat(f.lines), *self.descend()]
-        starts, steps = self.orders(blocks, len(neighbours))
-        where = self.program.table(starts)
-        table = self.program.table(steps)
+            f.add_line(f"sto(tmp, {self.next + k}, {word.text})")
+        self.add_permutation_function([exchanges[pair] for pair in neighbours])
+        lines = [*self.load_state_lines(), *_render_unindented(f.lines), *self.next_level_lines()]
+        starts, steps = self.tie_breaking_tables(blocks, len(neighbours))
+        where = self.program.intern_table(starts)
+        table = self.program.intern_table(steps)
         lines.append("if open:")
-        lines += ["    " + x for x in self.tries(table.text, f"{where.text}[tied]")]
-        self.finish(lines)
+        lines += ["    " + x for x in self.try_all_orders_lines(table.text, f"{where.text}[tied]")]
+        self.add_level_function(lines)
 
-    def sorting(self, blocks: tuple[tuple[int, ...], ...]) -> list[str]:
+    def sorting_loop_lines(self, blocks: tuple[tuple[int, ...], ...]) -> list[str]:
         """Return a loop that sorts many elements by swaps. Unrolled, its size would be
         quadratic."""
         lines = [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
         move = 0
         for block in blocks:
-            at = self.program.scratch(len(block))
+            at = self.program.allocate_scratch(len(block))
             lines += [f"sto(tmp, {at + i}, g{x})" for i, x in enumerate(block)]
             lines += [
                 f"p = {at}",
@@ -187,7 +200,7 @@ class _Level:
             move += len(block) - 1
         return lines
 
-    def exchange(self, sort: ElementSort, size: int, x: int, y: int) -> Permutation:
+    def transposition(self, sort: ElementSort, size: int, x: int, y: int) -> Permutation:
         """Return the permutation that swaps two elements."""
         to = list(range(size))
         to[x], to[y] = y, x
@@ -195,19 +208,21 @@ class _Level:
         assert permutation is not None
         return permutation
 
-    def apply(self, f: Writer, permutation: Permutation) -> None:
+    def write_permutation(self, f: FunctionWriter, permutation: Permutation) -> None:
         """Write code that permutes the state in the word locals."""
-        new = Mover(f, self.symmetry, permutation).words(self.layout, self.names)
-        changed = [(w, f.assigned(x)) for w, x in zip(self.names, new, strict=True) if w != x]
+        new = Permuter(f, self.symmetry, permutation).permute_state(self.layout, self.names)
+        changed = [
+            (w, f.assign_to_local(x)) for w, x in zip(self.names, new, strict=True) if w != x
+        ]
         for word, x in changed:
-            f.line(f"{word.text} = {x.text}")
+            f.add_line(f"{word.text} = {x.text}")
 
-    def orders(
+    def tie_breaking_tables(
         self, blocks: tuple[tuple[int, ...], ...], pairs: int
     ) -> tuple[tuple[int, ...], tuple[int, ...]]:
         """Return two tables: for each set of tied neighbours, where its sequence of swaps begins;
         and the sequences, each of which visits all orders and ends with -1."""
-        most = _most_tried(pairs)
+        most = _max_orders_tried(pairs)
         first = list(itertools.accumulate((len(b) - 1 for b in blocks), initial=0))
         starts: list[int] = []
         steps: list[int] = []
@@ -223,42 +238,45 @@ class _Level:
                         else:
                             groups.append((k, 2))
             starts.append(len(steps))
-            steps += itertools.islice(all_orders(groups), most - 1)
+            steps += itertools.islice(swaps_for_all_orders(groups), most - 1)
             steps.append(-1)
         return tuple(starts), tuple(steps)
 
     # --------------------------------------------------------------------------- functions
-    def leading(self) -> list[str]:
+    def load_state_lines(self) -> list[str]:
         return [f"{w.text} = ld(tmp, {self.start + k})" for k, w in enumerate(self.names)]
 
-    def descend(self) -> list[str]:
+    def next_level_lines(self) -> list[str]:
         """Return the lines that pass the state at ``next`` to the following level."""
         if self.following is None:
             return [f"r = {self.next}"]
         return [f"r = least_{self.number + 1}(tmp)"]
 
-    def moves(self, permutations: Sequence[Permutation]) -> None:
+    def add_permutation_function(self, permutations: Sequence[Permutation]) -> None:
         """Add ``move_k(tmp, at, number)``, which applies one of the permutations to a state in
         memory."""
         lines = [f"def move_{self.number}(tmp, at, number):"]
         for i, p in enumerate(permutations):
-            f = Writer(self.program, self.layout)
+            f = FunctionWriter(self.program, self.layout)
             for k, w in enumerate(self.names):
-                f.line(f"{w.text} = ld(tmp, at + {k})")
-            new = Mover(f, self.symmetry, p).words(self.layout, self.names)
-            changed = [(k, f.assigned(x)) for k, x in enumerate(new) if x != self.names[k]]
+                f.add_line(f"{w.text} = ld(tmp, at + {k})")
+            new = Permuter(f, self.symmetry, p).permute_state(self.layout, self.names)
+            changed = [(k, f.assign_to_local(x)) for k, x in enumerate(new) if x != self.names[k]]
             for k, x in changed:
-                f.line(f"sto(tmp, at + {k}, {x.text})")
-            f.line("return 0")
+                f.add_line(f"sto(tmp, at + {k}, {x.text})")
+            f.add_line("return 0")
             lines.append(f"    if number == {i}:")
-            lines += render(f.lines, 2)
-        self.add(f"move_{self.number}", [*lines, "    return 0"])
+            lines += render_lines(f.lines, 2)
+        self.add_function(f"move_{self.number}", [*lines, "    return 0"])
 
-    def tries(self, table: str, start: str) -> list[str]:
+    def try_all_orders_lines(self, table: str, start: str) -> list[str]:
         """Return lines that try every order in a table of swaps, and leave the least state at
         ``best``."""
         words = range(self.words)
-        walk, best = self.program.scratch(self.words), self.program.scratch(self.words)
+        walk, best = (
+            self.program.allocate_scratch(self.words),
+            self.program.allocate_scratch(self.words),
+        )
         lines = [f"sto(tmp, {best + k}, ld(tmp, r + {k}))" for k in words]
         lines += [f"sto(tmp, {walk + k}, {w.text})" for k, w in enumerate(self.names)]
         lines += [
@@ -282,14 +300,14 @@ class _Level:
         lines += ["    p = p + 1", f"    k = {table}[p]", f"r = {best}"]
         return lines
 
-    def finish(self, lines: list[str]) -> None:
+    def add_level_function(self, lines: list[str]) -> None:
         name = f"least_{self.number}"
-        self.add(name, [f"def {name}(tmp):", *("    " + x for x in lines), "    return r"])
+        self.add_function(name, [f"def {name}(tmp):", *("    " + x for x in lines), "    return r"])
 
-    def add(self, name: str, lines: list[str]) -> None:
-        self.program.functions.append(Written(name, "\n".join(lines)))
+    def add_function(self, name: str, lines: list[str]) -> None:
+        self.program.functions.append(GeneratedFunction(name, "\n".join(lines)))
 
 
-def _flat(lines: Any) -> list[str]:
+def _render_unindented(lines: Any) -> list[str]:
     """Render nested lines, with no indentation for the outermost ones."""
-    return [x[4:] for x in render(lines)]
+    return [x[4:] for x in render_lines(lines)]

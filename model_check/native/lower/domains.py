@@ -8,19 +8,37 @@ from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir.sorts import INT, BagSort, SeqSort, SetSort, Sort, SubsetSort
 from . import terms as t
-from .choice import are_equal
-from .collections import members_of
-from .fit import in_lanes
-from .function import Function
-from .parts import interval_of, looked_up, pieces_of, term_of
-from .rounds import counting, each_element, most_elements, written_out
-from .sequences import item_at
-from .shapes import IntShape, SeqShape, SetPart, SetShape, SplitShape
-from .static import in_order
+from .coercion import materialise
+from .collections import subset_members
+from .equality_and_selection import are_equal
+from .loops import collection_capacity, counting_loop, unroll_collection, write_element_loop
+from .sequences import sequence_item
+from .shapes import BitSetPart, BitSetShape, IntShape, SeqShape, SplitSetShape
+from .state_function import StateFunctionWriter
+from .static_evaluation import sorted_elements
 from .terms import FALSE, TRUE, Const, Term
-from .values import Computed, Display, Entries, Known, Optional, Product, Scan, Val, known
+from .value_access import interval_of, scalar_term, split_set_by_class, table_lookup
+from .values import (
+    CollectionLiteral,
+    MapValue,
+    OptionalValue,
+    ProductValue,
+    RuntimeValue,
+    Scan,
+    StaticValue,
+    Val,
+    tabulate,
+)
 
-__all__ = ["LONGEST_RANGE", "UNROLLED", "domain_of", "each_bit", "listing", "loop_over", "scanned"]
+__all__ = [
+    "LONGEST_RANGE",
+    "UNROLLED",
+    "lower_domain",
+    "new_lane_scan",
+    "unroll_domain",
+    "write_domain_loop",
+    "write_set_bit_loop",
+]
 
 UNROLLED = 4
 """A scan of at most this many set elements is unrolled."""
@@ -28,56 +46,56 @@ UNROLLED = 4
 LONGEST_RANGE = 64
 
 
-def domain_of(f: Function, e: n.Expr) -> Val | n.Range:
+def lower_domain(f: StateFunctionWriter, e: n.Expr) -> Val | n.Range:
     """Lower a finite domain to a value or an int range. A set of several classes is not split."""
     match e:
         case n.Range():
-            found = f.beforehand(e)
+            found = f.try_evaluate_statically(e)
             return e if found is None or found.scans else found
         case _:
-            v = f.value(e)
+            v = f.lower_expression(e)
             if isinstance(v.sort, SubsetSort):
-                if isinstance(v, Known):
+                if isinstance(v, StaticValue):
                     members = f.codec.members(v.sort)
-                    return Known(
+                    return StaticValue(
                         SetSort(v.sort.of),
                         tuple(frozenset(members[i]) for i in v.table),
                         v.scans,
                     )
-                return members_of(f, v)
-            if isinstance(v, Optional | Product | Entries):
+                return subset_members(f, v)
+            if isinstance(v, OptionalValue | ProductValue | MapValue):
                 raise InternalError(f"{v.sort} is no domain")
             return v
 
 
-def listing(f: Function, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
+def unroll_domain(f: StateFunctionWriter, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
     """Return the possible elements of a domain, each with its membership condition, or None if they
     are too many to unroll."""
     match domain:
         case _ if f.program.compact:
             return None
         case n.Range():
-            return listed_range(f, domain)
-        case Known(SeqSort()) if domain.scans:
-            return listing(f, in_lanes(f, domain))
-        case Known():
+            return unroll_range(f, domain)
+        case StaticValue(SeqSort()) if domain.scans:
+            return unroll_domain(f, materialise(f, domain))
+        case StaticValue():
             assert isinstance(domain.sort, SetSort | BagSort | SeqSort)
-            return listed_known(f, domain, domain.sort.of)
-        case Display() if isinstance(domain.sort, SeqSort):
+            return unroll_known_collection(f, domain, domain.sort.of)
+        case CollectionLiteral() if isinstance(domain.sort, SeqSort):
             return [(x, TRUE) for x in domain.items]
-        case Display():
-            return listing(f, in_lanes(f, domain))
-        case Computed(SeqShape() as shape):
+        case CollectionLiteral():
+            return unroll_domain(f, materialise(f, domain))
+        case RuntimeValue(SeqShape() as shape):
             return [
-                (item_at(f, domain, Const(i)), t.less(Const(i), domain.lanes[0]))
+                (sequence_item(f, domain, Const(i)), t.less(Const(i), domain.lanes[0]))
                 for i in range(shape.room)
             ]
-        case Computed(SetShape()) if most_elements(domain) <= UNROLLED * 4:
-            return written_out(f, domain)
-        case Computed(SplitShape()):
+        case RuntimeValue(BitSetShape()) if collection_capacity(domain) <= UNROLLED * 4:
+            return unroll_collection(f, domain)
+        case RuntimeValue(SplitSetShape()):
             found: list[tuple[Val, Term]] = []
-            for _, piece in pieces_of(domain):
-                listed = listing(f, piece)
+            for _, piece in split_set_by_class(domain):
+                listed = unroll_domain(f, piece)
                 if listed is None:
                     return None
                 found += listed
@@ -87,56 +105,68 @@ def listing(f: Function, domain: Val | n.Range) -> list[tuple[Val, Term]] | None
     return None
 
 
-def listed_known(f: Function, domain: Known, element: Sort) -> list[tuple[Val, Term]]:
+def unroll_known_collection(
+    f: StateFunctionWriter, domain: StaticValue, element: Sort
+) -> list[tuple[Val, Term]]:
     if not domain.scans and isinstance(domain.sort, SetSort):
-        return [(Known(element, (x,)), TRUE) for x in in_order(frozenset(domain.value))]
+        return [
+            (StaticValue(element, (x,)), TRUE) for x in sorted_elements(frozenset(domain.value))
+        ]
     rows = [
         tuple(x for x, _ in row) if isinstance(domain.sort, BagSort) else tuple(row)
         for row in domain.table
     ]
     if isinstance(domain.sort, SeqSort):
-        return [(Known(element, (x,)), TRUE) for x in rows[0]]
+        return [(StaticValue(element, (x,)), TRUE) for x in rows[0]]
     made: list[tuple[Val, Term]] = []
-    for x in in_order(frozenset(x for row in rows for x in row)):
-        here = looked_up(f, [int(x in row) for row in rows], domain.scans)
-        made.append((Known(element, (x,)), here))
+    for x in sorted_elements(frozenset(x for row in rows for x in row)):
+        here = table_lookup(f, [int(x in row) for row in rows], domain.scans)
+        made.append((StaticValue(element, (x,)), here))
     return made
 
 
-def listed_range(f: Function, domain: n.Range) -> list[tuple[Val, Term]] | None:
-    low, high = f.value(domain.low), f.value(domain.high)
+def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Term]] | None:
+    low, high = f.lower_expression(domain.low), f.lower_expression(domain.high)
     (a, _), (_, d) = interval_of(low), interval_of(high)
     if d - a > LONGEST_RANGE:
         return None
-    x, y = f.named(term_of(f, low)), f.named(term_of(f, high))
+    x, y = f.name_if_large(scalar_term(f, low)), f.name_if_large(scalar_term(f, high))
     made: list[tuple[Val, Term]] = []
     for i in range(a, d):
-        condition = t.both((t.less_equal(x, Const(i)), t.less(Const(i), y)))
+        condition = t.conjunction((t.less_equal(x, Const(i)), t.less(Const(i), y)))
         if condition != FALSE:
-            made.append((Known(INT, (i,)), condition))
+            made.append((StaticValue(INT, (i,)), condition))
     return made
 
 
-def scanned(f: Function, part: SetPart, number: int) -> tuple[Scan, Known]:
+def new_lane_scan(
+    f: StateFunctionWriter, part: BitSetPart, number: int
+) -> tuple[Scan, StaticValue]:
     """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
     elements = part.domain[start : start + part.sizes[number]]
-    scan = Scan(f.fresh("i"), elements)
-    return scan, known(part.element.sort, (scan,), lambda places: elements[places[scan]])
+    scan = Scan(f.fresh_name("i"), elements)
+    return scan, tabulate(part.element.sort, (scan,), lambda places: elements[places[scan]])
 
 
-def each_bit(f: Function, word: Term, scan: Scan, visit: Callable[[], None]) -> None:
+def write_set_bit_loop(
+    f: StateFunctionWriter, word: Term, scan: Scan, visit: Callable[[], None]
+) -> None:
     """Write a loop over the bits that are set in a word."""
-    left = f.fresh("x")
-    f.line(f"{left.text} = {t.show(word)}")
-    with f.under(f"while {left.text}:"), f.repeated(len(scan.domain)):
-        f.line(f"{scan.index.text} = ctz({left.text})")
-        f.line(f"{left.text} = {left.text} & ({left.text} - 1)")
+    left = f.fresh_name("x")
+    f.add_line(f"{left.text} = {t.to_source(word)}")
+    with f.indented_block(f"while {left.text}:"), f.with_repeat_count(len(scan.domain)):
+        f.add_line(f"{scan.index.text} = ctz({left.text})")
+        f.add_line(f"{left.text} = {left.text} & ({left.text} - 1)")
         visit()
 
 
-def loop_over(
-    f: Function, domain: Val | n.Range, visit: Callable[[Val], None], *, once: bool = False
+def write_domain_loop(
+    f: StateFunctionWriter,
+    domain: Val | n.Range,
+    visit: Callable[[Val], None],
+    *,
+    once: bool = False,
 ) -> None:
     """Write a loop over the elements of a domain, which ``break`` may leave. With ``once``,
     repeated elements of a sequence are skipped.
@@ -145,27 +175,35 @@ def loop_over(
     """
     match domain:
         case n.Range():
-            low, high = f.value(domain.low), f.value(domain.high)
+            low, high = f.lower_expression(domain.low), f.lower_expression(domain.high)
             (a, _), (_, d) = interval_of(low), interval_of(high)
-            with counting(f, term_of(f, low), term_of(f, high), d - a) as i:
-                visit(Computed(IntShape(min(0, a), max(0, d - 1)), (i,)))
-        case Known(SetSort(of) | BagSort(of) | SeqSort(of), scans=()):
-            values = [x.value for x, _ in listed_known(f, domain, of) if isinstance(x, Known)]
+            with counting_loop(f, scalar_term(f, low), scalar_term(f, high), d - a) as i:
+                visit(RuntimeValue(IntShape(min(0, a), max(0, d - 1)), (i,)))
+        case StaticValue(SetSort(of) | BagSort(of) | SeqSort(of), scans=()):
+            values = [
+                x.value
+                for x, _ in unroll_known_collection(f, domain, of)
+                if isinstance(x, StaticValue)
+            ]
             table = tuple(dict.fromkeys(values) if once else values)
             if table:
-                with counting(f, Const(0), Const(len(table)), len(table)) as i:
-                    visit(f.named_value(in_lanes(f, Known(of, table, (Scan(i, table),))), 0))
-        case Computed(SeqShape() as shape):
-            whole = Computed(shape, tuple(map(f.named, domain.lanes)))
-            with counting(f, Const(0), whole.lanes[0], shape.room) as i:
-                x = item_at(f, whole, i)
+                with counting_loop(f, Const(0), Const(len(table)), len(table)) as i:
+                    visit(
+                        f.name_large_parts(
+                            materialise(f, StaticValue(of, table, (Scan(i, table),))), 0
+                        )
+                    )
+        case RuntimeValue(SeqShape() as shape):
+            whole = RuntimeValue(shape, tuple(map(f.name_if_large, domain.lanes)))
+            with counting_loop(f, Const(0), whole.lanes[0], shape.room) as i:
+                x = sequence_item(f, whole, i)
                 earlier = [
-                    t.both((t.less(k, i), are_equal(f, x, item_at(f, whole, k))))
+                    t.conjunction((t.less(k, i), are_equal(f, x, sequence_item(f, whole, k))))
                     for k in map(Const, range(shape.room - 1 if once else 0))
                 ]
-                with f.when(t.negation(t.either(earlier))):
+                with f.if_block(t.negation(t.disjunction(earlier))):
                     visit(x)
-        case Computed():
-            each_element(f, domain, visit)
+        case RuntimeValue():
+            write_element_loop(f, domain, visit)
         case _:
-            loop_over(f, in_lanes(f, domain), visit, once=once)
+            write_domain_loop(f, materialise(f, domain), visit, once=once)

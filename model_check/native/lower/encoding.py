@@ -11,20 +11,20 @@ from ...backends.codec import Codec, Value
 from ...ir.sorts import BagSort, BoolSort, RecordSort
 from .bounds import OutOfBounds
 from .shapes import (
+    BitSetShape,
     IntShape,
-    ListShape,
     MapShape,
     OptionShape,
     ProductShape,
     ScalarShape,
     SeqShape,
-    SetShape,
     Shape,
-    SplitShape,
+    SortedListShape,
+    SplitSetShape,
     UnionShape,
 )
 
-__all__ = ["all_values", "code_of", "decode", "encode", "seat_of"]
+__all__ = ["all_values", "bit_position_of", "decode", "encode", "encode_element_words"]
 
 
 def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
@@ -49,7 +49,7 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
             which = tags.index(value[0])
             lanes = [which] + [0] * (len(shape.lanes) - 1)
             inner = encode(shape.records[which], value, codec)
-            for seat, x in zip(shape.seats[which], inner, strict=True):
+            for seat, x in zip(shape.lane_indices[which], inner, strict=True):
                 lanes[seat] = x
             return lanes
         case SeqShape():
@@ -57,25 +57,27 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
                 raise OutOfBounds("room", str(shape.place))
             lanes = [len(value)] + [0] * (len(shape.lanes) - 1)
             for i, x in enumerate(value):
-                row, place = divmod(i, shape.in_a_row)
-                for k, word in enumerate(code_of(shape, x, codec)):
-                    lanes[1 + row * len(shape.widths) + k] |= word << place * shape.widths[k]
+                row, place = divmod(i, shape.codes_per_row)
+                for k, word in enumerate(encode_element_words(shape, x, codec)):
+                    lanes[1 + row * len(shape.word_widths) + k] |= (
+                        word << place * shape.word_widths[k]
+                    )
             return lanes
-        case SetShape():
+        case BitSetShape():
             lanes = [0] * len(shape.lanes)
             for x in value:
-                lane, bit = seat_of(shape, x)
+                lane, bit = bit_position_of(shape, x)
                 lanes[lane] |= 1 << bit
             return lanes
-        case ListShape():
+        case SortedListShape():
             if isinstance(shape.sort, BagSort):
                 value = [x for x, copies in value for _ in range(copies)]
             if len(value) > shape.room:
                 raise OutOfBounds("room", str(shape.place))
-            codes = sorted((code_of(shape, x, codec) for x in value), reverse=True)
+            codes = sorted((encode_element_words(shape, x, codec) for x in value), reverse=True)
             lanes = [word for code in codes for word in code]
             return lanes + [0] * (len(shape.lanes) - len(lanes))
-        case SplitShape():
+        case SplitSetShape():
             made = []
             for split in shape.parts:
                 assert isinstance(split.sort.of, RecordSort)
@@ -104,24 +106,28 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
             return (codec.tags[shape.sort], *parts) if isinstance(shape.sort, RecordSort) else parts
         case UnionShape():
             which = lanes[0]
-            return decode(shape.records[which], [lanes[i] for i in shape.seats[which]], codec)
+            return decode(
+                shape.records[which], [lanes[i] for i in shape.lane_indices[which]], codec
+            )
         case SeqShape():
             elements = []
             for i in range(lanes[0]):
-                row, place = divmod(i, shape.in_a_row)
-                columns = enumerate(shape.widths, 1 + row * len(shape.widths))
-                elements.append(value_of(shape, [lanes[k] >> place * w for k, w in columns], codec))
+                row, place = divmod(i, shape.codes_per_row)
+                columns = enumerate(shape.word_widths, 1 + row * len(shape.word_widths))
+                elements.append(
+                    decode_element_words(shape, [lanes[k] >> place * w for k, w in columns], codec)
+                )
             return tuple(elements)
-        case SetShape():
-            return frozenset([x for part in shape.parts for x in part.elements(lanes)])
-        case ListShape():
-            words = len(shape.groups)
+        case BitSetShape():
+            return frozenset([x for part in shape.parts for x in part.present_elements(lanes)])
+        case SortedListShape():
+            words = len(shape.lanes_per_word)
             codes = (lanes[i : i + words] for i in range(0, len(lanes), words))
-            elements = [value_of(shape, code, codec) for code in codes if code[0]]
+            elements = [decode_element_words(shape, code, codec) for code in codes if code[0]]
             if isinstance(shape.sort, BagSort):
                 return frozenset((x, elements.count(x)) for x in elements)
             return frozenset(elements)
-        case SplitShape():
+        case SplitSetShape():
             pairs = zip(shape.starts, shape.starts[1:], strict=False)
             sets = (
                 decode(split, lanes[i:j], codec)
@@ -136,13 +142,15 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
             )
 
 
-def code_of(holder: SeqShape | ListShape, value: Value, codec: Codec) -> list[int]:
+def encode_element_words(
+    holder: SeqShape | SortedListShape, value: Value, codec: Codec
+) -> list[int]:
     """Return the words of an element's code."""
-    code = [0] * len(holder.groups)
-    if isinstance(holder, ListShape):
-        code[0] = holder.top
+    code = [0] * len(holder.lanes_per_word)
+    if isinstance(holder, SortedListShape):
+        code[0] = holder.occupied_bit
     given = encode(holder.of, value, codec)
-    for lane, (word, offset), x in zip(holder.of.lanes, holder.seats, given, strict=True):
+    for lane, (word, offset), x in zip(holder.of.lanes, holder.lane_positions, given, strict=True):
         code[word] |= (x - lane.low) << offset
     return code
 
@@ -150,46 +158,48 @@ def code_of(holder: SeqShape | ListShape, value: Value, codec: Codec) -> list[in
 DECODED = 1_024
 
 
-def value_of(holder: SeqShape | ListShape, code: list[int], codec: Codec) -> Value:
+def decode_element_words(
+    holder: SeqShape | SortedListShape, code: list[int], codec: Codec
+) -> Value:
     """Return the element with this code."""
-    known, key = holder.decoded, tuple(code)
+    known, key = holder.decode_cache, tuple(code)
     if key not in known:
         if len(known) >= DECODED:
             known.clear()
         lanes = [
             (code[word] >> offset & (1 << lane.width) - 1) + lane.low
-            for lane, (word, offset) in zip(holder.of.lanes, holder.seats, strict=True)
+            for lane, (word, offset) in zip(holder.of.lanes, holder.lane_positions, strict=True)
         ]
         known[key] = decode(holder.of, lanes, codec)
     return known[key]
 
 
-def seat_of(shape: SetShape, x: Value) -> tuple[int, int]:
+def bit_position_of(shape: BitSetShape, x: Value) -> tuple[int, int]:
     """Return the lane and the bit of an element in a bit set. **Errors** OutOfBounds."""
     for part in shape.parts:
-        if x in part.numbers:
-            return part.seat(part.numbers[x])
+        if x in part.index_by_element:
+            return part.bit_position(part.index_by_element[x])
     for part in shape.parts:
-        for place, value in ints_in(part.element, x):
+        for place, value in nested_ints(part.element, x):
             if not place.low <= value <= place.high:
                 raise OutOfBounds("low" if value < place.low else "high", str(place.place))
     raise InternalError(f"{x} has no place in {shape.sort}")
 
 
-def ints_in(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
+def nested_ints(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
     """Yield the ints inside a value of an enumerable shape, each with its own shape."""
     match shape:
         case IntShape():
             yield shape, x
         case OptionShape() if x is not None:
-            yield from ints_in(shape.of, x)
+            yield from nested_ints(shape.of, x)
         case ProductShape():
             given: Any = x[1:] if isinstance(shape.sort, RecordSort) and x is not None else x
             for part, v in zip(shape.parts, given, strict=False):
-                yield from ints_in(part, v)
-        case SetShape() if x is not None:
+                yield from nested_ints(part, v)
+        case BitSetShape() if x is not None:
             for v in x:
-                yield from ints_in(shape.parts[0].element, v)
+                yield from nested_ints(shape.parts[0].element, v)
         case _:
             pass
 
@@ -208,7 +218,7 @@ def all_values(shape: Shape, codec: Codec) -> Iterator[Value]:
             head = (codec.tags[shape.sort],) if isinstance(shape.sort, RecordSort) else ()
             for parts in itertools.product(*(tuple(all_values(p, codec)) for p in shape.parts)):
                 yield (*head, *parts)
-        case SetShape():
+        case BitSetShape():
             (part,) = shape.parts
             for bits in range(1 << len(part.domain)):
                 yield frozenset(x for i, x in enumerate(part.domain) if bits >> i & 1)

@@ -23,70 +23,83 @@ from ...ir.sorts import (
 )
 from . import terms as t
 from .bounds import LARGEST_INT
-from .calls import called
-from .choice import are_equal, chosen, entry_at, key_number, replaced
+from .code_writer import if_line
+from .coercion import materialise, with_element, without_element
 from .collections import (
-    concatenated,
-    count_of,
-    element_at,
-    is_in,
-    is_within,
-    members_of,
-    of_sets,
-    only,
-    size_of,
-    sliced,
+    is_in_collection,
+    lower_bag_count,
+    lower_class_filter,
+    lower_concatenation,
+    lower_sequence_index,
+    lower_set_operation,
+    lower_size,
+    lower_slice,
+    lower_subset_test,
+    subset_members,
 )
-from .fit import in_lanes, with_element, without_element
-from .folds import collect_sequence, exists, extreme, looped, range_value, total
-from .function import Function
-from .parts import (
-    as_record,
-    integer,
-    interval_of,
-    is_record,
-    need_size,
-    option_of,
-    parts_of,
-    term_of,
-    truth_of,
-    unlaned,
+from .equality_and_selection import (
+    are_equal,
+    map_entry_at,
+    map_key_index,
+    select_value,
+    with_map_entry,
 )
-from .rooms import natural, nothing
-from .sets import collected
+from .folds import (
+    lower_accumulator_loop,
+    lower_exists,
+    lower_min_or_max,
+    lower_range,
+    lower_sequence_comprehension,
+    lower_sum,
+)
+from .helper_calls import lower_helper_call
+from .set_comprehensions import lower_set_comprehension
+from .shape_inference import temporary_shape, unreachable_value
 from .shapes import SeqShape
-from .static import can_fail
+from .state_function import StateFunctionWriter
+from .static_evaluation import can_fail
 from .terms import FALSE, TRUE, Const, Term
-from .values import Display, Entries, Known, Optional, Product, Val
-from .write import if_line
+from .value_access import (
+    bool_value,
+    checked_int_value,
+    interval_of,
+    is_record_class,
+    narrow_to_record,
+    product_parts,
+    require_int_fits,
+    scalar_term,
+    split_option,
+    value_from_lanes,
+)
+from .values import CollectionLiteral, MapValue, OptionalValue, ProductValue, StaticValue, Val
 
-__all__ = ["Body", "attribute", "narrowed"]
+__all__ = ["ExpressionWriter", "lower_attribute", "lower_downcast"]
 
 LARGEST_TERM = 12
 """In a compact function, a larger term is assigned to a local, because it may be used many
 times."""
 
 
-class Body(Function):
+class ExpressionWriter(StateFunctionWriter):
     """A function writer that can lower every kind of expression."""
 
-    def value(self, e: n.Expr) -> Val:
+    def lower_expression(self, e: n.Expr) -> Val:
         """Lower an expression, and write checks for the errors that it can raise."""
         if type(e) is n.Field and not self.program.compact:
             return self.fields[e.name]
-        self.program.spend(entries=5)
-        found = self.beforehand(e)
+        self.program.charge_unroll_budget(entries=5)
+        found = self.try_evaluate_statically(e)
         if found is not None:
             return found
         self.span = e.span
-        made = self.computed(e)
-        return self.named_value(made, LARGEST_TERM) if self.program.compact else made
+        made = self.lower_runtime_expression(e)
+        return self.name_large_parts(made, LARGEST_TERM) if self.program.compact else made
 
-    def computed(self, e: n.Expr) -> Val:
+    def lower_runtime_expression(self, e: n.Expr) -> Val:
         e = cast("n.AnyExpr", e)
         match e:
             case n.Fold():
-                return fold(self, e)
+                return lower_fold(self, e)
             case n.Literal() | n.First() | n.Constant() | n.All():
                 raise InternalError(f"{e.span}: a constant was not evaluated at compile time")
             case n.Var():
@@ -96,278 +109,305 @@ class Body(Function):
             case n.After():
                 return self.after[e.name]
             case n.Record():
-                return Product(e.sort, tuple(map(self.value, e.args)))
+                return ProductValue(e.sort, tuple(map(self.lower_expression, e.args)))
             case n.Tuple():
                 assert isinstance(e.sort, TupleSort)
-                return Product(e.sort, tuple(map(self.value, e.items)))
+                return ProductValue(e.sort, tuple(map(self.lower_expression, e.items)))
             case n.Attr():
-                return attribute(self, e)
+                return lower_attribute(self, e)
             case n.IsRecord():
-                return truth_of(is_record(self, self.value(e.of), e.record))
+                return bool_value(is_record_class(self, self.lower_expression(e.of), e.record))
             case n.As():
-                return narrowed(self, e)
+                return lower_downcast(self, e)
             case n.Item():
-                return parts_of(self.value(e.of))[e.index]
+                return product_parts(self.lower_expression(e.of))[e.index]
             case n.Some():
                 assert isinstance(e.sort, OptionSort)
-                return Optional(e.sort, TRUE, self.value(e.of))
+                return OptionalValue(e.sort, TRUE, self.lower_expression(e.of))
             case n.Unwrap():
-                return unwrapped(self, e)
+                return lower_unwrap(self, e)
             case n.IsNone():
-                return truth_of(t.negation(option_of(self, self.value(e.of))[0]))
+                return bool_value(t.negation(split_option(self, self.lower_expression(e.of))[0]))
             case n.Not():
-                return truth_of(t.negation(self.test(e.of)))
+                return bool_value(t.negation(self.lower_condition(e.of)))
             case n.And():
-                return truth_of(self.lazily([partial(self.test, p) for p in e.parts], False))
+                return bool_value(
+                    self.short_circuit([partial(self.lower_condition, p) for p in e.parts], False)
+                )
             case n.Or():
-                return truth_of(self.lazily([partial(self.test, p) for p in e.parts], True))
+                return bool_value(
+                    self.short_circuit([partial(self.lower_condition, p) for p in e.parts], True)
+                )
             case n.Implies():
-                return truth_of(
-                    self.lazily([partial(self.refuted, e.left), partial(self.test, e.right)], True)
+                return bool_value(
+                    self.short_circuit(
+                        [
+                            partial(self.lower_negated_condition, e.left),
+                            partial(self.lower_condition, e.right),
+                        ],
+                        True,
+                    )
                 )
             case n.If():
-                return conditional(self, e)
+                return lower_conditional(self, e)
             case n.Eq():
-                return truth_of(are_equal(self, self.value(e.left), self.value(e.right)))
+                return bool_value(
+                    are_equal(self, self.lower_expression(e.left), self.lower_expression(e.right))
+                )
             case n.Lt():
-                return truth_of(t.less(*compared(self, e)))
+                return bool_value(t.less(*lower_comparison_operands(self, e)))
             case n.Le():
-                return truth_of(t.less_equal(*compared(self, e)))
+                return bool_value(t.less_equal(*lower_comparison_operands(self, e)))
             case n.Add() | n.Sub() | n.Mul() | n.Min() | n.Max():
-                return arithmetic(self, e)
+                return lower_arithmetic(self, e)
             case n.Div() | n.Mod():
-                return divided(self, e)
+                return lower_division(self, e)
             case n.Get():
                 assert isinstance(e.of.sort, MapSort)
-                m = self.value(e.of)
-                return entry_at(self, m, key_number(self, e.of.sort, self.value(e.key)))
+                m = self.lower_expression(e.of)
+                return map_entry_at(
+                    self, m, map_key_index(self, e.of.sort, self.lower_expression(e.key))
+                )
             case n.Put():
                 assert isinstance(e.sort, MapSort)
-                m = self.value(e.of)
-                number = key_number(self, e.sort, self.value(e.key))
-                return replaced(self, m, number, self.value(e.value))
+                m = self.lower_expression(e.of)
+                number = map_key_index(self, e.sort, self.lower_expression(e.key))
+                return with_map_entry(self, m, number, self.lower_expression(e.value))
             case n.Fill():
                 assert isinstance(e.sort, MapSort)
-                v = self.named_value(self.value(e.value))
-                return Entries(e.sort, (v,) * self.codec.size(e.sort.key))
+                v = self.name_large_parts(self.lower_expression(e.value))
+                return MapValue(e.sort, (v,) * self.codec.size(e.sort.key))
             case n.MapOf():
-                return map_of(self, e)
+                return lower_map_comprehension(self, e)
             case n.In():
-                return truth_of(self.once(e, partial(contains, self, e.collection, e.of)))
+                return bool_value(
+                    self.memoise_condition(e, partial(lower_membership, self, e.collection, e.of))
+                )
             case n.With():
-                collection = in_lanes(self, self.value(e.collection))
-                return with_element(self, collection, self.value(e.element))
+                collection = materialise(self, self.lower_expression(e.collection))
+                return with_element(self, collection, self.lower_expression(e.element))
             case n.Without():
-                collection = in_lanes(self, self.value(e.collection))
-                return without_element(self, collection, self.value(e.element))
+                collection = materialise(self, self.lower_expression(e.collection))
+                return without_element(self, collection, self.lower_expression(e.element))
             case n.Count():
-                return count_of(self, e)
+                return lower_bag_count(self, e)
             case n.UnionOf() | n.Intersect() | n.Minus():
-                return of_sets(self, e)
+                return lower_set_operation(self, e)
             case n.Within():
-                return truth_of(is_within(self, e))
+                return bool_value(lower_subset_test(self, e))
             case n.SetOf() | n.Seq():
                 assert isinstance(e.sort, SetSort | BagSort | SeqSort)
-                return Display(e.sort, tuple(map(self.value, e.items)))
+                return CollectionLiteral(e.sort, tuple(map(self.lower_expression, e.items)))
             case n.Size():
-                return size_of(self, e)
+                return lower_size(self, e)
             case n.At():
-                return element_at(self, e)
+                return lower_sequence_index(self, e)
             case n.Slice():
-                return sliced(self, e)
+                return lower_slice(self, e)
             case n.Concat():
                 assert isinstance(e.sort, SeqSort)
-                a, b = self.value(e.left), self.value(e.right)
-                return concatenated(self, a, b, e.sort, None)
+                a, b = self.lower_expression(e.left), self.lower_expression(e.right)
+                return lower_concatenation(self, a, b, e.sort, None)
             case n.Members():
-                return members_of(self, self.value(e.of))
+                return subset_members(self, self.lower_expression(e.of))
             case n.Of():
-                return only(self, e)
+                return lower_class_filter(self, e)
             case n.Range():
-                return range_value(self, e)
+                return lower_range(self, e)
             case n.Bind():
-                return bound_value(self, e)
+                return lower_let(self, e)
             case n.Call():
-                return called(self, e, partial(Body, self.program, self.layout, self.static))
+                return lower_helper_call(
+                    self, e, partial(ExpressionWriter, self.program, self.layout, self.static)
+                )
             case _:
                 assert_never(e)
 
 
-def contains(f: Function, collection: n.Expr, of: n.Expr) -> Term:
+def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> Term:
     """Return the condition that an element is in a collection."""
     match collection:
         case n.All() if not can_fail(of):
             return TRUE
         case n.Range():
-            number = f.scalar(of)
-            low, high = f.scalar(collection.low), f.scalar(collection.high)
-            return t.both((t.less_equal(low, number), t.less(number, high)))
+            number = f.lower_scalar(of)
+            low, high = f.lower_scalar(collection.low), f.lower_scalar(collection.high)
+            return t.conjunction((t.less_equal(low, number), t.less(number, high)))
         case n.Of():
             record = collection.record
-            x = f.named_value(f.value(of))
-            inside = is_in(f, f.value(collection.collection), x)
-            return t.both((is_record(f, x, record), inside))
+            x = f.name_large_parts(f.lower_expression(of))
+            inside = is_in_collection(f, f.lower_expression(collection.collection), x)
+            return t.conjunction((is_record_class(f, x, record), inside))
         case n.Fold(op=n.Op.SET) if not can_fail(collection):  # as not all of it is evaluated
             name = f"{collection.generators[0].name}!"
             before = f.env
-            f.env = {**before, name: f.named_value(f.value(of))}
+            f.env = {**before, name: f.name_large_parts(f.lower_expression(of))}
             var = n.Var(name, of.sort, span=of.span)
             body = n.Eq(collection.body, var, span=of.span)
-            made = exists(f, collection.generators, body)
+            made = lower_exists(f, collection.generators, body)
             f.env = before
             return made
         case _:
-            x = f.value(of)
-            return is_in(f, f.value(collection), x)
+            x = f.lower_expression(of)
+            return is_in_collection(f, f.lower_expression(collection), x)
 
 
-def fold(f: Function, e: n.Fold) -> Val:
+def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
     match e.op:
         case n.Op.ANY:
-            return truth_of(f.once(e, partial(exists, f, e.generators, e.body)))
+            return bool_value(
+                f.memoise_condition(e, partial(lower_exists, f, e.generators, e.body))
+            )
         case n.Op.ALL:
-            body = f.static.negated(e.body)
-            return truth_of(t.negation(f.once(e, partial(exists, f, e.generators, body))))
+            body = f.static.interned_negation(e.body)
+            return bool_value(
+                t.negation(f.memoise_condition(e, partial(lower_exists, f, e.generators, body)))
+            )
         case n.Op.SUM:
-            return total(f, e)
+            return lower_sum(f, e)
         case n.Op.MIN | n.Op.MAX:
-            return extreme(f, e)
+            return lower_min_or_max(f, e)
         case n.Op.LOOP:
-            return looped(f, e)
+            return lower_accumulator_loop(f, e)
         case n.Op.SET:
-            return collected(f, e)
+            return lower_set_comprehension(f, e)
         case n.Op.SEQ:
-            shape = natural(f, e.sort)
+            shape = temporary_shape(f, e.sort)
             assert isinstance(shape, SeqShape)
-            return collect_sequence(f, e, shape)
+            return lower_sequence_comprehension(f, e, shape)
         case _:
             assert_never(e.op)
 
 
-def bound_value(f: Function, e: n.Bind) -> Val:
+def lower_let(f: StateFunctionWriter, e: n.Bind) -> Val:
     before = f.env
-    value = f.named_value(f.value(e.value))
+    value = f.name_large_parts(f.lower_expression(e.value))
     f.env = {**before, e.name: value}
-    made = f.value(e.body)
+    made = f.lower_expression(e.body)
     f.env = before
     return made
 
 
-def attribute(f: Function, e: n.Attr) -> Val:
-    of = f.value(e.of)
+def lower_attribute(f: StateFunctionWriter, e: n.Attr) -> Val:
+    of = f.lower_expression(e.of)
     records = e.of.sort.records if isinstance(e.of.sort, UnionSort) else (e.of.sort,)
     made: Val | None = None
     for record in reversed(records):
         assert isinstance(record, RecordSort)
-        is_it = is_record(f, of, record)
+        is_it = is_record_class(f, of, record)
         if is_it == FALSE:
             continue
         names = [name for name, _ in record.fields]
-        part = parts_of(as_record(f, of, record))[names.index(e.name)]
-        made = part if made is None else chosen(f, is_it, part, made)
+        part = product_parts(narrow_to_record(f, of, record))[names.index(e.name)]
+        made = part if made is None else select_value(f, is_it, part, made)
     assert made is not None
     return made
 
 
-def narrowed(f: Function, e: n.As) -> Val:
-    of = f.value(e.of)
+def lower_downcast(f: StateFunctionWriter, e: n.As) -> Val:
+    of = f.lower_expression(e.of)
     records = e.sort.records if isinstance(e.sort, UnionSort) else (e.sort,)
     is_one = []
     for record in records:
         assert isinstance(record, RecordSort)
-        is_one.append(is_record(f, of, record))
-    f.need(t.either(is_one))
+        is_one.append(is_record_class(f, of, record))
+    f.require(t.disjunction(is_one))
     if all(x == FALSE for x in is_one):
-        return nothing(f, e.sort)
-    return as_record(f, of, e.sort) if isinstance(e.sort, RecordSort) else of
+        return unreachable_value(f, e.sort)
+    return narrow_to_record(f, of, e.sort) if isinstance(e.sort, RecordSort) else of
 
 
-def unwrapped(f: Function, e: n.Unwrap) -> Val:
-    present, of = option_of(f, f.value(e.of))
+def lower_unwrap(f: StateFunctionWriter, e: n.Unwrap) -> Val:
+    present, of = split_option(f, f.lower_expression(e.of))
     if of is None:
-        f.need(FALSE)
-        return nothing(f, e.sort)
-    f.need(present)
+        f.require(FALSE)
+        return unreachable_value(f, e.sort)
+    f.require(present)
     return of
 
 
-def conditional(f: Function, e: n.If) -> Val:
-    test = f.named(f.test(e.test), 4)
+def lower_conditional(f: StateFunctionWriter, e: n.If) -> Val:
+    test = f.name_if_large(f.lower_condition(e.test), 4)
     if isinstance(test, Const):
-        return f.value(e.then if test.value else e.orelse)
-    then_lines, then = f.apart(partial(f.value, e.then), test)
-    else_lines, orelse = f.apart(partial(f.value, e.orelse), t.negation(test))
+        return f.lower_expression(e.then if test.value else e.orelse)
+    then_lines, then = f.capture_lines(partial(f.lower_expression, e.then), test)
+    else_lines, orelse = f.capture_lines(partial(f.lower_expression, e.orelse), t.negation(test))
     if then_lines or else_lines:
-        test = f.assigned(test, "b")
+        test = f.assign_to_local(test, "b")
         if then_lines:
             f.lines += [if_line(test), then_lines]
         if else_lines:
             f.lines += [if_line(t.negation(test)), else_lines]
-    return chosen(f, test, then, orelse)
+    return select_value(f, test, then, orelse)
 
 
-def compared(f: Function, e: n.Lt | n.Le) -> list[Term]:
+def lower_comparison_operands(f: StateFunctionWriter, e: n.Lt | n.Le) -> list[Term]:
     """Lower both sides of a comparison. One may be a constant of any size, such as one that means
     "no limit"."""
     sides: list[Term] = []
     beyond = False
-    for v in map(f.value, (e.left, e.right)):
-        if not beyond and isinstance(v, Known) and v.constant and abs(v.value) > LARGEST_INT:
+    for v in map(f.lower_expression, (e.left, e.right)):
+        if (
+            not beyond
+            and isinstance(v, StaticValue)
+            and v.is_constant
+            and abs(v.value) > LARGEST_INT
+        ):
             beyond = True
             sides.append(Const(LARGEST_INT + 1 if v.value > 0 else -LARGEST_INT - 1))
         else:
-            sides.append(f.named(term_of(f, v)))
+            sides.append(f.name_if_large(scalar_term(f, v)))
     return sides
 
 
-def arithmetic(f: Function, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
-    left, right = f.value(e.left), f.value(e.right)
+def lower_arithmetic(f: StateFunctionWriter, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
+    left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     (a, b), (c, d) = interval_of(left), interval_of(right)
-    x, y = f.named(term_of(f, left)), f.named(term_of(f, right))
+    x, y = f.name_if_large(scalar_term(f, left)), f.name_if_large(scalar_term(f, right))
     f.span = e.span
     match e:
         case n.Add():
-            return integer(f, t.add(x, y), a + c, b + d)
+            return checked_int_value(f, t.add(x, y), a + c, b + d)
         case n.Sub():
-            return integer(f, t.subtract(x, y), a - d, b - c)
+            return checked_int_value(f, t.subtract(x, y), a - d, b - c)
         case n.Mul():
             corners = (a * c, a * d, b * c, b * d)
             if max(map(abs, corners)) >> 63:
                 p, q = (t.maximum(k, t.subtract(Const(0), k)) for k in (x, y))
                 most = t.quotient(Const(LARGEST_INT), t.maximum(q, Const(1)))
-                need_size(f, t.less_equal(p, most))
-            return integer(f, t.multiply(x, y), min(corners), max(corners))
+                require_int_fits(f, t.less_equal(p, most))
+            return checked_int_value(f, t.multiply(x, y), min(corners), max(corners))
         case _:
             pass
     term = t.minimum(x, y) if isinstance(e, n.Min) else t.maximum(x, y)
     if e.sort != INT:
-        return unlaned(natural(f, e.sort), (term,))
+        return value_from_lanes(temporary_shape(f, e.sort), (term,))
     pick = min if isinstance(e, n.Min) else max
-    return integer(f, term, pick(a, c), pick(b, d))
+    return checked_int_value(f, term, pick(a, c), pick(b, d))
 
 
-def divided(f: Function, e: n.Div | n.Mod) -> Val:
-    left, right = f.value(e.left), f.value(e.right)
+def lower_division(f: StateFunctionWriter, e: n.Div | n.Mod) -> Val:
+    left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     (a, b), (c, d) = interval_of(left), interval_of(right)
-    x, y = f.named(term_of(f, left)), f.named(term_of(f, right))
+    x, y = f.name_if_large(scalar_term(f, left)), f.name_if_large(scalar_term(f, right))
     if c <= 0 <= d:
-        f.need(t.nonzero(y))
+        f.require(t.nonzero(y))
     if isinstance(e, n.Mod):
-        return integer(f, t.remainder(x, y), min(0, c + 1), max(0, d - 1))
+        return checked_int_value(f, t.remainder(x, y), min(0, c + 1), max(0, d - 1))
     divisors = [k for k in (c, d, -1, 1) if c <= k <= d and k != 0]
     ends = [0, *(k // divisor for k in (a, b) for divisor in divisors)]
-    return integer(f, t.quotient(x, y), min(ends), max(ends))
+    return checked_int_value(f, t.quotient(x, y), min(ends), max(ends))
 
 
-def map_of(f: Function, e: n.MapOf) -> Val:
+def lower_map_comprehension(f: StateFunctionWriter, e: n.MapOf) -> Val:
     assert isinstance(e.sort, MapSort)
     before = f.env
     sorts = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
     entries = []
     for key in f.codec.values(e.sort.key):
         keys = key if len(e.names) > 1 else (key,)
-        given = {x: Known(s, (k,)) for x, s, k in zip(e.names, sorts, keys, strict=True)}
+        given = {x: StaticValue(s, (k,)) for x, s, k in zip(e.names, sorts, keys, strict=True)}
         f.env = {**before, **given}
-        entries.append(f.value(e.value))
+        entries.append(f.lower_expression(e.value))
     f.env = before
-    return Entries(e.sort, tuple(entries))
+    return MapValue(e.sort, tuple(entries))

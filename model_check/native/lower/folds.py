@@ -10,71 +10,103 @@ from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, OptionSort, SeqSort
 from ...ir.walk import loop_of
 from . import terms as t
-from .choice import chosen
-from .domains import LONGEST_RANGE, UNROLLED, domain_of, each_bit, listing, loop_over, scanned
-from .fit import empty, fit
-from .function import Env, Function
-from .parts import integer, interval_of, looked_up, option_of, pieces_of, term_of, unlaned
-from .rooms import changing, natural
-from .rounds import Carried
-from .sequences import followed_by
-from .shapes import IntShape, SeqShape, SetPart, SetShape, SplitShape
-from .sieve import at_place, masks_of, separated, sifted, true_in, union_of, where_visited
+from .coercion import coerce, empty_value
+from .domains import (
+    LONGEST_RANGE,
+    UNROLLED,
+    lower_domain,
+    new_lane_scan,
+    unroll_domain,
+    write_domain_loop,
+    write_set_bit_loop,
+)
+from .element_masks import (
+    apply_membership_masks,
+    at_scan_position,
+    element_masks_of,
+    lower_condition_in_env,
+    restrict_to_positions,
+    split_static_conditions,
+    union_of_masks,
+)
+from .equality_and_selection import select_value
+from .loops import LoopCarriedValue
+from .sequences import concatenate_sequences
+from .shape_inference import loop_variable_shape, temporary_shape
+from .shapes import BitSetPart, BitSetShape, IntShape, SeqShape, SplitSetShape
+from .state_function import Env, StateFunctionWriter
 from .terms import FALSE, TRUE, Const, Term
-from .values import Computed, Display, Known, Optional, Scan, Val
+from .value_access import (
+    checked_int_value,
+    interval_of,
+    scalar_term,
+    split_option,
+    split_set_by_class,
+    table_lookup,
+    value_from_lanes,
+)
+from .values import CollectionLiteral, OptionalValue, RuntimeValue, Scan, StaticValue, Val
 
 __all__ = [
-    "collect_sequence",
-    "each_binding",
-    "exists",
-    "extreme",
-    "looped",
-    "range_value",
-    "total",
+    "for_each_binding",
+    "lower_accumulator_loop",
+    "lower_exists",
+    "lower_min_or_max",
+    "lower_range",
+    "lower_sequence_comprehension",
+    "lower_sum",
 ]
 
 
-def exists(f: Function, generators: tuple[n.Generator, ...], body: n.Expr) -> Term:
+def lower_exists(f: StateFunctionWriter, generators: tuple[n.Generator, ...], body: n.Expr) -> Term:
     """Return the condition that some binding of the generators makes the body true."""
     first, *rest = generators
 
-    def nested() -> n.Expr:
+    def inner_quantifier() -> n.Expr:
         if isinstance(body, n.Not) and not isinstance(body.of, n.Not):
             # Keep the universal form, which the code below recognises.
-            return f.static.negated(n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span))
+            return f.static.interned_negation(
+                n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span)
+            )
         return n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
 
-    inner = f.static.derived((generators, body), nested) if rest else body
+    inner = f.static.intern_derived((generators, body), inner_quantifier) if rest else body
     parts = [inner] if first.where is None else [first.where, inner]
     before = f.env
     try:
-        return exists_in(f, first, parts)
+        return exists_for_generator(f, first, parts)
     finally:
         f.env = before
 
 
-def exists_in(f: Function, g: n.Generator, parts: list[n.Expr]) -> Term:
-    domain = domain_of(f, g.domain)
-    if isinstance(domain, Computed) and isinstance(domain.shape, SplitShape):
-        pieces = pieces_of(domain)
-        return f.lazily([partial(exists_among, f, g, parts, p) for _, p in pieces], True)
-    return exists_among(f, g, parts, domain)
+def exists_for_generator(f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr]) -> Term:
+    domain = lower_domain(f, g.domain)
+    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
+        pieces = split_set_by_class(domain)
+        return f.short_circuit([partial(exists_in_domain, f, g, parts, p) for _, p in pieces], True)
+    return exists_in_domain(f, g, parts, domain)
 
 
-def exists_among(f: Function, g: n.Generator, parts: list[n.Expr], domain: Val | n.Range) -> Term:
+def exists_in_domain(
+    f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr], domain: Val | n.Range
+) -> Term:
     outer = f.env
-    tests = [partial(f.test, p) for p in parts]
+    tests = [partial(f.lower_condition, p) for p in parts]
 
-    def holds(x: Val, condition: Term) -> Term:
-        def rest() -> Term:
+    def test_element(x: Val, condition: Term) -> Term:
+        def test_body() -> Term:
             f.env = {**outer, g.name: x}
-            return tests[0]() if len(tests) == 1 else f.lazily(tests, False)
+            return tests[0]() if len(tests) == 1 else f.short_circuit(tests, False)
 
-        return rest() if condition is TRUE else f.lazily([lambda: condition, rest], False)
+        return (
+            test_body()
+            if condition is TRUE
+            else f.short_circuit([lambda: condition, test_body], False)
+        )
 
     if (
-        isinstance(domain, Computed)
-        and isinstance(domain.shape, SetShape)
+        isinstance(domain, RuntimeValue)
+        and isinstance(domain.shape, BitSetShape)
         and not f.program.compact
     ):
         asks = [
@@ -82,112 +114,120 @@ def exists_among(f: Function, g: n.Generator, parts: list[n.Expr], domain: Val |
             for part in domain.shape.parts
             for i in range(len(part.sizes))
         ]
-        return f.lazily(asks, True)
-    listed = listing(f, domain)
+        return f.short_circuit(asks, True)
+    listed = unroll_domain(f, domain)
     if listed is not None:
-        return f.lazily([partial(holds, x, condition) for x, condition in listed], True)
-    result = f.fresh("b")
-    f.line(f"{result.text} = 0")
+        return f.short_circuit(
+            [partial(test_element, x, condition) for x, condition in listed], True
+        )
+    result = f.fresh_name("b")
+    f.add_line(f"{result.text} = 0")
 
-    def visit(x: Val) -> None:
-        found = holds(x, TRUE)
-        with f.when(found):
-            f.line(f"{result.text} = 1")
-            f.line("break")
+    def break_if_witness(x: Val) -> None:
+        found = test_element(x, TRUE)
+        with f.if_block(found):
+            f.add_line(f"{result.text} = 1")
+            f.add_line("break")
 
-    loop_over(f, domain, visit)
+    write_domain_loop(f, domain, break_if_witness)
     return result
 
 
 def exists_in_lane(
-    f: Function,
+    f: StateFunctionWriter,
     g: n.Generator,
     parts: list[n.Expr],
-    domain: Computed,
-    part: SetPart,
+    domain: RuntimeValue,
+    part: BitSetPart,
     lane_number: int,
     outer: Env,
 ) -> Term:
     """Return the condition that some element in one lane of a bit set satisfies all parts. A mask
     decides what depends on the element alone, and the remaining elements are then scanned."""
     lane = domain.lanes[part.first + lane_number]
-    scan, element = scanned(f, part, lane_number)
+    scan, element = new_lane_scan(f, part, lane_number)
     elements = scan.domain
     f.env = {**outer, g.name: element}
-    alive, left = separated(f, parts, scan)
-    masks = masks_of(alive, scan)
-    mask = looked_up(f, masks.table, masks.scans)
+    alive, left = split_static_conditions(f, parts, scan)
+    masks = element_masks_of(alive, scan)
+    mask = table_lookup(f, masks.table, masks.scans)
     if mask == Const(0):
         return FALSE
-    lane, left = sifted(f, lane, left, element, part, lane_number)
+    lane, left = apply_membership_masks(f, lane, left, element, part, lane_number)
     if lane == Const(0):
         return FALSE
     if not left:
-        return t.nonzero(t.band(lane, mask))
-    possible = union_of(masks)
+        return t.nonzero(t.bitwise_and(lane, mask))
+    possible = union_of_masks(masks)
     narrowed: list[tuple[n.Expr, Env]] = [
-        (e, {x: where_visited(v, scan, possible) for x, v in env.items()}) for e, env in left
+        (e, {x: restrict_to_positions(v, scan, possible) for x, v in env.items()})
+        for e, env in left
     ]
     left = narrowed
     if isinstance(mask, Const) and mask.value.bit_count() <= UNROLLED:
         asks = [
-            partial(holds_for, f, elements[i], i, lane, g, part, left, scan)
+            partial(test_lane_element, f, elements[i], i, lane, g, part, left, scan)
             for i in range(len(elements))
             if mask.value >> i & 1
         ]
-        return f.lazily(asks, True)
-    result = f.fresh("b")
-    f.line(f"{result.text} = 0")
+        return f.short_circuit(asks, True)
+    result = f.fresh_name("b")
+    f.add_line(f"{result.text} = 0")
 
-    def visit() -> None:
-        found = f.lazily([partial(true_in, f, e, env) for e, env in left], False)
-        with f.when(found):
-            f.line(f"{result.text} = 1")
-            f.line("break")
+    def break_if_witness() -> None:
+        found = f.short_circuit(
+            [partial(lower_condition_in_env, f, e, env) for e, env in left], False
+        )
+        with f.if_block(found):
+            f.add_line(f"{result.text} = 1")
+            f.add_line("break")
 
-    each_bit(f, t.band(lane, mask), scan, visit)
+    write_set_bit_loop(f, t.bitwise_and(lane, mask), scan, break_if_witness)
     return result
 
 
-def holds_for(
-    f: Function,
+def test_lane_element(
+    f: StateFunctionWriter,
     x: object,
     bit: int,
     lane: Term,
     g: n.Generator,
-    part: SetPart,
+    part: BitSetPart,
     left: list[tuple[n.Expr, Env]],
     scan: Scan,
 ) -> Term:
     """Return the condition that one element of a lane is present and satisfies the remaining
     parts."""
-    asks: list[Callable[[], Term]] = [lambda: t.bit(lane, bit)]
+    asks: list[Callable[[], Term]] = [lambda: t.is_bit_set(lane, bit)]
     for e, env in left:
-        here = {name: at_place(v, scan, bit) for name, v in env.items()}
-        here[g.name] = Known(part.element.sort, (x,))
-        asks.append(partial(true_in, f, e, here))
-    return f.lazily(asks, False)
+        here = {name: at_scan_position(v, scan, bit) for name, v in env.items()}
+        here[g.name] = StaticValue(part.element.sort, (x,))
+        asks.append(partial(lower_condition_in_env, f, e, here))
+    return f.short_circuit(asks, False)
 
 
-def each_binding(
-    f: Function, generators: tuple[n.Generator, ...], body: n.Expr, visit: Callable[[Val], None]
+def for_each_binding(
+    f: StateFunctionWriter,
+    generators: tuple[n.Generator, ...],
+    body: n.Expr,
+    visit: Callable[[Val], None],
 ) -> None:
     """Call ``visit`` to write the code for every binding of the generators, under its
     conditions."""
     if not generators:
-        visit(f.value(body))
+        visit(f.lower_expression(body))
         return
     first, *rest = generators
-    domain = domain_of(f, first.domain)
-    if isinstance(domain, Computed) and isinstance(domain.shape, SplitShape):
-        for _, piece in pieces_of(domain):
-            each_among(f, first, tuple(rest), body, visit, piece)
+    domain = lower_domain(f, first.domain)
+    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
+        for _, piece in split_set_by_class(domain):
+            for_each_binding_in_domain(f, first, tuple(rest), body, visit, piece)
     else:
-        each_among(f, first, tuple(rest), body, visit, domain)
+        for_each_binding_in_domain(f, first, tuple(rest), body, visit, domain)
 
 
-def each_among(
-    f: Function,
+def for_each_binding_in_domain(
+    f: StateFunctionWriter,
     first: n.Generator,
     rest: tuple[n.Generator, ...],
     body: n.Expr,
@@ -196,183 +236,188 @@ def each_among(
 ) -> None:
     outer = f.env
     if (
-        isinstance(domain, Computed)
-        and isinstance(domain.shape, SetShape)
+        isinstance(domain, RuntimeValue)
+        and isinstance(domain.shape, BitSetShape)
         and not f.program.compact
     ):
         for part in domain.shape.parts:
             for k in range(len(part.sizes)):
-                each_in_lane(f, first, tuple(rest), body, visit, domain, part, k, outer)
+                for_each_binding_in_lane(f, first, tuple(rest), body, visit, domain, part, k, outer)
         f.env = outer
         return
 
-    def inner(x: Val, condition: Term) -> None:
+    def visit_element(x: Val, condition: Term) -> None:
         f.env = {**outer, first.name: x}
-        with f.when(condition):
+        with f.if_block(condition):
             if condition == FALSE:
                 return
             if first.where is None:
-                each_binding(f, tuple(rest), body, visit)
+                for_each_binding(f, tuple(rest), body, visit)
             else:
-                where = f.test(first.where)
+                where = f.lower_condition(first.where)
                 if where != FALSE:
-                    with f.when(where):
-                        each_binding(f, tuple(rest), body, visit)
+                    with f.if_block(where):
+                        for_each_binding(f, tuple(rest), body, visit)
 
-    listed = listing(f, domain)
+    listed = unroll_domain(f, domain)
     if listed is not None:
         for x, condition in listed:
             if condition != FALSE:
-                inner(x, condition)
+                visit_element(x, condition)
     else:
-        loop_over(f, domain, lambda x: inner(x, TRUE))
+        write_domain_loop(f, domain, lambda x: visit_element(x, TRUE))
     f.env = outer
 
 
-def each_in_lane(
-    f: Function,
+def for_each_binding_in_lane(
+    f: StateFunctionWriter,
     g: n.Generator,
     rest: tuple[n.Generator, ...],
     body: n.Expr,
     visit: Callable[[Val], None],
-    domain: Computed,
-    part: SetPart,
+    domain: RuntimeValue,
+    part: BitSetPart,
     number: int,
     outer: Env,
 ) -> None:
     """Visit the bindings for the elements in one lane of a bit set, skipping those that are ruled
     out at compile time."""
     lane = domain.lanes[part.first + number]
-    scan, element = scanned(f, part, number)
+    scan, element = new_lane_scan(f, part, number)
     f.env = {**outer, g.name: element}
-    alive, left = separated(f, [] if g.where is None else [g.where], scan)
-    masks = masks_of(alive, scan)
-    mask = looked_up(f, masks.table, masks.scans)
-    possible = union_of(masks)
+    alive, left = split_static_conditions(f, [] if g.where is None else [g.where], scan)
+    masks = element_masks_of(alive, scan)
+    mask = table_lookup(f, masks.table, masks.scans)
+    possible = union_of_masks(masks)
     if not possible:
         return
-    here = {x: where_visited(v, scan, possible) for x, v in f.env.items()}
+    here = {x: restrict_to_positions(v, scan, possible) for x, v in f.env.items()}
 
-    def one() -> None:
+    def visit_element() -> None:
         asks = [
-            partial(true_in, f, e, {x: where_visited(v, scan, possible) for x, v in env.items()})
+            partial(
+                lower_condition_in_env,
+                f,
+                e,
+                {x: restrict_to_positions(v, scan, possible) for x, v in env.items()},
+            )
             for e, env in left
         ]
-        with f.when(f.lazily(asks, False)):
+        with f.if_block(f.short_circuit(asks, False)):
             f.env = here
-            each_binding(f, rest, body, visit)
+            for_each_binding(f, rest, body, visit)
 
     if isinstance(mask, Const) and possible.bit_count() <= UNROLLED and not left:
         for i in range(len(scan.domain)):
             if possible >> i & 1:
-                with f.when(t.bit(lane, i)):
-                    f.env = {x: at_place(v, scan, i) for x, v in here.items()}
-                    each_binding(f, rest, body, visit)
+                with f.if_block(t.is_bit_set(lane, i)):
+                    f.env = {x: at_scan_position(v, scan, i) for x, v in here.items()}
+                    for_each_binding(f, rest, body, visit)
     else:
-        each_bit(f, t.band(lane, mask), scan, one)
+        write_set_bit_loop(f, t.bitwise_and(lane, mask), scan, visit_element)
 
 
-def total(f: Function, e: n.Fold) -> Val:
-    sum_ = f.fresh("n")
-    f.line(f"{sum_.text} = 0")
+def lower_sum(f: StateFunctionWriter, e: n.Fold) -> Val:
+    sum_ = f.fresh_name("n")
+    f.add_line(f"{sum_.text} = 0")
     low = high = 0
 
-    def visit(v: Val) -> None:
+    def add_summand(v: Val) -> None:
         nonlocal low, high
         a, b = interval_of(v)
         low, high = low + min(0, a) * f.repeats, high + max(0, b) * f.repeats
-        f.line(f"{sum_.text} = {t.show(t.add(sum_, term_of(f, v)))}")
-        integer(f, sum_, low, high)  # stops before the next one can overflow
+        f.add_line(f"{sum_.text} = {t.to_source(t.add(sum_, scalar_term(f, v)))}")
+        checked_int_value(f, sum_, low, high)  # stops before the next one can overflow
 
     before, f.repeats = f.repeats, 1
-    each_binding(f, e.generators, e.body, visit)
+    for_each_binding(f, e.generators, e.body, add_summand)
     f.repeats = before
-    return integer(f, sum_, low, high)
+    return checked_int_value(f, sum_, low, high)
 
 
-def extreme(f: Function, e: n.Fold) -> Val:
+def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
     """Lower the minimum or maximum of some values. As in Python, comparing None is an error."""
-    found, best, some = f.fresh("b"), f.fresh("n"), f.fresh("b")
+    found, best, some = f.fresh_name("b"), f.fresh_name("n"), f.fresh_name("b")
     for name in (found, best, some):
-        f.line(f"{name.text} = 0")
+        f.add_line(f"{name.text} = 0")
     ends: list[int] = []
     optional = isinstance(e.body.sort, OptionSort)
     of = e.sort.of if isinstance(e.sort, OptionSort) else e.sort
 
-    def visit(v: Val) -> None:
-        present, value = option_of(f, v) if optional else (TRUE, v)
+    def update_best(v: Val) -> None:
+        present, value = split_option(f, v) if optional else (TRUE, v)
         if value is not None:
             ends.extend(interval_of(value))
-        x = f.named(term_of(f, value), 1) if value is not None else Const(0)
-        present = f.named(present)
-        compared = t.both((present, some)) if optional else TRUE
+        x = f.name_if_large(scalar_term(f, value), 1) if value is not None else Const(0)
+        present = f.name_if_large(present)
+        compared = t.conjunction((present, some)) if optional else TRUE
         facts = f.facts
-        f.need(t.either((t.negation(found), compared)))
+        f.require(t.disjunction((t.negation(found), compared)))
         f.facts = facts  # these variables change, so the check must be repeated
         ahead = t.less(x, best) if e.op is n.Op.MIN else t.less(best, x)
-        with f.when(t.either((t.negation(found), ahead))):
-            f.line(f"{best.text} = {t.show(x)}")
-            f.line(f"{some.text} = {t.show(present)}")
-            f.line(f"{found.text} = 1")
+        with f.if_block(t.disjunction((t.negation(found), ahead))):
+            f.add_line(f"{best.text} = {t.to_source(x)}")
+            f.add_line(f"{some.text} = {t.to_source(present)}")
+            f.add_line(f"{found.text} = 1")
 
-    each_binding(f, e.generators, e.body, visit)
+    for_each_binding(f, e.generators, e.body, update_best)
     if e.default is None:
-        f.need(found)
+        f.require(found)
         default: Val | None = None
     else:
-        default = f.value(e.default)
+        default = f.lower_expression(e.default)
     if of == INT:
-        value: Val = integer(f, best, min(ends, default=0), max(ends, default=0))
+        value: Val = checked_int_value(f, best, min(ends, default=0), max(ends, default=0))
     else:
-        value = Computed(natural(f, of), (best,))
+        value = RuntimeValue(temporary_shape(f, of), (best,))
     if optional:
         assert isinstance(e.body.sort, OptionSort)
-        value = Optional(e.body.sort, some, value)
-    return value if default is None else chosen(f, found, value, default)
+        value = OptionalValue(e.body.sort, some, value)
+    return value if default is None else select_value(f, found, value, default)
 
 
-def collect_sequence(f: Function, e: n.Fold, shape: SeqShape) -> Val:
+def lower_sequence_comprehension(f: StateFunctionWriter, e: n.Fold, shape: SeqShape) -> Val:
     """Lower a comprehension that builds a sequence, in the order of the generators."""
-    made = Carried(f, empty(shape))
+    made = LoopCarriedValue(f, empty_value(shape))
 
-    def visit(v: Val) -> None:
+    def append_element(v: Val) -> None:
         before = made.read()
-        f.need_bound("room", shape.place, t.less(before.lanes[0], Const(shape.room)))
-        last = fit(f, Display(shape.sort, (v,)), replace(shape, room=1))
-        made.write(followed_by(f, before, last, shape))
+        f.require_bound("room", shape.place, t.less(before.lanes[0], Const(shape.room)))
+        last = coerce(f, CollectionLiteral(shape.sort, (v,)), replace(shape, room=1))
+        made.write(concatenate_sequences(f, before, last, shape))
 
-    each_binding(f, e.generators, e.body, visit)
+    for_each_binding(f, e.generators, e.body, append_element)
     return made.value
 
 
-def looped(f: Function, e: n.Fold) -> Val:
+def lower_accumulator_loop(f: StateFunctionWriter, e: n.Fold) -> Val:
     """Lower a loop with an accumulator, and return its final value."""
     name, first, g = loop_of(e)
     outer = f.env
-    made = Carried(f, fit(f, f.value(first), changing(f, e.sort)))
+    made = LoopCarriedValue(f, coerce(f, f.lower_expression(first), loop_variable_shape(f, e.sort)))
 
-    def visit(x: Val) -> None:
-        f.env = {**outer, name: unlaned(made.shape, made.read().lanes), g.name: x}
-        made.write(fit(f, f.value(e.body), made.shape))
+    def update_accumulator(x: Val) -> None:
+        f.env = {**outer, name: value_from_lanes(made.shape, made.read().lanes), g.name: x}
+        made.write(coerce(f, f.lower_expression(e.body), made.shape))
 
-    loop_over(f, domain_of(f, g.domain), visit)
+    write_domain_loop(f, lower_domain(f, g.domain), update_accumulator)
     f.env = outer
-    return unlaned(made.shape, made.value.lanes)
+    return value_from_lanes(made.shape, made.value.lanes)
 
 
-def range_value(f: Function, e: n.Range) -> Val:
+def lower_range(f: StateFunctionWriter, e: n.Range) -> Val:
     """Lower a range to a sequence."""
-    low, high = f.value(e.low), f.value(e.high)
+    low, high = f.lower_expression(e.low), f.lower_expression(e.high)
     assert isinstance(e.sort, SeqSort)
     (a, _), (_, d) = interval_of(low), interval_of(high)
     shape = SeqShape(e.sort, IntShape(min(0, a), max(0, d)), max(0, d - a))
     if shape.room > LONGEST_RANGE:  # large ends are mostly close to each other
         place = "temporary range"
-        shape = replace(shape, room=16 * f.layout.bounds.length(place), place=place)
-    return collect_sequence(f, range_of(e), shape)
+        shape = replace(shape, room=16 * f.layout.bounds.capacity(place), place=place)
+    return lower_sequence_comprehension(f, range_as_comprehension(e), shape)
 
 
-def range_of(e: n.Range) -> n.Fold:
+def range_as_comprehension(e: n.Range) -> n.Fold:
     name = "i!"
     generator = n.Generator(name, INT, e, None, span=e.span)
     return n.Fold(n.Op.SEQ, n.Var(name, INT, span=e.span), (generator,), e.sort, span=e.span)

@@ -27,27 +27,27 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .bounds import DENSE, ELSEWHERE, Bounds, observe
-from .encoding import all_values, code_of, decode, encode
+from .bounds import DENSE, USE_INTERPRETER, Bounds, widen_for_value
+from .encoding import all_values, decode, encode, encode_element_words
 from .shapes import (
     WORD_BITS,
+    BitSetPart,
+    BitSetShape,
     IntShape,
     Lane,
-    ListShape,
     MapShape,
     OptionShape,
     ProductShape,
     ScalarShape,
     SeqShape,
-    SetPart,
-    SetShape,
     Shape,
-    SplitShape,
+    SortedListShape,
+    SplitSetShape,
     UnionShape,
     cardinality,
 )
 
-__all__ = ["Layout", "Place"]
+__all__ = ["LanePosition", "Layout"]
 
 LARGEST_SET_BITS = 384
 """A set with more possible elements of one class than this is stored as a list."""
@@ -58,11 +58,11 @@ MOST_LANES = 4_096
 REMEMBERED = 1_024
 """How many decoded field values are cached. States share most of them."""
 
-Holder = TypeVar("Holder", SeqShape, ListShape)
+Holder = TypeVar("Holder", SeqShape, SortedListShape)
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class LanePosition:
     """The word and the bit offset of a lane in a state."""
 
     word: int
@@ -79,25 +79,26 @@ class Layout:
     bounds: Bounds
     prefix: str = ""
     fields: dict[str, Shape] = field(init=False)
-    places: dict[str, tuple[Place, ...]] = field(init=False)
+    places: dict[str, tuple[LanePosition, ...]] = field(init=False)
     words: int = field(init=False)
 
     def __post_init__(self) -> None:
         self._decoded: dict[tuple[str, int], Value] = {}
         self._records: dict[RecordSort, ProductShape] = {}
-        self._sets: dict[tuple[SetSort, Shape], SetShape] = {}
-        self._codes: dict[Shape, tuple[ListShape, list[tuple[int, ...]]]] = {}
+        self._sets: dict[tuple[SetSort, Shape], BitSetShape] = {}
+        self._codes: dict[Shape, tuple[SortedListShape, list[tuple[int, ...]]]] = {}
         self.fields = {f.name: self._field_shape(f) for f in self.spec.fields}
-        self._place()
-        self._bits = lru_cache(1 << 12)(self._bits_of)  # initial states share most of their values
+        self._assign_lane_positions()
+        # Initial states share most of their values.
+        self._bits = lru_cache(1 << 12)(self._encode_field)
 
     def _field_shape(self, f: n.FieldDecl) -> Shape:
         try:
-            return self.shape(f.sort, self.prefix + f.name)
+            return self.shape_for_sort(f.sort, self.prefix + f.name)
         except Unsupported as reason:
             raise Unsupported(f"{f.span}: the field `{f.name}`: {reason}") from None
 
-    def _place(self) -> None:
+    def _assign_lane_positions(self) -> None:
         """Put each lane into the first word that has room for it (first-fit bin packing)."""
         self.places = {}
         free: list[int] = []
@@ -107,85 +108,93 @@ class Layout:
                 word = next((i for i, room in enumerate(free) if room >= lane.width), len(free))
                 if word == len(free):
                     free.append(WORD_BITS)
-                placed.append(Place(word, WORD_BITS - free[word], lane))
+                placed.append(LanePosition(word, WORD_BITS - free[word], lane))
                 free[word] -= lane.width
             self.places[name] = tuple(placed)
         self.words = max(1, len(free))
 
     # ------------------------------------------------------------------------------ shapes
-    def shape(self, sort: Sort, place: str) -> Shape:
+    def shape_for_sort(self, sort: Sort, place: str) -> Shape:
         """Return the shape of the values of a sort that are stored at a place."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
                 return ScalarShape(sort, self.codec.size(sort))
             case IntSort():
-                low, high = self.bounds.ints(place)
+                low, high = self.bounds.int_range(place)
                 return IntShape(low, high, place)
             case OptionSort():
-                return OptionShape(sort, self.shape(sort.of, place))
+                return OptionShape(sort, self.shape_for_sort(sort.of, place))
             case TupleSort():
-                parts = (self.shape(s, f"{place}.{i}") for i, s in enumerate(sort.items))
+                parts = (self.shape_for_sort(s, f"{place}.{i}") for i, s in enumerate(sort.items))
                 return ProductShape(sort, tuple(parts))
             case RecordSort():
                 return self.record_shape(sort)
             case UnionSort():
                 return UnionShape(sort, tuple(map(self.record_shape, sort.records)))
             case SeqSort():
-                of = self.shape(sort.of, f"{place}[]")
-                return self._fitting(SeqShape(sort, of, self.bounds.length(place), place))
+                of = self.shape_for_sort(sort.of, f"{place}[]")
+                return self._check_lane_count(
+                    SeqShape(sort, of, self.bounds.capacity(place), place)
+                )
             case SetSort():
                 return self.set_shape(sort, place)
             case BagSort():
                 return self._list_shape(sort, place)
             case MapSort():
-                return MapShape(sort, self.codec.size(sort.key), self.shape(sort.value, place))
+                return MapShape(
+                    sort, self.codec.size(sort.key), self.shape_for_sort(sort.value, place)
+                )
 
     def record_shape(self, sort: RecordSort) -> ProductShape:
         """Return the shape of a record, which is the same wherever it occurs."""
         if sort not in self._records:
-            parts = tuple(self.shape(s, f"{sort.name}.{name}") for name, s in sort.fields)
+            parts = tuple(self.shape_for_sort(s, f"{sort.name}.{name}") for name, s in sort.fields)
             self._records[sort] = ProductShape(sort, parts)
         return self._records[sort]
 
-    def set_shape(self, sort: SetSort, place: str) -> SetShape | ListShape | SplitShape:
+    def set_shape(self, sort: SetSort, place: str) -> BitSetShape | SortedListShape | SplitSetShape:
         """Return the shape of a set, split by record class if there are several."""
         if not isinstance(sort.of, UnionSort):
-            return self._set_of_one_class(sort, place)
-        parts = (self._set_of_one_class(SetSort(r), f"{place}.{r}") for r in sort.of.records)
-        return SplitShape(sort, tuple(parts))
+            return self._single_class_set_shape(sort, place)
+        parts = (self._single_class_set_shape(SetSort(r), f"{place}.{r}") for r in sort.of.records)
+        return SplitSetShape(sort, tuple(parts))
 
-    def _set_of_one_class(self, sort: SetSort, place: str) -> SetShape | ListShape:
+    def _single_class_set_shape(self, sort: SetSort, place: str) -> BitSetShape | SortedListShape:
         """Return a bit set if the possible elements are few enough, else a list."""
-        shape = self.shape(sort.of, f"{place}[]")
+        shape = self.shape_for_sort(sort.of, f"{place}[]")
         count = cardinality(shape)
         most = LARGEST_SET_BITS
         if DENSE in self.bounds.room and isinstance(shape, IntShape):  # if a list is no smaller
-            most = max(most, self.bounds.length(place) * (shape.lanes[0].width + 1))
+            most = max(most, self.bounds.capacity(place) * (shape.lanes[0].width + 1))
         if count is None or count > most:
             return self._list_shape(sort, place)
         if (sort, shape) not in self._sets:
             domain = tuple(all_values(shape, self.codec))
             full, rest = divmod(len(domain), WORD_BITS)
             sizes = (WORD_BITS,) * full + (rest,) * (rest > 0)
-            self._sets[sort, shape] = SetShape(sort, (SetPart(shape, domain, 0, sizes),))
+            self._sets[sort, shape] = BitSetShape(sort, (BitSetPart(shape, domain, 0, sizes),))
         return self._sets[sort, shape]
 
-    def _list_shape(self, sort: SetSort | BagSort, place: str) -> ListShape:
-        of = self.shape(sort.of, f"{place}[]")
-        return self._fitting(ListShape(sort, of, self.bounds.length(place), place))
+    def _list_shape(self, sort: SetSort | BagSort, place: str) -> SortedListShape:
+        of = self.shape_for_sort(sort.of, f"{place}[]")
+        return self._check_lane_count(SortedListShape(sort, of, self.bounds.capacity(place), place))
 
-    def _fitting(self, shape: Holder) -> Holder:
+    def _check_lane_count(self, shape: Holder) -> Holder:
         if len(shape.lanes) > MOST_LANES:
-            raise Unsupported(f"{shape.room} elements of {shape.sort.of} are too many; {ELSEWHERE}")
+            raise Unsupported(
+                f"{shape.room} elements of {shape.sort.of} are too many; {USE_INTERPRETER}"
+            )
         return shape
 
-    def codes(self, shape: SetShape) -> tuple[ListShape, list[tuple[int, ...]]]:
+    def element_code_tables(
+        self, shape: BitSetShape
+    ) -> tuple[SortedListShape, list[tuple[int, ...]]]:
         """Return a list shape for the elements of a bit set, and a table for each word of their
         codes."""
         (part,) = shape.parts
         if part.element not in self._codes:
-            holder = ListShape(shape.sort, part.element, len(part.domain))
-            codes = [code_of(holder, x, self.codec) for x in part.domain]
+            holder = SortedListShape(shape.sort, part.element, len(part.domain))
+            codes = [encode_element_words(holder, x, self.codec) for x in part.domain]
             self._codes[part.element] = holder, list(zip(*codes, strict=True))
         return self._codes[part.element]
 
@@ -195,16 +204,16 @@ class Layout:
         whole = sum(map(self._bits, self.fields, state))
         return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
 
-    def packed(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
+    def pack_columns(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
         """Convert many states, given field by field, to words. **Errors** OutOfBounds."""
         parts = []
         for name, column in columns.items():
-            bits = {x: self._bits_of(name, x) for x in dict.fromkeys(column)}
+            bits = {x: self._encode_field(name, x) for x in dict.fromkeys(column)}
             parts.append(map(bits.__getitem__, column))
         size = 8 * self.words
         return b"".join([sum(row).to_bytes(size, "little") for row in zip(*parts, strict=True)])
 
-    def _bits_of(self, name: str, value: Value) -> int:
+    def _encode_field(self, name: str, value: Value) -> int:
         """Encode a field at its position in the concatenation of all words."""
         pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
         return sum(x - p.lane.low << 64 * p.word + p.offset for p, x in pairs)
@@ -216,7 +225,7 @@ class Layout:
         if len(self._decoded) > REMEMBERED:
             self._decoded.clear()
         made = []
-        for name, mask in self._masks:
+        for name, mask in self._field_masks:
             key = name, bits & mask
             if (value := self._decoded.get(key)) is None:
                 lanes = [
@@ -228,21 +237,21 @@ class Layout:
         return tuple(made)
 
     @cached_property
-    def _masks(self) -> list[tuple[str, int]]:
+    def _field_masks(self) -> list[tuple[str, int]]:
         """The bits of each field in the concatenation of all words."""
         return [
             (x, sum((1 << p.lane.width) - 1 << 64 * p.word + p.offset for p in self.places[x]))
             for x in self.fields
         ]
 
-    def kept(self) -> tuple[tuple[int, ...], dict[str, tuple[int, ...]]]:
+    def stored_and_dropped_bits(self) -> tuple[tuple[int, ...], dict[str, tuple[int, ...]]]:
         """Return the bits of each word that are stored, and the bits that are assumed never to be
         set. The latter are grouped by element class, under the name by which it is widened. See
-        :mod:`.patterns`."""
+        :mod:`.element_patterns`."""
         used = [0] * self.words
         never: dict[str, list[int]] = {}
         for name, shape in self.fields.items():
-            masks = self._believed(shape)
+            masks = self._expected_lane_bits(shape)
             for place, (bits, of) in zip(self.places[name], masks, strict=True):
                 used[place.word] |= bits << place.offset
                 missing = ((1 << place.lane.width) - 1) & ~bits
@@ -255,30 +264,30 @@ class Layout:
             return tuple(whole), {}
         return tuple(used), {of: tuple(row) for of, row in never.items()}
 
-    def _believed(self, shape: Shape) -> list[tuple[int, str]]:
+    def _expected_lane_bits(self, shape: Shape) -> list[tuple[int, str]]:
         """Return, for each lane, the bits that are expected to occur and their element class."""
         match shape:
-            case SetShape():
+            case BitSetShape():
                 made = []
                 for part in shape.parts:
-                    admitted = self.bounds.patterns.admits(shape.sort.of, part.domain)
+                    admitted = self.bounds.patterns.expected_elements(shape.sort.of, part.domain)
                     whole = sum(1 << i for i, here in enumerate(admitted) if here)
                     for size in part.sizes:
                         made.append((whole & (1 << size) - 1, str(shape.sort.of)))
                         whole >>= size
                 return made
-            case SplitShape():
-                return [x for part in shape.parts for x in self._believed(part)]
+            case SplitSetShape():
+                return [x for part in shape.parts for x in self._expected_lane_bits(part)]
             case MapShape():
-                return self._believed(shape.of) * shape.keys
+                return self._expected_lane_bits(shape.of) * shape.keys
             case ProductShape():
-                return [x for part in shape.parts for x in self._believed(part)]
+                return [x for part in shape.parts for x in self._expected_lane_bits(part)]
             case OptionShape():
-                return [(1, ""), *self._believed(shape.of)]
+                return [(1, ""), *self._expected_lane_bits(shape.of)]
             case _:
                 return [((1 << lane.width) - 1, "") for lane in shape.lanes]
 
-    def observe(self, state: State) -> None:
+    def widen_for_state(self, state: State) -> None:
         """Widen the bounds so that a state fits."""
         for f, value in zip(self.spec.fields, state, strict=True):
-            observe(f.sort, value, self.prefix + f.name, self.bounds, self.codec)
+            widen_for_value(f.sort, value, self.prefix + f.name, self.bounds, self.codec)

@@ -4,7 +4,7 @@ A program computes with *words* that use up to 63 bits, and no value straddles t
 state is its *key*: the used bits without gaps, in as few bytes as possible. Keys are compared,
 hashed and stored consecutively. A state is unpacked when it is expanded or checked.
 
-The bits of set elements that are assumed never to occur (:mod:`.patterns`) are dropped.
+The bits of set elements that are assumed never to occur (:mod:`.element_patterns`) are dropped.
 ``check_dropped_bits`` tests that none of them is set.
 
 Bytes are little-endian, like the machines that the native engine runs on.
@@ -34,10 +34,12 @@ class Packing:
     assumes it."""
 
     @classmethod
-    def of(cls, layout: Layout) -> Packing:
-        masks, never = layout.kept()
+    def from_layout(cls, layout: Layout) -> Packing:
+        masks, never = layout.stored_and_dropped_bits()
         bounds = layout.bounds
-        return cls(masks, tuple((bounds.number("pattern", x), row) for x, row in never.items()))
+        return cls(
+            masks, tuple((bounds.bound_number("pattern", x), row) for x, row in never.items())
+        )
 
     @classmethod
     def dense(cls, widths: tuple[int, ...]) -> Packing:
@@ -64,7 +66,7 @@ class Packing:
         return -(-self.size // 8)
 
     @cached_property
-    def starts(self) -> tuple[int, ...]:
+    def bit_offsets(self) -> tuple[int, ...]:
         """The bit of the key at which each word of the state begins."""
         return tuple(sum(self.widths[:i]) for i in range(len(self.widths)))
 
@@ -75,7 +77,7 @@ class Packing:
         >>> Packing.dense((3, 9)).pack([0b101, 0b1_1111_0000]) == bytes([0b1000_0101, 0b1111])
         True
         """
-        triples = zip(words, self.masks, self.starts, strict=True)
+        triples = zip(words, self.masks, self.bit_offsets, strict=True)
         whole = sum(gather(word, mask) << start for word, mask, start in triples)
         return whole.to_bytes(self.size, "little")
 
@@ -86,10 +88,10 @@ class Packing:
         True
         """
         whole = int.from_bytes(key, "little")
-        triples = zip(self.starts, self.widths, self.masks, strict=True)
+        triples = zip(self.bit_offsets, self.widths, self.masks, strict=True)
         return [scatter(whole >> start & (1 << w) - 1, mask) for start, w, mask in triples]
 
-    def without_place(self, words: list[int]) -> int | None:
+    def violated_bound(self, words: list[int]) -> int | None:
         """Return the number of the bound that a state violates by setting a dropped bit, or
         None."""
         for number, row in self.never:
@@ -104,66 +106,71 @@ class Packing:
         return "\n\n".join(
             [
                 f"DROPS_BITS = {int(bool(self.never))}",
-                self._kept(),
-                self._pack(),
-                self._unpack(),
-                self._put(),
-                self._move(),
-                self._fetch(),
-                self._agree(),
+                self._generate_dropped_bit_check(),
+                self._generate_pack(),
+                self._generate_unpack(),
+                self._generate_put_key(),
+                self._generate_overwrite_key(),
+                self._generate_fetch_key(),
+                self._generate_key_equals(),
             ]
         )
 
-    def _kept(self) -> str:
+    def _generate_dropped_bit_check(self) -> str:
         """Generate ``check_dropped_bits(p, i)``: 0 if the state at word ``i`` has no dropped bit
         set, else the error code of the violated bound."""
         lines = ["def check_dropped_bits(p, i):"]
         if len(self.never) > 1:
             columns = [(w, sum(row[w] for _, row in self.never)) for w in range(len(self.masks))]
-            lines += [f"    if ({_any(columns)}) == 0:", "        return 0"]
+            lines += [f"    if ({_any_bit_set_text(columns)}) == 0:", "        return 0"]
         for number, row in self.never:
-            lines += [f"    if {_any(list(enumerate(row)))}:", f"        return {-2 - number}"]
+            lines += [
+                f"    if {_any_bit_set_text(list(enumerate(row)))}:",
+                f"        return {-2 - number}",
+            ]
         return "\n".join([*lines, "    return 0"])
 
-    def _pack(self) -> str:
+    def _generate_pack(self) -> str:
         """Generate ``pack(p, i, q, j)``, which writes the key of the state ``p[i:]`` to
         ``q[j:]``."""
         lines = ["def pack(p, i, q, j):"]
         for w, mask in enumerate(self.masks):
             word = f"ld(p, i + {w})"
-            lines.append(f"    w{w} = {word if _is_low(mask) else f'gather({word}, {mask})'}")
+            lines.append(
+                f"    w{w} = {word if _is_low_bits_mask(mask) else f'gather({word}, {mask})'}"
+            )
         for k in range(self.words):
             terms = [
-                _shifted(f"w{w}", start - WORD * k)
-                for w, (start, width) in enumerate(zip(self.starts, self.widths, strict=True))
+                _shift_text(f"w{w}", start - WORD * k)
+                for w, (start, width) in enumerate(zip(self.bit_offsets, self.widths, strict=True))
                 if start < WORD * (k + 1) and start + width > WORD * k
             ]
             lines.append(f"    sto(q, j + {k}, {' | '.join(terms) or '0'})")
         return "\n".join([*lines, "    return 0"])
 
-    def _unpack(self) -> str:
+    def _generate_unpack(self) -> str:
         """Generate ``unpack(q, j, p, i)``, the inverse of ``pack``."""
         lines = ["def unpack(q, j, p, i):"]
-        for w, (start, width) in enumerate(zip(self.starts, self.widths, strict=True)):
+        for w, (start, width) in enumerate(zip(self.bit_offsets, self.widths, strict=True)):
             terms = [
-                _shifted(f"ld(q, j + {k})", WORD * k - start)
+                _shift_text(f"ld(q, j + {k})", WORD * k - start)
                 for k in range(self.words)
                 if start < WORD * (k + 1) and start + width > WORD * k
             ]
             whole = f"({' | '.join(terms) or '0'}) & {(1 << width) - 1}"
-            if not _is_low(self.masks[w]):
+            if not _is_low_bits_mask(self.masks[w]):
                 whole = f"scatter({whole}, {self.masks[w]})"
             lines.append(f"    sto(p, i + {w}, {whole})")
         return "\n".join([*lines, "    return 0"])
 
-    def _put(self) -> str:
+    def _generate_put_key(self) -> str:
         """Generate ``put_key(q, j, st, b)``, which stores a key at byte ``b``. It overwrites the
         bytes that follow, so keys must be stored in order."""
         lines = ["def put_key(q, j, st, b):"]
         lines += [f"    stu(st, b + {8 * k}, ld(q, j + {k}))" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
-    def _move(self) -> str:
+    def _generate_overwrite_key(self) -> str:
         """Generate ``overwrite_key(q, j, st, b)``, which stores a key and preserves the bytes after
         it."""
         lines = ["def overwrite_key(q, j, st, b):"]
@@ -174,37 +181,39 @@ class Packing:
             lines.append(f"    stu(st, b + {8 * k}, {word})")
         return "\n".join([*lines, "    return 0"])
 
-    def _fetch(self) -> str:
+    def _generate_fetch_key(self) -> str:
         """Generate ``fetch_key(st, b, q, j)``, which copies the key stored at byte ``b`` to
         ``q[j:]``."""
         lines = ["def fetch_key(st, b, q, j):"]
-        lines += [f"    sto(q, j + {k}, {self._stored(k)})" for k in range(self.words)]
+        lines += [f"    sto(q, j + {k}, {self._stored_word_text(k)})" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
-    def _agree(self) -> str:
+    def _generate_key_equals(self) -> str:
         """Generate ``key_equals(st, b, q, j)``, which compares the key at byte ``b`` with
         ``q[j:]``."""
         lines = ["def key_equals(st, b, q, j):", "    d = 0"]
-        lines += [f"    d = d | {self._stored(k)} ^ ld(q, j + {k})" for k in range(self.words)]
+        lines += [
+            f"    d = d | {self._stored_word_text(k)} ^ ld(q, j + {k})" for k in range(self.words)
+        ]
         return "\n".join([*lines, "    return d == 0"])
 
-    def _stored(self, k: int) -> str:
+    def _stored_word_text(self, k: int) -> str:
         whole = f"ldu(st, b + {8 * k})"
         left = self.size - 8 * k
         return whole if left >= 8 else f"{whole} & {(1 << 8 * left) - 1}"
 
 
-def _is_low(mask: int) -> bool:
+def _is_low_bits_mask(mask: int) -> bool:
     """Test whether a mask consists of the lowest bits only."""
     return mask & (mask + 1) == 0
 
 
-def _any(columns: list[tuple[int, int]]) -> str:
+def _any_bit_set_text(columns: list[tuple[int, int]]) -> str:
     """Return the test whether the state ``p[i:]`` has a bit of these masks set."""
     return " | ".join(f"ld(p, i + {w}) & {mask}" for w, mask in columns if mask)
 
 
-def _shifted(x: str, left: int) -> str:
+def _shift_text(x: str, left: int) -> str:
     """Return the word ``x`` shifted left, or right if ``left`` is negative, within 64 bits."""
     if left == 0:
         return x

@@ -10,138 +10,163 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from . import terms as t
-from .codes import Code, decoded
-from .parts import slice_bits
+from .code_writer import FunctionWriter
+from .element_codes import Code, decode_element
 from .shapes import SeqShape
 from .terms import Const, Term
-from .values import Computed, Val
-from .write import Writer
+from .value_access import slice_bits
+from .values import RuntimeValue, Val
 
-__all__ = ["code_at", "cut_out", "followed_by", "item_at", "of_codes"]
+__all__ = [
+    "code_at",
+    "concatenate_sequences",
+    "sequence_from_codes",
+    "sequence_item",
+    "slice_sequence",
+]
 
 ZERO = Const(0)
 FEW_ROWS = 4
 
 
-def code_at(f: Writer, v: Computed, i: Term) -> Code:
+def code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
     """Return the code of element ``i``, which must exist. Unless ``i`` is a constant, the result
     has other bits above the code."""
-    shape = _shape(v)
-    row, place = _seat(f, shape, i)
+    shape = _sequence_shape(v)
+    row, place = _row_and_position(f, shape, i)
     code = []
-    for bits, column in _columns(v):
-        word = _word(column, row)
+    for bits, column in _split_into_columns(v):
+        word = _word_in_row(column, row)
         if isinstance(place, Const):
             code.append(slice_bits(word, place.value * bits, bits))
         else:
-            code.append(f.assigned(t.shift_right(word, t.multiply(place, Const(bits)))))
+            code.append(f.assign_to_local(t.shift_right(word, t.multiply(place, Const(bits)))))
     return tuple(code)
 
 
-def item_at(f: Writer, v: Computed, i: Term) -> Val:
+def sequence_item(f: FunctionWriter, v: RuntimeValue, i: Term) -> Val:
     """Return element ``i`` of a sequence, which must exist."""
-    return decoded(_shape(v), code_at(f, v, i))
+    return decode_element(_sequence_shape(v), code_at(f, v, i))
 
 
-def of_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) -> Computed:
+def sequence_from_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) -> RuntimeValue:
     """Build a sequence from element codes. Those beyond the length must be 0."""
     words: list[Term] = [ZERO] * (len(shape.lanes) - 1)
     for i, code in enumerate(codes):
-        row, place = divmod(i, shape.in_a_row)
-        for at, (x, bits) in enumerate(zip(code, shape.widths, strict=True), row * len(code)):
-            words[at] = t.bor(words[at], t.shift_left(x, Const(place * bits)))
-    return Computed(shape, (length, *words))
+        row, place = divmod(i, shape.codes_per_row)
+        for at, (x, bits) in enumerate(zip(code, shape.word_widths, strict=True), row * len(code)):
+            words[at] = t.bitwise_or(words[at], t.shift_left(x, Const(place * bits)))
+    return RuntimeValue(shape, (length, *words))
 
 
-def cut_out(f: Writer, v: Computed, low: Term, high: Term) -> Computed:
+def slice_sequence(f: FunctionWriter, v: RuntimeValue, low: Term, high: Term) -> RuntimeValue:
     """Return the elements from ``low`` to ``high``, which must not exceed the length."""
-    shape = _shape(v)
-    low, high = f.named(low), f.named(high)
-    length = f.named(t.subtract(high, low))
-    row, place = _seat(f, shape, low)
+    shape = _sequence_shape(v)
+    low, high = f.name_if_large(low), f.name_if_large(high)
+    length = f.name_if_large(t.subtract(high, low))
+    row, place = _row_and_position(f, shape, low)
     columns = []
-    for bits, column in _columns(v):
+    for bits, column in _split_into_columns(v):
         by = t.multiply(place, Const(bits))
-        back = t.subtract(Const(shape.in_a_row * bits), by)
-        moved = list(map(f.named, _slid(f, column, row, shape.rows, 1)))
+        back = t.subtract(Const(shape.codes_per_row * bits), by)
+        moved = list(map(f.name_if_large, _shift_rows(f, column, row, shape.row_count, 1)))
         made = []
         for k, (word, above) in enumerate(zip(moved, (*moved[1:], ZERO), strict=True)):
-            whole = t.bor(t.shift_right(word, by), t.shift_left(_lowest(above, by), back))
-            left = t.subtract(length, Const(k * shape.in_a_row))
-            if shape.rows > 1:
-                left = t.minimum(t.maximum(left, ZERO), Const(shape.in_a_row))
-            made.append(_lowest(whole, t.multiply(left, Const(bits))))
+            whole = t.bitwise_or(t.shift_right(word, by), t.shift_left(_low_bits(above, by), back))
+            left = t.subtract(length, Const(k * shape.codes_per_row))
+            if shape.row_count > 1:
+                left = t.minimum(t.maximum(left, ZERO), Const(shape.codes_per_row))
+            made.append(_low_bits(whole, t.multiply(left, Const(bits))))
         columns.append(made)
-    return _of_columns(shape, length, columns)
+    return _sequence_from_columns(shape, length, columns)
 
 
-def followed_by(f: Writer, a: Computed, b: Computed, shape: SeqShape) -> Computed:
+def concatenate_sequences(
+    f: FunctionWriter, a: RuntimeValue, b: RuntimeValue, shape: SeqShape
+) -> RuntimeValue:
     """Concatenate two sequences, in a shape that can hold the elements of both."""
-    row, place = _seat(f, shape, a.lanes[0])
+    row, place = _row_and_position(f, shape, a.lanes[0])
     columns = []
-    for (bits, first), (_, second) in zip(_columns(a), _columns(b), strict=True):
+    for (bits, first), (_, second) in zip(
+        _split_into_columns(a), _split_into_columns(b), strict=True
+    ):
         by = t.multiply(place, Const(bits))
-        if shape.rows == 1:
+        if shape.row_count == 1:
             moved = [t.shift_left(second[0], by)]
         else:
-            back = t.subtract(Const(shape.in_a_row * bits), by)
-            words = [f.named(x) for x in second]
+            back = t.subtract(Const(shape.codes_per_row * bits), by)
+            words = [f.name_if_large(x) for x in second]
             moved = [
-                f.named(t.bor(t.shift_left(_lowest(word, back), by), t.shift_right(below, back)))
+                f.name_if_large(
+                    t.bitwise_or(
+                        t.shift_left(_low_bits(word, back), by), t.shift_right(below, back)
+                    )
+                )
                 for word, below in zip((*words, ZERO), (ZERO, *words), strict=True)
             ]
-        behind = _slid(f, moved, row, shape.rows, -1)
-        columns.append([t.bor(_word(first, Const(k)), x) for k, x in enumerate(behind)])
-    return _of_columns(shape, t.add(a.lanes[0], b.lanes[0]), columns)
+        behind = _shift_rows(f, moved, row, shape.row_count, -1)
+        columns.append(
+            [t.bitwise_or(_word_in_row(first, Const(k)), x) for k, x in enumerate(behind)]
+        )
+    return _sequence_from_columns(shape, t.add(a.lanes[0], b.lanes[0]), columns)
 
 
-def _shape(v: Computed) -> SeqShape:
+def _sequence_shape(v: RuntimeValue) -> SeqShape:
     assert isinstance(v.shape, SeqShape)
     return v.shape
 
 
-def _columns(v: Computed) -> list[tuple[int, tuple[Term, ...]]]:
+def _split_into_columns(v: RuntimeValue) -> list[tuple[int, tuple[Term, ...]]]:
     """Return, for each word of a code, its width and its part of every row."""
-    widths = _shape(v).widths
+    widths = _sequence_shape(v).word_widths
     return [(bits, v.lanes[1 + i :: len(widths)]) for i, bits in enumerate(widths)]
 
 
-def _of_columns(shape: SeqShape, length: Term, columns: list[list[Term]]) -> Computed:
-    return Computed(shape, (length, *(x for row in zip(*columns, strict=True) for x in row)))
+def _sequence_from_columns(
+    shape: SeqShape, length: Term, columns: list[list[Term]]
+) -> RuntimeValue:
+    return RuntimeValue(shape, (length, *(x for row in zip(*columns, strict=True) for x in row)))
 
 
-def _seat(f: Writer, shape: SeqShape, i: Term) -> tuple[Term, Term]:
+def _row_and_position(f: FunctionWriter, shape: SeqShape, i: Term) -> tuple[Term, Term]:
     """Return the row of an element, and its position in that row."""
-    if shape.rows == 1:
+    if shape.row_count == 1:
         return ZERO, i
-    each = Const(shape.in_a_row)
-    return f.named(t.quotient(i, each), 0), f.named(t.remainder(i, each), 0)
+    each = Const(shape.codes_per_row)
+    return f.name_if_large(t.quotient(i, each), 0), f.name_if_large(t.remainder(i, each), 0)
 
 
-def _slid(f: Writer, column: Sequence[Term], by: Term, rows: int, way: int) -> list[Term]:
+def _shift_rows(
+    f: FunctionWriter, column: Sequence[Term], by: Term, rows: int, way: int
+) -> list[Term]:
     """Return ``rows`` rows, of which row k is row ``k + way * by`` of the column. ``by`` is from 0
     to ``rows``. A long column is moved once for each bit of ``by`` (a barrel shifter)."""
     if len(column) <= FEW_ROWS or isinstance(by, Const):
         step = t.add if way > 0 else t.subtract
-        return [_word(column, step(Const(k), by)) for k in range(rows)]
+        return [_word_in_row(column, step(Const(k), by)) for k in range(rows)]
     for bit in range(rows.bit_length()):
-        moves, far = t.bit(by, bit), way << bit
+        moves, far = t.is_bit_set(by, bit), way << bit
         column = [
-            f.named(t.select(moves, _word(column, Const(k + far)), _word(column, Const(k))), 0)
+            f.name_if_large(
+                t.select(
+                    moves, _word_in_row(column, Const(k + far)), _word_in_row(column, Const(k))
+                ),
+                0,
+            )
             for k in range(rows)
         ]
     return list(column)
 
 
-def _word(column: Sequence[Term], row: Term) -> Term:
+def _word_in_row(column: Sequence[Term], row: Term) -> Term:
     """Return a column's word in a row, or 0 beyond its ends."""
     if isinstance(row, Const):
         return column[row.value] if 0 <= row.value < len(column) else ZERO
     made: Term = ZERO
     for k, word in enumerate(column):
-        made = t.bor(made, t.select(t.equal(row, Const(k)), word, ZERO))
+        made = t.bitwise_or(made, t.select(t.equal(row, Const(k)), word, ZERO))
     return made
 
 
-def _lowest(word: Term, bits: Term) -> Term:
-    return t.band(word, t.subtract(t.shift_left(Const(1), bits), Const(1)))
+def _low_bits(word: Term, bits: Term) -> Term:
+    return t.bitwise_and(word, t.subtract(t.shift_left(Const(1), bits), Const(1)))

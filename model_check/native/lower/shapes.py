@@ -43,20 +43,20 @@ from ...ir.sorts import (
 from .bounds import LARGEST_INT, TOO_LARGE
 
 __all__ = [
+    "WORD_BITS",
+    "BitSetPart",
+    "BitSetShape",
     "IntShape",
     "Lane",
-    "ListShape",
     "MapShape",
     "OptionShape",
     "ProductShape",
     "ScalarShape",
     "SeqShape",
-    "SetPart",
-    "SetShape",
     "Shape",
-    "SplitShape",
+    "SortedListShape",
+    "SplitSetShape",
     "UnionShape",
-    "WORD_BITS",
     "cardinality",
 ]
 
@@ -83,7 +83,7 @@ class ScalarShape:
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
-        return (Lane(bits_for(self.size)),)
+        return (Lane(bits_needed(self.size)),)
 
 
 @dataclass(frozen=True)
@@ -101,7 +101,7 @@ class IntShape:
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
-        return (Lane(bits_for(self.high - self.low + 1), self.low),)
+        return (Lane(bits_needed(self.high - self.low + 1), self.low),)
 
 
 @dataclass(frozen=True)
@@ -141,16 +141,16 @@ class UnionShape:
     records: tuple[ProductShape, ...]
 
     @cached_property
-    def seats(self) -> tuple[tuple[int, ...], ...]:
+    def lane_indices(self) -> tuple[tuple[int, ...], ...]:
         """For each class, the lane of the union that holds each of its own lanes."""
-        return self._seated[0]
+        return self._shared_lane_assignment[0]
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
-        return (Lane(bits_for(len(self.records))), *self._seated[1])
+        return (Lane(bits_needed(len(self.records))), *self._shared_lane_assignment[1])
 
     @cached_property
-    def _seated(self) -> tuple[tuple[tuple[int, ...], ...], list[Lane]]:
+    def _shared_lane_assignment(self) -> tuple[tuple[tuple[int, ...], ...], list[Lane]]:
         """Assign lanes: fields with the same name and shape share theirs, and others take free
         ones."""
         lanes: list[Lane] = []
@@ -192,7 +192,7 @@ class UnionShape:
         return tuple(tuple(s[i] for i in range(len(s))) for s in seats), lanes
 
 
-class Coded:
+class CodedElementsShape:
     """The base of shapes that store elements as codes. A code's first word leaves ``SPARE`` bits
     free."""
 
@@ -200,12 +200,12 @@ class Coded:
     of: Shape
 
     @cached_property
-    def decoded(self) -> dict[tuple[int, ...], Value]:
+    def decode_cache(self) -> dict[tuple[int, ...], Value]:
         """A cache of elements by their codes, for :mod:`.encoding`."""
         return {}
 
     @cached_property
-    def groups(self) -> tuple[range, ...]:
+    def lanes_per_word(self) -> tuple[range, ...]:
         """For each word of a code, the lanes of the element that it holds."""
         starts, used = [0], self.SPARE
         for i, lane in enumerate(self.of.lanes):
@@ -216,22 +216,22 @@ class Coded:
         return tuple(map(range, starts, (*starts[1:], len(self.of.lanes))))
 
     @cached_property
-    def widths(self) -> tuple[int, ...]:
+    def word_widths(self) -> tuple[int, ...]:
         """The bits used in each word of a code."""
-        return tuple(sum(self.of.lanes[i].width for i in group) for group in self.groups)
+        return tuple(sum(self.of.lanes[i].width for i in group) for group in self.lanes_per_word)
 
     @cached_property
-    def seats(self) -> tuple[tuple[int, int], ...]:
+    def lane_positions(self) -> tuple[tuple[int, int], ...]:
         """For each lane of an element, its word in the code and its lowest bit there."""
         return tuple(
             (word, sum(lane.width for lane in self.of.lanes[i + 1 : group.stop]))
-            for word, group in enumerate(self.groups)
+            for word, group in enumerate(self.lanes_per_word)
             for i in group
         )
 
 
 @dataclass(frozen=True)
-class SeqShape(Coded):
+class SeqShape(CodedElementsShape):
     """The shape of a sequence of at most ``room`` elements, each stored as its code."""
 
     sort: SeqSort
@@ -240,23 +240,26 @@ class SeqShape(Coded):
     place: str | None = None
 
     @cached_property
-    def in_a_row(self) -> int:
+    def codes_per_row(self) -> int:
         """How many codes share a word."""
-        return max(1, CODE_BITS // max(self.widths) if any(self.widths) else self.room)
+        return max(1, CODE_BITS // max(self.word_widths) if any(self.word_widths) else self.room)
 
     @cached_property
-    def rows(self) -> int:
-        return max(1, -(-self.room // self.in_a_row))
+    def row_count(self) -> int:
+        return max(1, -(-self.room // self.codes_per_row))
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
-        counts = (min(self.in_a_row, self.room - k * self.in_a_row) for k in range(self.rows))
-        rows = (Lane(count * bits) for count in counts for bits in self.widths)
-        return (Lane(bits_for(self.room + 1)), *rows)
+        counts = (
+            min(self.codes_per_row, self.room - k * self.codes_per_row)
+            for k in range(self.row_count)
+        )
+        rows = (Lane(count * bits) for count in counts for bits in self.word_widths)
+        return (Lane(bits_needed(self.room + 1)), *rows)
 
 
 @dataclass(frozen=True)
-class SetPart:
+class BitSetPart:
     """The possible elements of one record class (or all elements) of a bit set, one bit each.
 
     ``first`` is the part's first lane within the set. ``sizes`` are the bits in each lane.
@@ -268,10 +271,10 @@ class SetPart:
     sizes: tuple[int, ...]
 
     @cached_property
-    def numbers(self) -> dict[Value, int]:
+    def index_by_element(self) -> dict[Value, int]:
         return {x: i for i, x in enumerate(self.domain)}
 
-    def elements(self, lanes: list[int]) -> list[Value]:
+    def present_elements(self, lanes: list[int]) -> list[Value]:
         """Return the elements whose bits are set in the lanes of a set."""
         found, start = [], 0
         for lane, size in enumerate(self.sizes, self.first):
@@ -282,7 +285,7 @@ class SetPart:
             start += size
         return found
 
-    def seat(self, number: int) -> tuple[int, int]:
+    def bit_position(self, number: int) -> tuple[int, int]:
         """Return the lane and the bit of the element with this index."""
         lane = self.first
         for size in self.sizes:
@@ -294,11 +297,11 @@ class SetPart:
 
 
 @dataclass(frozen=True)
-class SetShape:
+class BitSetShape:
     """The shape of a set with one bit for each possible element, in a single part."""
 
     sort: SetSort
-    parts: tuple[SetPart, ...]
+    parts: tuple[BitSetPart, ...]
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
@@ -306,7 +309,7 @@ class SetShape:
 
 
 @dataclass(frozen=True)
-class ListShape(Coded):
+class SortedListShape(CodedElementsShape):
     """The shape of a set or bag as a list of at most ``room`` codes, largest first. Each code has
     one extra bit that is always set, which marks its slot as occupied."""
 
@@ -318,21 +321,21 @@ class ListShape(Coded):
     place: str | None = None
 
     @cached_property
-    def top(self) -> int:
+    def occupied_bit(self) -> int:
         """The bit that is always set, in the first word."""
-        return 1 << self.widths[0]
+        return 1 << self.word_widths[0]
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
-        return (Lane(self.widths[0] + 1), *map(Lane, self.widths[1:])) * self.room
+        return (Lane(self.word_widths[0] + 1), *map(Lane, self.word_widths[1:])) * self.room
 
 
 @dataclass(frozen=True)
-class SplitShape:
+class SplitSetShape:
     """The shape of a set of several record classes: one set for each class, concatenated."""
 
     sort: SetSort
-    parts: tuple[SetShape | ListShape, ...]
+    parts: tuple[BitSetShape | SortedListShape, ...]
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
@@ -364,14 +367,14 @@ Shape = (
     | ProductShape
     | UnionShape
     | SeqShape
-    | SetShape
-    | ListShape
-    | SplitShape
+    | BitSetShape
+    | SortedListShape
+    | SplitSetShape
     | MapShape
 )
 
 
-def bits_for(size: int) -> int:
+def bits_needed(size: int) -> int:
     """Return the number of bits needed to distinguish ``size`` values."""
     return max(0, size - 1).bit_length()
 
@@ -394,7 +397,7 @@ def cardinality(shape: Shape) -> int | None:
                     return None
                 total *= size
             return total
-        case SetShape():
+        case BitSetShape():
             bits = sum(lane.width for lane in shape.lanes)
             return 1 << bits if bits <= 10 else None
         case _:

@@ -23,36 +23,36 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
-from .codes import Code, codes_in, lanes_in
+from .code_writer import FunctionWriter
+from .element_codes import Code, lanes_of_code, list_slots
 from .layout import Layout
-from .moving import bits_of, entry_of
+from .permutation import bit_field, small_table_lookup
 from .sequences import code_at
 from .shapes import (
+    BitSetPart,
+    BitSetShape,
     IntShape,
-    ListShape,
     MapShape,
     OptionShape,
     ProductShape,
     ScalarShape,
     SeqShape,
-    SetPart,
-    SetShape,
     Shape,
-    SplitShape,
+    SortedListShape,
+    SplitSetShape,
     UnionShape,
 )
 from .terms import TRUE, Const, Name, Term
-from .values import Computed
-from .write import Writer
+from .values import RuntimeValue
 
-__all__ = ["Signer"]
+__all__ = ["SignatureWriter"]
 
 PACKED = 62
 """The bits of a signature that are kept exactly. Wider signatures are hashed."""
 SUMMED = (1 << 48) - 1
 
 
-def mentions(sort: Sort, names: frozenset[str]) -> bool:
+def mentions_sorts(sort: Sort, names: frozenset[str]) -> bool:
     """Test whether a value of the sort may contain an element or a subset of the named sorts."""
     match sort:
         case ElementSort():
@@ -60,15 +60,15 @@ def mentions(sort: Sort, names: frozenset[str]) -> bool:
         case SubsetSort():
             return sort.of.name in names
         case RecordSort():
-            return any(mentions(s, names) for _, s in sort.fields)
+            return any(mentions_sorts(s, names) for _, s in sort.fields)
         case UnionSort():
-            return any(mentions(r, names) for r in sort.records)
+            return any(mentions_sorts(r, names) for r in sort.records)
         case TupleSort():
-            return any(mentions(s, names) for s in sort.items)
+            return any(mentions_sorts(s, names) for s in sort.items)
         case MapSort():
-            return mentions(sort.key, names) or mentions(sort.value, names)
+            return mentions_sorts(sort.key, names) or mentions_sorts(sort.value, names)
         case OptionSort() | SeqSort() | SetSort() | BagSort():
-            return mentions(sort.of, names)
+            return mentions_sorts(sort.of, names)
         case _:
             return False
 
@@ -77,11 +77,11 @@ Feature = tuple[Term, int]
 """A term that describes one element, and its width in bits."""
 
 
-class Signer:
+class SignatureWriter:
     """Writes the signatures of one sort's elements. The ``later`` sorts are not canonicalised yet,
     so their elements must not be told apart."""
 
-    def __init__(self, function: Writer, sort: ElementSort, later: frozenset[str]) -> None:
+    def __init__(self, function: FunctionWriter, sort: ElementSort, later: frozenset[str]) -> None:
         self.function = function
         self.codec = function.codec
         self.sort = sort
@@ -89,16 +89,16 @@ class Signer:
         self.later = later
         self.moving = self.mine | later
 
-    def signature(self, layout: Layout, names: Sequence[Name], x: int) -> Name:
+    def write_signature(self, layout: Layout, names: Sequence[Name], x: int) -> Name:
         found: list[Feature] = []
         for name, shape in layout.fields.items():
             lanes = tuple(
-                bits_of(names[p.word], p.offset, p.lane.width) for p in layout.places[name]
+                bit_field(names[p.word], p.offset, p.lane.width) for p in layout.places[name]
             )
-            found += self.of_value(shape, lanes, x, own=False)
-        return self.packed(found)
+            found += self.value_features(shape, lanes, x, own=False)
+        return self.combine_features(found)
 
-    def packed(self, features: Iterable[Feature]) -> Name:
+    def combine_features(self, features: Iterable[Feature]) -> Name:
         """Concatenate features into one number, hashing them if they are too wide together."""
         f = self.function
         made: Term = Const(0)
@@ -108,131 +108,150 @@ class Signer:
             if bits == 0:
                 continue
             if width + bits > PACKED:
-                before = self.mixed(before, made)
+                before = self.write_hash_step(before, made)
                 made, width = Const(0), 0
-            made = t.bor(t.shift_left(made, Const(bits)), term)
-            if t.size_of(made) > 24:
-                made = f.assigned(made)
+            made = t.bitwise_or(t.shift_left(made, Const(bits)), term)
+            if t.term_size(made) > 24:
+                made = f.assign_to_local(made)
             width += bits
-        return f.assigned(made) if before is None else self.mixed(before, made)
+        return f.assign_to_local(made) if before is None else self.write_hash_step(before, made)
 
-    def mixed(self, before: Name | None, term: Term) -> Name:
+    def write_hash_step(self, before: Name | None, term: Term) -> Name:
         f = self.function
-        name = f.fresh("h")
-        shown = t.show(term)
-        f.line(
+        name = f.fresh_name("h")
+        shown = t.to_source(term)
+        f.add_line(
             f"{name.text} = mix_bits({shown if before is None else f'{before.text} ^ ({shown})'})"
         )
         return name
 
-    def summed(self, parts: Sequence[Sequence[Feature]], when: Sequence[Term]) -> Feature:
+    def combine_unordered(
+        self, parts: Sequence[Sequence[Feature]], when: Sequence[Term]
+    ) -> Feature:
         """Combine parts into a feature that does not depend on their order. Absent parts count as
         0."""
         f = self.function
         total: Term = Const(0)
         for features, there in zip(parts, when, strict=True):
-            name = self.mixed(None, t.add(t.multiply(self.packed(features), Const(2)), Const(1)))
-            one = t.band(name, Const(SUMMED))
+            name = self.write_hash_step(
+                None, t.add(t.multiply(self.combine_features(features), Const(2)), Const(1))
+            )
+            one = t.bitwise_and(name, Const(SUMMED))
             total = t.add(total, t.select(there, one, Const(0)))
-        return f.assigned(total), 62
+        return f.assign_to_local(total), 62
 
-    def of_value(
+    def value_features(
         self, shape: Shape, lanes: tuple[Term, ...], x: int, *, own: bool, when: Term = TRUE
     ) -> list[Feature]:
         """Return what a value says about element ``x``, or all of the value if it is that element's
         ``own``. Unless ``when`` holds, the value is absent and all features are 0."""
         sort = shape.sort
-        if not mentions(sort, self.moving):
+        if not mentions_sorts(sort, self.moving):
             widths = [lane.width for lane in shape.lanes]
             return list(zip(lanes, widths, strict=True)) if own else []
-        if not own and not mentions(sort, self.mine):
+        if not own and not mentions_sorts(sort, self.mine):
             return []
         match shape:
             case ScalarShape():
-                return self.of_scalar(shape, lanes[0], x, when)
+                return self.scalar_features(shape, lanes[0], x, when)
             case IntShape():
                 return []
             case OptionShape():
-                inner = t.both((when, lanes[0]))
-                features = self.of_value(shape.of, lanes[1:], x, own=own, when=inner)
+                inner = t.conjunction((when, lanes[0]))
+                features = self.value_features(shape.of, lanes[1:], x, own=own, when=inner)
                 return [(lanes[0], 1), *features] if own else features
-            case ProductShape() | SplitShape():
+            case ProductShape() | SplitSetShape():
                 pairs = zip(shape.parts, shape.starts, shape.starts[1:], strict=False)
                 return [
                     feature
                     for part, i, j in pairs
-                    for feature in self.of_value(part, lanes[i:j], x, own=own, when=when)
+                    for feature in self.value_features(part, lanes[i:j], x, own=own, when=when)
                 ]
             case UnionShape():
-                return self.of_union(shape, lanes, x, own, when)
-            case SetShape():
-                return [f for part in shape.parts for f in self.of_set(part, lanes, x, own)]
-            case ListShape():
-                return [self.of_list(shape, lanes, x, own)]
+                return self.union_features(shape, lanes, x, own, when)
+            case BitSetShape():
+                return [
+                    f for part in shape.parts for f in self.bit_set_features(part, lanes, x, own)
+                ]
+            case SortedListShape():
+                return [self.list_feature(shape, lanes, x, own)]
             case SeqShape():
-                return [self.of_sequence(shape, lanes, x, own)]
+                return [self.sequence_feature(shape, lanes, x, own)]
             case MapShape():
-                return self.of_map(shape, lanes, x, own, when)
+                return self.map_features(shape, lanes, x, own, when)
 
-    def of_scalar(self, shape: ScalarShape, lane: Term, x: int, when: Term) -> list[Feature]:
+    def scalar_features(self, shape: ScalarShape, lane: Term, x: int, when: Term) -> list[Feature]:
         """Return whether the scalar is ``x``, or is a subset that contains ``x``."""
         match shape.sort:
             case ElementSort() if shape.sort == self.sort:
-                return [(t.both((when, t.equal(lane, Const(x)))), 1)]
+                return [(t.conjunction((when, t.equal(lane, Const(x)))), 1)]
             case SubsetSort(of=of) if of == self.sort:
                 inside = [int(x in m) for m in self.codec.members(shape.sort)]
-                return [(t.both((when, t.nonzero(entry_of(self.function, inside, lane, 1)))), 1)]
+                return [
+                    (
+                        t.conjunction(
+                            (when, t.nonzero(small_table_lookup(self.function, inside, lane, 1)))
+                        ),
+                        1,
+                    )
+                ]
             case _:
                 return []
 
-    def of_union(
+    def union_features(
         self, shape: UnionShape, lanes: tuple[Term, ...], x: int, own: bool, when: Term
     ) -> list[Feature]:
         made: Term = Const(0)
-        for number, (seats, record) in enumerate(zip(shape.seats, shape.records, strict=True)):
-            is_it = t.both((when, t.equal(lanes[0], Const(number))))
+        for number, (seats, record) in enumerate(
+            zip(shape.lane_indices, shape.records, strict=True)
+        ):
+            is_it = t.conjunction((when, t.equal(lanes[0], Const(number))))
             of = tuple(lanes[i] for i in seats)
-            features = self.of_value(record, of, x, own=own, when=is_it)
+            features = self.value_features(record, of, x, own=own, when=is_it)
             if features:
-                made = t.select(is_it, self.packed(features), made)
+                made = t.select(is_it, self.combine_features(features), made)
         tag = [(lanes[0], shape.lanes[0].width)] if own else []
-        return [*tag, (self.function.assigned(made), 64)]
+        return [*tag, (self.function.assign_to_local(made), 64)]
 
-    def of_list(self, shape: ListShape, lanes: tuple[Term, ...], x: int, own: bool) -> Feature:
+    def list_feature(
+        self, shape: SortedListShape, lanes: tuple[Term, ...], x: int, own: bool
+    ) -> Feature:
         """Combine the elements that mention ``x``, independently of their order."""
         parts, there = [], []
-        for code in codes_in(shape, tuple(map(self.function.assigned, lanes))):
-            speaks, features = self.of_code(shape, code, x, own)
+        for code in list_slots(shape, tuple(map(self.function.assign_to_local, lanes))):
+            speaks, features = self.code_features(shape, code, x, own)
             parts.append(features)
-            there.append(t.both((t.nonzero(code[0]), speaks)))
-        return self.summed(parts, there)
+            there.append(t.conjunction((t.nonzero(code[0]), speaks)))
+        return self.combine_unordered(parts, there)
 
-    def of_code(
-        self, holder: SeqShape | ListShape, code: Code, x: int, own: bool
+    def code_features(
+        self, holder: SeqShape | SortedListShape, code: Code, x: int, own: bool
     ) -> tuple[Term, list[Feature]]:
         """Return the condition that an element mentions ``x``, and its features."""
-        shape, lanes = holder.of, lanes_in(holder, code)
-        features = self.of_value(shape, lanes, x, own=True)
+        shape, lanes = holder.of, lanes_of_code(holder, code)
+        features = self.value_features(shape, lanes, x, own=True)
         if own:
             return TRUE, features
-        about = self.of_value(shape, lanes, x, own=False)
-        return t.either(t.nonzero(term) for term, _ in about), features
+        about = self.value_features(shape, lanes, x, own=False)
+        return t.disjunction(t.nonzero(term) for term, _ in about), features
 
-    def of_sequence(self, shape: SeqShape, lanes: tuple[Term, ...], x: int, own: bool) -> Feature:
+    def sequence_feature(
+        self, shape: SeqShape, lanes: tuple[Term, ...], x: int, own: bool
+    ) -> Feature:
         """Combine the elements that mention ``x``, each with its index."""
         f = self.function
-        length = f.named(lanes[0])
-        whole = Computed(shape, (length, *map(f.assigned, lanes[1:])))
+        length = f.name_if_large(lanes[0])
+        whole = RuntimeValue(shape, (length, *map(f.assign_to_local, lanes[1:])))
         parts: list[list[Feature]] = []
         there: list[Term] = []
         for i in range(shape.room):
             code = code_at(f, whole, Const(i))
-            speaks, features = self.of_code(shape, code, x, own)
+            speaks, features = self.code_features(shape, code, x, own)
             parts.append([(Const(i), 8), *features])
-            there.append(t.both((t.less(Const(i), length), speaks)))
-        return self.summed(parts, there)
+            there.append(t.conjunction((t.less(Const(i), length), speaks)))
+        return self.combine_unordered(parts, there)
 
-    def of_map(
+    def map_features(
         self, shape: MapShape, lanes: tuple[Term, ...], x: int, own: bool, when: Term
     ) -> list[Feature]:
         """Return the features of a map's entries. Entries whose keys look alike to ``x`` are
@@ -240,10 +259,10 @@ class Signer:
         width = len(shape.of.lanes)
         alike: dict[Any, list[list[Feature]]] = {}
         for i, key in enumerate(self.codec.values(shape.sort.key)):
-            look = self.look(shape.sort.key, key, x)
+            look = self.anonymise_value(shape.sort.key, key, x)
             entry = lanes[i * width : (i + 1) * width]
-            mine = own or _speaks(look)
-            features = self.of_value(shape.of, entry, x, own=mine, when=when)
+            mine = own or _mentions_self(look)
+            features = self.value_features(shape.of, entry, x, own=mine, when=when)
             if features:
                 alike.setdefault(look, []).append(features)
         made: list[Feature] = []
@@ -251,19 +270,21 @@ class Signer:
             if len(entries) == 1:
                 made += entries[0]
             else:
-                made.append(self.summed(entries, [TRUE] * len(entries)))
+                made.append(self.combine_unordered(entries, [TRUE] * len(entries)))
         return made
 
-    def of_set(self, part: SetPart, lanes: tuple[Term, ...], x: int, own: bool) -> list[Feature]:
+    def bit_set_features(
+        self, part: BitSetPart, lanes: tuple[Term, ...], x: int, own: bool
+    ) -> list[Feature]:
         """Return the bit of each possible element that looks unique to ``x``, and a count for each
         group of elements that look alike."""
         alike: dict[Any, list[tuple[int, int]]] = {}
         for i, value in enumerate(part.domain):
-            look = self.look(part.element.sort, value, x)
-            if own or _speaks(look):
-                alike.setdefault(look, []).append(part.seat(i))
+            look = self.anonymise_value(part.element.sort, value, x)
+            if own or _mentions_self(look):
+                alike.setdefault(look, []).append(part.bit_position(i))
         ordered = [seats for _, seats in sorted(alike.items(), key=lambda item: repr(item[0]))]
-        made = self.gathered([seats[0] for seats in ordered if len(seats) == 1], lanes)
+        made = self.gather_bits([seats[0] for seats in ordered if len(seats) == 1], lanes)
         for seats in ordered:
             if len(seats) > 1:
                 masks: dict[int, int] = {}
@@ -271,11 +292,11 @@ class Signer:
                     masks[lane] = masks.get(lane, 0) | 1 << bit
                 count: Term = Const(0)
                 for lane, mask in masks.items():
-                    count = t.add(count, t.popcount(t.band(lanes[lane], Const(mask))))
+                    count = t.add(count, t.popcount(t.bitwise_and(lanes[lane], Const(mask))))
                 made.append((count, len(seats).bit_length()))
         return made
 
-    def gathered(self, seats: list[tuple[int, int]], lanes: tuple[Term, ...]) -> list[Feature]:
+    def gather_bits(self, seats: list[tuple[int, int]], lanes: tuple[Term, ...]) -> list[Feature]:
         """Concatenate selected bits of several lanes."""
         made: list[Feature] = []
         for start in range(0, len(seats), PACKED):
@@ -286,21 +307,21 @@ class Signer:
                 pieces[key] = pieces.get(key, 0) | 1 << bit
             term: Term = Const(0)
             for (lane, shift), mask in pieces.items():
-                bits = t.band(lanes[lane], Const(mask))
+                bits = t.bitwise_and(lanes[lane], Const(mask))
                 shifted = (
                     t.shift_left(bits, Const(shift))
                     if shift >= 0
                     else t.shift_right(bits, Const(-shift))
                 )
-                term = t.bor(term, shifted)
-            made.append((self.function.assigned(term), len(some)))
+                term = t.bitwise_or(term, shifted)
+            made.append((self.function.assign_to_local(term), len(some)))
         return made
 
-    def look(self, sort: Sort, v: Value, x: int) -> Any:
+    def anonymise_value(self, sort: Sort, v: Value, x: int) -> Any:
         """Return a constant as ``x`` sees it: it distinguishes only itself, other elements of its
         sort, and elements of later sorts."""
-        if not mentions(sort, self.moving):
-            return ("=", _plain(v))
+        if not mentions_sorts(sort, self.moving):
+            return ("=", _sortable_form(v))
         match sort:
             case ElementSort():
                 return ("x" if v == x else "y") if sort == self.sort else "?"
@@ -309,23 +330,26 @@ class Signer:
                 return (x in members, len(members)) if sort.of == self.sort else "?"
             case RecordSort():
                 return tuple(
-                    self.look(s, y, x) for (_, s), y in zip(sort.fields, v[1:], strict=True)
+                    self.anonymise_value(s, y, x)
+                    for (_, s), y in zip(sort.fields, v[1:], strict=True)
                 )
             case UnionSort():
-                return (v[0], self.look(self.codec.records[v[0]], v, x))
+                return (v[0], self.anonymise_value(self.codec.records[v[0]], v, x))
             case OptionSort():
-                return None if v is None else (self.look(sort.of, v, x),)
+                return None if v is None else (self.anonymise_value(sort.of, v, x),)
             case TupleSort():
-                return tuple(self.look(s, y, x) for s, y in zip(sort.items, v, strict=True))
+                return tuple(
+                    self.anonymise_value(s, y, x) for s, y in zip(sort.items, v, strict=True)
+                )
             case SetSort():
-                return tuple(sorted(repr(self.look(sort.of, y, x)) for y in v)), any(
-                    _speaks(self.look(sort.of, y, x)) for y in v
+                return tuple(sorted(repr(self.anonymise_value(sort.of, y, x)) for y in v)), any(
+                    _mentions_self(self.anonymise_value(sort.of, y, x)) for y in v
                 ) and "x"
             case _:
                 return "?"
 
 
-def _speaks(look: Any) -> bool:
+def _mentions_self(look: Any) -> bool:
     """Test whether an anonymised value contains the element itself."""
     match look:
         case "x":
@@ -335,17 +359,17 @@ def _speaks(look: Any) -> bool:
         case (bool(inside), int()):
             return inside
         case tuple():
-            return any(map(_speaks, look))
+            return any(map(_mentions_self, look))
         case _:
             return False
 
 
-def _plain(v: Value) -> Any:
+def _sortable_form(v: Value) -> Any:
     """Convert a constant to a form that can be ordered."""
     match v:
         case tuple():
-            return tuple(map(_plain, v))
+            return tuple(map(_sortable_form, v))
         case frozenset():
-            return ("{}", *sorted(repr(_plain(x)) for x in v))
+            return ("{}", *sorted(repr(_sortable_form(x)) for x in v))
         case _:
             return v

@@ -15,10 +15,38 @@ from operator import itemgetter
 from msgspec import Struct
 
 __all__ = [
-    "FALSE", "TRUE", "Bits", "Const", "Name", "Op", "Term", "Test", "add", "band", "bit", "bor",
-    "both", "either", "equal", "index", "less", "less_equal", "maximum", "minimum", "multiply",
-    "negation", "nonzero", "popcount", "select", "shift_left", "shift_right", "show", "size_of",
-    "side_by_side", "subtract", "tested",
+    "FALSE",
+    "TRUE",
+    "Bits",
+    "Const",
+    "MaskTest",
+    "Name",
+    "Op",
+    "Term",
+    "add",
+    "bitwise_and",
+    "bitwise_or",
+    "concatenate_bit_fields",
+    "conjunction",
+    "disjunction",
+    "equal",
+    "is_bit_set",
+    "less",
+    "less_equal",
+    "masked_equal",
+    "maximum",
+    "minimum",
+    "multiply",
+    "negation",
+    "nonzero",
+    "popcount",
+    "select",
+    "shift_left",
+    "shift_right",
+    "subtract",
+    "table_entry",
+    "term_size",
+    "to_source",
 ]  # fmt: skip
 
 
@@ -44,7 +72,7 @@ class Bits(Struct, frozen=True, cache_hash=True, gc=False):
         return ((1 << self.width) - 1) << self.offset
 
 
-class Test(Struct, frozen=True, cache_hash=True, gc=False):
+class MaskTest(Struct, frozen=True, cache_hash=True, gc=False):
     """``word & mask == value``."""
 
     word: Term
@@ -60,7 +88,7 @@ class Op(Struct, frozen=True, cache_hash=True, gc=False):
     args: tuple[Term, ...]
 
 
-Term = Const | Name | Bits | Test | Op
+Term = Const | Name | Bits | MaskTest | Op
 
 TRUE = Const(1)
 FALSE = Const(0)
@@ -152,33 +180,33 @@ def maximum(a: Term, b: Term) -> Term:
 
 
 # -------------------------------------------------------------------------------------- bits
-def band(a: Term, b: Term) -> Term:
+def bitwise_and(a: Term, b: Term) -> Term:
     match a, b:
         case Const(x), Const(y):
             return Const(x & y)
         case Const(), _:
-            return band(b, a)
+            return bitwise_and(b, a)
         case _, Const(0):
             return b
         case Bits(), Const(y) if y & ((1 << a.width) - 1) == (1 << a.width) - 1:
             return a
         case Op("&", (inner, Const(x))), Const(y):
-            return band(inner, Const(x & y))
+            return bitwise_and(inner, Const(x & y))
         case _:
             pass
     return a if a == b else Op("&", (a, b))
 
 
-def bor(a: Term, b: Term) -> Term:
+def bitwise_or(a: Term, b: Term) -> Term:
     match a, b:
         case Const(x), Const(y):
             return Const(x | y)
         case Const(), _:
-            return bor(b, a)
+            return bitwise_or(b, a)
         case _, Const(0):
             return a
         case Op("|", (inner, Const(x))), Const(y):
-            return bor(inner, Const(x | y))
+            return bitwise_or(inner, Const(x | y))
         case _:
             pass
     return a if a == b else Op("|", (a, b))
@@ -211,7 +239,7 @@ def shift_right(a: Term, b: Term) -> Term:
     return Op(">>", (a, b))
 
 
-def side_by_side(parts: Iterable[tuple[Term, int]]) -> Term:
+def concatenate_bit_fields(parts: Iterable[tuple[Term, int]]) -> Term:
     """Combine non-overlapping numbers, each at its bit offset. Fields that were adjacent in a word
     are moved together."""
     runs: list[tuple[Term, int]] = []
@@ -226,7 +254,7 @@ def side_by_side(parts: Iterable[tuple[Term, int]]) -> Term:
                 runs[-1] = Bits(word, low.offset, low.width + width), start
             case _:
                 runs.append((x, at))
-    return reduce(bor, (*(shift_left(x, Const(at)) for x, at in runs), Const(constant)))
+    return reduce(bitwise_or, (*(shift_left(x, Const(at)) for x, at in runs), Const(constant)))
 
 
 def popcount(a: Term) -> Term:
@@ -239,9 +267,9 @@ def popcount(a: Term) -> Term:
 
 
 @lru_cache(1 << 10)
-def bit(a: Term, number: int) -> Term:
+def is_bit_set(a: Term, number: int) -> Term:
     """Return the condition that bit ``number`` is set."""
-    return nonzero(band(a, Const(1 << number)))
+    return nonzero(bitwise_and(a, Const(1 << number)))
 
 
 def nonzero(a: Term) -> Term:
@@ -249,15 +277,15 @@ def nonzero(a: Term) -> Term:
         case Const(x):
             return Const(int(x != 0))
         case Op("&", (inner, Const(mask))):
-            return negation(tested(inner, mask, 0))
+            return negation(masked_equal(inner, mask, 0))
         case Bits():
-            return negation(tested(a, (1 << a.width) - 1, 0))
+            return negation(masked_equal(a, (1 << a.width) - 1, 0))
         case _:
             pass
     return negation(equal(a, Const(0)))
 
 
-def tested(a: Term, mask: int, value: int) -> Term:
+def masked_equal(a: Term, mask: int, value: int) -> Term:
     """Return the condition ``a & mask == value``."""
     if value & ~mask:
         return FALSE
@@ -268,10 +296,10 @@ def tested(a: Term, mask: int, value: int) -> Term:
             full = (1 << a.width) - 1
             if value & ~full:
                 return FALSE
-            return tested(a.word, (mask & full) << a.offset, value << a.offset)
+            return masked_equal(a.word, (mask & full) << a.offset, value << a.offset)
         case _:
             pass
-    return TRUE if mask == 0 else Test(a, mask, value)
+    return TRUE if mask == 0 else MaskTest(a, mask, value)
 
 
 # ------------------------------------------------------------------------------- comparisons
@@ -282,7 +310,7 @@ def equal(a: Term, b: Term) -> Term:
         case Const(), _:
             return equal(b, a)
         case Bits(), Const(y):
-            return tested(a, (1 << a.width) - 1, y) if y >= 0 else FALSE
+            return masked_equal(a, (1 << a.width) - 1, y) if y >= 0 else FALSE
         case Op("+", (inner, Const(x))), Const(y):
             return equal(inner, Const(y - x))
         case _:
@@ -321,8 +349,8 @@ def less_equal(a: Term, b: Term) -> Term:
 def negation(a: Term) -> Term:
     if isinstance(a, Const):
         return FALSE if a.value else TRUE
-    if isinstance(a, Test) and a.mask & (a.mask - 1) == 0:
-        return Test(a.word, a.mask, a.mask ^ a.value)
+    if isinstance(a, MaskTest) and a.mask & (a.mask - 1) == 0:
+        return MaskTest(a.word, a.mask, a.mask ^ a.value)
     if not isinstance(a, Op):
         return Op("not", (a,))
     match a.op:
@@ -338,23 +366,23 @@ def negation(a: Term) -> Term:
             return Op("not", (a,))
 
 
-def both(parts: Iterable[Term]) -> Term:
+def conjunction(parts: Iterable[Term]) -> Term:
     """Return the conjunction of the parts. None of them can fail, so their order does not
     matter."""
     given = tuple([part for part in parts if part is not TRUE])
     if len(given) < 2 and not (given and type(given[0]) is Const):
         return given[0] if given else TRUE
-    return _both(given)
+    return _simplify_conjunction(given)
 
 
 @lru_cache(1 << 12)  # properties and actions share many conditions
-def _both(parts: tuple[Term, ...]) -> Term:
+def _simplify_conjunction(parts: tuple[Term, ...]) -> Term:
     work = list(parts[::-1])
     kept: dict[Term, None] = {}
     tests: dict[Term, tuple[int, int]] = {}
     while work:
         part = work.pop()
-        if type(part) is Test:
+        if type(part) is MaskTest:
             mask, value = tests.get(part.word, (0, 0))
             if (value ^ part.value) & mask & part.mask:
                 return FALSE
@@ -369,14 +397,16 @@ def _both(parts: tuple[Term, ...]) -> Term:
         return FALSE
     for part in kept:
         if isinstance(part, Op) and part.op == "or":
-            open_ = tuple(a for a in part.args if not _refuted(a, kept, tests))
+            open_ = tuple(a for a in part.args if not _is_refuted(a, kept, tests))
             if not open_:
                 return FALSE
             if len(open_) < len(part.args):
                 others = (x for x in kept if x is not part)
-                units = (Test(word, *asked) for word, asked in tests.items())
-                return both((*units, *others, open_[0] if len(open_) == 1 else Op("or", open_)))
-    made = (*(Test(word, *asked) for word, asked in tests.items()), *kept)
+                units = (MaskTest(word, *asked) for word, asked in tests.items())
+                return conjunction(
+                    (*units, *others, open_[0] if len(open_) == 1 else Op("or", open_))
+                )
+    made = (*(MaskTest(word, *asked) for word, asked in tests.items()), *kept)
     match made:
         case ():
             return TRUE
@@ -387,19 +417,19 @@ def _both(parts: tuple[Term, ...]) -> Term:
     return Op("and", made)
 
 
-def _refuted(a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int, int]]) -> bool:
+def _is_refuted(a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int, int]]) -> bool:
     """Test whether a condition is false wherever all the others hold."""
-    if isinstance(a, Test):
+    if isinstance(a, MaskTest):
         mask, value = tests.get(a.word, (0, 0))
         if (value ^ a.value) & mask & a.mask:
             return True
     return negation(a) in kept
 
 
-def either(parts: Iterable[Term]) -> Term:
+def disjunction(parts: Iterable[Term]) -> Term:
     """Return the disjunction of the parts. None of them can fail, so their order does not
     matter."""
-    return negation(both(map(negation, parts)))
+    return negation(conjunction(map(negation, parts)))
 
 
 def select(test: Term, then: Term, orelse: Term) -> Term:
@@ -417,60 +447,60 @@ def select(test: Term, then: Term, orelse: Term) -> Term:
     return Op("if", (test, then, orelse))
 
 
-def index(table: Name, at: Term) -> Term:
+def table_entry(table: Name, at: Term) -> Term:
     return Op("index", (table, at))
 
 
 # ------------------------------------------------------------------------------------- text
 @lru_cache(1 << 12)
-def size_of(t: Term) -> int:
+def term_size(t: Term) -> int:
     """Return a measure of the work needed to evaluate a term."""
     if type(t) is Op:
-        return 1 + sum(map(size_of, t.args))
-    if type(t) is Test:
-        return 1 + size_of(t.word)
+        return 1 + sum(map(term_size, t.args))
+    if type(t) is MaskTest:
+        return 1 + term_size(t.word)
     return int(type(t) is Bits)
 
 
-def number(value: int) -> str:
+def format_number(value: int) -> str:
     return hex(value) if value > 99 else f"{value:d}"
 
 
-def show(t: Term) -> str:
+def to_source(t: Term) -> str:
     """Return the term as Python source."""
-    text = _text(t)
+    text = _operand_text(t)
     return text[1:-1] if text.startswith("(") else text  # no term begins with a part in brackets
 
 
 @lru_cache(1 << 12)
-def _text(t: Term) -> str:
+def _operand_text(t: Term) -> str:
     match t:
         case Const(x):
-            return number(x) if x >= 0 else f"({x})"
+            return format_number(x) if x >= 0 else f"({x})"
         case Name(text):
             return text
         case Bits(word, offset, width):
             low = f"({word.text} >> {offset})" if offset else word.text
-            return f"({low} & {number((1 << width) - 1)})"
-        case Test(word, mask, value):
+            return f"({low} & {format_number((1 << width) - 1)})"
+        case MaskTest(word, mask, value):
             sign = "!=" if value == mask and mask & (mask - 1) == 0 else "=="
-            shown = "0" if sign == "!=" else number(value)
-            return f"({_text(word)} & {number(mask)} {sign} {shown})"
+            shown = "0" if sign == "!=" else format_number(value)
+            return f"({_operand_text(word)} & {format_number(mask)} {sign} {shown})"
         case Op("not", (a,)):
-            return f"(not {_text(a)})"
+            return f"(not {_operand_text(a)})"
         case Op("if", (test, then, orelse)):
-            return f"({_text(then)} if {_text(test)} else {_text(orelse)})"
+            return f"({_operand_text(then)} if {_operand_text(test)} else {_operand_text(orelse)})"
         case Op("index", (table, at)):
-            return f"{_text(table)}[{show(at)}]"
+            return f"{_operand_text(table)}[{to_source(at)}]"
         case Op("min" | "max" | "div" | "mod" | "popcount", args):
-            return f"{t.op}({', '.join(map(show, args))})"
+            return f"{t.op}({', '.join(map(to_source, args))})"
         case Op("+" | "|" | "&" as op, args):
-            return "(" + f" {op} ".join(map(_text, _chain(op, args))) + ")"
+            return "(" + f" {op} ".join(map(_operand_text, _flatten_left_chain(op, args))) + ")"
         case Op(op, args):
-            return "(" + f" {op} ".join(map(_text, args)) + ")"
+            return "(" + f" {op} ".join(map(_operand_text, args)) + ")"
 
 
-def _chain(op: str, args: tuple[Term, ...]) -> list[Term]:
+def _flatten_left_chain(op: str, args: tuple[Term, ...]) -> list[Term]:
     """Return the operands of a left-nested chain of one operator, which needs no brackets."""
     right: list[Term] = []
     while True:

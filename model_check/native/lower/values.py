@@ -15,7 +15,16 @@ from ...ir.sorts import BagSort, MapSort, OptionSort, RecordSort, SeqSort, SetSo
 from .shapes import Shape
 from .terms import Name, Term
 
-__all__ = ["Computed", "Display", "Entries", "Known", "Optional", "Product", "Scan", "Val"]
+__all__ = [
+    "CollectionLiteral",
+    "MapValue",
+    "OptionalValue",
+    "ProductValue",
+    "RuntimeValue",
+    "Scan",
+    "StaticValue",
+    "Val",
+]
 
 
 @dataclass(frozen=True, eq=False)
@@ -27,7 +36,7 @@ class Scan:
     domain: tuple[Value, ...]
 
 
-class Known(Struct, frozen=True):
+class StaticValue(Struct, frozen=True):
     """A value known at compile time, possibly as a function of the positions of some loops.
 
     ``table`` has one value for each combination of positions, with the last scan varying fastest.
@@ -39,7 +48,7 @@ class Known(Struct, frozen=True):
     scans: tuple[Scan, ...] = ()
 
     @property
-    def constant(self) -> bool:
+    def is_constant(self) -> bool:
         return not self.scans
 
     @property
@@ -48,14 +57,14 @@ class Known(Struct, frozen=True):
             raise InternalError("not one value")
         return self.table[0]
 
-    def at(self, places: dict[Scan, int]) -> Value:
+    def value_at(self, places: dict[Scan, int]) -> Value:
         """Return the value at these loop positions."""
         number = 0
         for scan in self.scans:
             number = number * len(scan.domain) + places[scan]
         return self.table[number]
 
-    def over(self, scans: tuple[Scan, ...]) -> Sequence[Value]:
+    def table_over(self, scans: tuple[Scan, ...]) -> Sequence[Value]:
         """Return the table for these loops, which include the value's own."""
         if scans == self.scans:
             return self.table
@@ -72,7 +81,7 @@ class Known(Struct, frozen=True):
         return [self.table[number] for number in numbers]
 
 
-class Computed(Struct, frozen=True):
+class RuntimeValue(Struct, frozen=True):
     """A value that is computed at run time, in the lanes of a shape."""
 
     shape: Shape
@@ -83,14 +92,14 @@ class Computed(Struct, frozen=True):
         return self.shape.sort
 
 
-class Product(Struct, frozen=True):
+class ProductValue(Struct, frozen=True):
     """A record or tuple whose parts are separate values."""
 
     sort: RecordSort | TupleSort
     parts: tuple[Val, ...]
 
 
-class Optional(Struct, frozen=True):
+class OptionalValue(Struct, frozen=True):
     """An optional value. ``of`` is meaningless unless ``present`` holds."""
 
     sort: OptionSort
@@ -98,29 +107,29 @@ class Optional(Struct, frozen=True):
     of: Val
 
 
-class Display(Struct, frozen=True):
+class CollectionLiteral(Struct, frozen=True):
     """A sequence, set or bag given by its elements. A set may list an element twice."""
 
     sort: SeqSort | SetSort | BagSort
     items: tuple[Val, ...]
 
 
-class Entries(Struct, frozen=True):
+class MapValue(Struct, frozen=True):
     """A map whose entries are separate values, in the order of the keys."""
 
     sort: MapSort
     entries: tuple[Val, ...]
 
 
-Val = Known | Computed | Product | Optional | Display | Entries
+Val = StaticValue | RuntimeValue | ProductValue | OptionalValue | CollectionLiteral | MapValue
 
 
 def scans_of(values: Iterable[Val]) -> tuple[Scan, ...]:
     """Return all loops on which these compile-time values depend."""
-    return tuple(dict.fromkeys(s for v in values if isinstance(v, Known) for s in v.scans))
+    return tuple(dict.fromkeys(s for v in values if isinstance(v, StaticValue) for s in v.scans))
 
 
-def places_of(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
+def all_scan_positions(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
     """Return every combination of loop positions, in table order."""
     made: list[dict[Scan, int]] = [{}]
     for scan in scans:
@@ -128,16 +137,18 @@ def places_of(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
     return made
 
 
-def known(sort: Sort, scans: tuple[Scan, ...], value: Callable[[dict[Scan, int]], Any]) -> Known:
+def tabulate(
+    sort: Sort, scans: tuple[Scan, ...], value: Callable[[dict[Scan, int]], Any]
+) -> StaticValue:
     """Evaluate a function at every combination of loop positions. The scans are dropped if the
     result is constant."""
-    return tabled(sort, scans, map(value, places_of(scans)))
+    return static_from_table(sort, scans, map(value, all_scan_positions(scans)))
 
 
-def tabled(sort: Sort, scans: tuple[Scan, ...], values: Iterable[Value]) -> Known:
+def static_from_table(sort: Sort, scans: tuple[Scan, ...], values: Iterable[Value]) -> StaticValue:
     """Build a compile-time value from its values in table order. The scans are dropped if all are
     equal."""
     table = tuple(values)
     if not table or (table.count(table[0]) == len(table) and len(set(map(type, table))) == 1):
-        return Known(sort, table[:1])
-    return Known(sort, table, scans)
+        return StaticValue(sort, table[:1])
+    return StaticValue(sort, table, scans)

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-__all__ = ["Assembly"]
+__all__ = ["FunctionBuilder"]
 
 
-class Assembly:
+class FunctionBuilder:
     """The instructions of one LLVM function with 64-bit parameters, in textual order."""
 
     def __init__(self, parameters: list[str]) -> None:
@@ -30,7 +30,7 @@ class Assembly:
         self._labels = 0
         self._parameters = ", ".join(f"i64 %a{i}" for i in range(len(parameters)))
         for i, name in enumerate(parameters):
-            self.assign(name, f"%a{i}")
+            self.assign_local(name, f"%a{i}")
 
     def text(self, name: str, linkage: str, attributes: str) -> str:
         """Return the finished function definition."""
@@ -46,32 +46,32 @@ class Assembly:
         return "\n".join([*made, "}"])
 
     # ------------------------------------------------------------------------ instructions
-    def do(self, instruction: str) -> None:
+    def emit_effect(self, instruction: str) -> None:
         """Emit an instruction that has no result."""
         self._lines.append(instruction)
 
-    def anew(self, instruction: str) -> str:
+    def emit_impure(self, instruction: str) -> str:
         """Emit an instruction whose result may differ each time, and return that result."""
         value = f"%v{len(self._lines)}"
         self._lines.append(f"{value} = {instruction}")
         return value
 
-    def pure(self, instruction: str) -> str:
+    def emit_pure(self, instruction: str) -> str:
         """Return the result of an instruction that depends only on its operands, reusing an earlier
         one."""
         value = self._known.get(instruction)
         if value is None:
-            value = self._known[instruction] = self.anew(instruction)
+            value = self._known[instruction] = self.emit_impure(instruction)
             self._learnt.append(instruction)
         return value
 
     # ------------------------------------------------------------------------------ locals
-    def assign(self, name: str, value: str) -> None:
+    def assign_local(self, name: str, value: str) -> None:
         self._lines.append((name, value))
         self._known[name] = value
         self._learnt.append(name)
 
-    def renew(self, name: str) -> None:
+    def reset_local(self, name: str) -> None:
         """Set a local to 0 at the start of a loop iteration. A reset in an inner loop replaces one
         in the outer loop."""
         if name in self._renewed:
@@ -79,51 +79,51 @@ class Assembly:
         self._renewed[name] = len(self._lines)
         self._lines.append((name, "0"))
 
-    def local(self, name: str) -> str:
+    def read_local(self, name: str) -> str:
         value = self._known.get(name)
         if value is None:
             self._in_memory[name] = None
-            value = self._known[name] = self.anew(f"load i64, ptr %.{name}")
+            value = self._known[name] = self.emit_impure(f"load i64, ptr %.{name}")
             self._learnt.append(name)
         return value
 
-    def forget(self, names: Iterable[str]) -> None:
+    def invalidate_values(self, names: Iterable[str]) -> None:
         for name in names:
             self._known.pop(name, None)
 
     # ------------------------------------------------------------------------ control flow
-    def mark(self) -> int:
+    def begin_scope(self) -> int:
         """Start code that is not executed on every path, and return a mark for
         :meth:`end_scope`."""
         return len(self._learnt)
 
-    def back_to(self, mark: int) -> None:
+    def end_scope(self, mark: int) -> None:
         """Forget all values that were computed or assigned since the mark."""
-        self.forget(self._learnt[mark:])
+        self.invalidate_values(self._learnt[mark:])
         del self._learnt[mark:]
 
-    def label(self) -> str:
+    def new_label(self) -> str:
         self._labels += 1
         return f"b{self._labels}"
 
-    def begin(self, label: str) -> bool:
+    def begin_block(self, label: str) -> bool:
         """Continue in a new basic block, and return whether anything branches to it."""
         self.block, self.open = label, label in self._entered
         if self.open:
             self._lines.append(f"{label}:")
         return self.open
 
-    def end(self, instruction: str, *labels: str) -> None:
+    def terminate_block(self, instruction: str, *labels: str) -> None:
         if self.open:
             self._lines.append(instruction)
             self._entered.update(labels)
             self.open = False
 
     def jump(self, label: str) -> None:
-        self.end(f"br label %{label}", label)
+        self.terminate_block(f"br label %{label}", label)
 
-    def fork(self, truth: str, then: str, orelse: str) -> None:
+    def branch_if(self, truth: str, then: str, orelse: str) -> None:
         if truth in ("true", "false"):
             self.jump(then if truth == "true" else orelse)
         else:
-            self.end(f"br i1 {truth}, label %{then}, label %{orelse}", then, orelse)
+            self.terminate_block(f"br i1 {truth}, label %{then}, label %{orelse}", then, orelse)

@@ -96,7 +96,7 @@ class Cache:
         path = self.folder / f"{name}{self.kind}"
         try:
             with path.open("rb") as file:
-                if not _is_ours(os.fstat(file.fileno())):
+                if not _is_owned_by_user(os.fstat(file.fileno())):
                     return None
                 kept = file.read()
         except OSError:
@@ -129,9 +129,9 @@ class Cache:
                 os.unlink(temporary)
             return
         if int.from_bytes(digest) % self.most_bytes < LOOKS * len(code):
-            self._keep_small()
+            self._evict_old_entries()
 
-    def _keep_small(self) -> None:
+    def _evict_old_entries(self) -> None:
         """Remove the least recently used entries, and temporary files left by killed writers."""
         assert self.folder is not None
         entries: list[tuple[float, int, str]] = []
@@ -156,7 +156,7 @@ class Cache:
             total -= size
 
 
-def _is_ours(at: os.stat_result) -> bool:
+def _is_owned_by_user(at: os.stat_result) -> bool:
     """Test that a file belongs to the current user and that nobody else may write it."""
     if sys.platform == "win32":
         return True

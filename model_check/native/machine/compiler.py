@@ -5,14 +5,14 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from . import objects
+from . import object_code
 from .interface import LOOPS, SWITCHES
-from .objects import Tier
+from .object_code import Tier
 
-__all__ = ["Order", "object_of"]
+__all__ = ["CompileRequest", "compile_to_object"]
 
 
-class Order(NamedTuple):
+class CompileRequest(NamedTuple):
     """A request to compile these functions of a program, and all that they call."""
 
     source: str
@@ -21,7 +21,7 @@ class Order(NamedTuple):
     tier: Tier
 
 
-def object_of(order: Order) -> bytes:
+def compile_to_object(order: CompileRequest) -> bytes:
     """Compile functions to an object file. Only the best tier includes the code that a program
     guards with ``TUNED``. **Errors** Unsupported."""
     from .emit import to_llvm  # noqa: PLC0415  # loads LLVM
@@ -32,4 +32,4 @@ def object_of(order: Order) -> bytes:
     assembly = to_llvm(
         source, order.functions, checked=order.checked, inlined=SWITCHES, apart=LOOPS
     )
-    return objects.object_code(assembly, order.tier)
+    return object_code.compile_assembly(assembly, order.tier)

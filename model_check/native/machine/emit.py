@@ -24,10 +24,10 @@ from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has n
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ..kernels import kernel_text
-from .assembly import Assembly
-from .broken import Breach
+from .assembly import FunctionBuilder
+from .bounds_violation import BoundsCheckKind
 
-__all__ = ["INTRINSICS", "forget", "to_llvm"]
+__all__ = ["INTRINSICS", "clear_translation_cache", "to_llvm"]
 
 INTRINSICS = {
     "ld": 2,  # the word number i of a memory
@@ -140,7 +140,7 @@ def to_llvm(
     line times 4 plus its :class:`.bounds_violation.BoundsCheckKind`, then the offending number,
     then the limit. After a failure, index 0 is used instead and all loops exit.
     """
-    module = _Module(source, checked)
+    module = _ModuleTranslator(source, checked)
     module.given = given or {}
     module.parts += module.given.values()
     needed = [name for name in exported if name in module.functions]
@@ -150,49 +150,51 @@ def to_llvm(
         size = sum(map(len, text.split('"""')[::2]))
         small = size <= SMALL and name not in apart
         attributes = "alwaysinline" if linkage and (small or name in inlined) else ""
-        made = _translated(module, text, line)
+        made = _translate_cached(module, text, line)
         needed += [x for x in made.called if x not in needed and x not in module.given]
         module.parts.append(made.text(name, linkage, attributes))
     return "\n".join(module.parts) + "\n"
 
 
-def forget() -> None:
+def clear_translation_cache() -> None:
     """Free the memory of the cached translations."""
     _KEPT.clear()
 
 
-class _Kept(NamedTuple):
+class _CachedTranslation(NamedTuple):
     """The translation of a function, valid wherever its constants have these values. The syntax
     tree is kept only if the function uses constants, as the kernels do."""
 
     constants: dict[str, str]
-    made: Assembly | None
+    made: FunctionBuilder | None
     definition: ast.FunctionDef | None
 
 
-_KEPT: dict[tuple[str, bool], _Kept] = {}
+_KEPT: dict[tuple[str, bool], _CachedTranslation] = {}
 MOST_KEPT = 400
 
 
-def _translated(module: _Module, text: str, line: int) -> Assembly:
+def _translate_cached(module: _ModuleTranslator, text: str, line: int) -> FunctionBuilder:
     """Translate a function, or reuse its translation for another tier, wider bounds or another
     model."""
     key = text, module.gathers
-    constants, made, definition = _KEPT.get(key, _Kept({}, None, None))
+    constants, made, definition = _KEPT.get(key, _CachedTranslation({}, None, None))
     if made and not module.checked and constants.items() <= module.constants.items():
-        if all(map(module.has, made.called)):
+        if all(map(module.has_function, made.called)):
             return made
     if len(_KEPT) >= MOST_KEPT:
-        forget()
-    function = _Function(module, text, line, definition or _parsed(text))
-    _KEPT[key] = _Kept({}, None, function.definition)
-    made = function.made()
+        clear_translation_cache()
+    function = _FunctionTranslator(module, text, line, definition or _parse_function(text))
+    _KEPT[key] = _CachedTranslation({}, None, function.definition)
+    made = function.translate()
     definition = function.definition if function.constants else None
-    _KEPT[key] = _Kept(function.constants, None if module.checked else made, definition)
+    _KEPT[key] = _CachedTranslation(
+        function.constants, None if module.checked else made, definition
+    )
     return made
 
 
-def _parsed(text: str) -> ast.FunctionDef:
+def _parse_function(text: str) -> ast.FunctionDef:
     try:
         (definition,) = ast.parse(text).body
     except SyntaxError as error:  # Python's parser allows at most 200 nested parentheses
@@ -204,7 +206,7 @@ def _parsed(text: str) -> ast.FunctionDef:
     return definition
 
 
-class _Module:
+class _ModuleTranslator:
     """The constants, tables and functions of a program, and the assembly emitted so far."""
 
     def __init__(self, source: str, checked: bool) -> None:
@@ -221,18 +223,18 @@ class _Module:
                 self.functions[text[4 : text.index("(")]] = text.rstrip(), line
             elif text.strip() and not text.startswith("#"):
                 try:
-                    self.constant(text)
+                    self.define_constant(text)
                 except ValueError:
                     said = f"generated line {line + 1}: not a statement of the restricted language"
                     raise InternalError(said) from None
             line += text.count("\n") + 1
 
-    def has(self, function: str) -> bool:
+    def has_function(self, function: str) -> bool:
         return function in self.functions or function in self.given
 
-    def constant(self, text: str) -> None:
+    def define_constant(self, text: str) -> None:
         name, value = text.strip().split(" = ")
-        numbers = [_signed(int(x, 0)) for x in value.strip("(,)").split(",")]
+        numbers = [_signed_literal(int(x, 0)) for x in value.strip("(,)").split(",")]
         if "," in value:
             self.tables[name] = len(numbers)
             held = ", i64 ".join(numbers)
@@ -241,11 +243,11 @@ class _Module:
             self.constants[name] = numbers[0]
 
 
-class _Function:
+class _FunctionTranslator:
     """Translates the syntax tree of one function to LLVM instructions."""
 
     def __init__(
-        self, module: _Module, text: str, before: int, definition: ast.FunctionDef
+        self, module: _ModuleTranslator, text: str, before: int, definition: ast.FunctionDef
     ) -> None:
         parameters = [a.arg for a in definition.args.args]
         self.module = module
@@ -254,11 +256,11 @@ class _Function:
         self.before = before
         self.constants: dict[str, str] = {}  # those that it has used
         self.locals = {*parameters, *ASSIGNED.findall(text)}
-        self.out = Assembly(parameters)
+        self.out = FunctionBuilder(parameters)
         self.loops: list[tuple[str, str]] = []
 
     @cached_property
-    def mentions(self) -> dict[str, tuple[int, int]]:
+    def local_line_ranges(self) -> dict[str, tuple[int, int]]:
         """The first and the last line of each numbered local."""
         found: dict[str, tuple[int, int]] = {}
         for i, line in enumerate(self.lines, 1):
@@ -266,29 +268,29 @@ class _Function:
                 found[name] = found.get(name, (i,))[0], i
         return found
 
-    def made(self) -> Assembly:
-        self.block(self.definition.body)
-        self.out.end("ret i64 0")
+    def translate(self) -> FunctionBuilder:
+        self.emit_statements(self.definition.body)
+        self.out.terminate_block("ret i64 0")
         return self.out
 
     # -------------------------------------------------------------------------- statements
-    def block(self, body: list[ast.stmt]) -> None:
+    def emit_statements(self, body: list[ast.stmt]) -> None:
         for s in body:
             if self.out.open:
-                self.statement(s)
+                self.emit_statement(s)
 
-    def statement(self, s: ast.stmt) -> None:
+    def emit_statement(self, s: ast.stmt) -> None:
         match s:
             case ast.Assign(targets=[ast.Name(id=name)]):
-                self.out.assign(name, self.value(s.value))
+                self.out.assign_local(name, self.emit_expression(s.value))
             case ast.If():
-                self.if_(s)
+                self.emit_if(s)
             case ast.Expr(value=ast.Call()):
-                self.value(s.value)
+                self.emit_expression(s.value)
             case ast.Return(value=ast.expr() as value):
-                self.out.end(f"ret i64 {self.value(value)}")
+                self.out.terminate_block(f"ret i64 {self.emit_expression(value)}")
             case ast.While():
-                self.while_(s)
+                self.emit_while(s)
             case ast.Break():
                 self.out.jump(self.loops[-1][1])
             case ast.Continue():
@@ -296,72 +298,80 @@ class _Function:
             case ast.Expr(value=ast.Constant()) | ast.Pass():
                 pass
             case _:
-                raise self.fail(s)
+                raise self.unsupported_syntax_error(s)
 
-    def way(self, start: str, body: list[ast.stmt], end: str) -> None:
+    def emit_branch_body(self, start: str, body: list[ast.stmt], end: str) -> None:
         out = self.out
-        if out.begin(start):
-            mark = out.mark()
-            self.block(body)
+        if out.begin_block(start):
+            mark = out.begin_scope()
+            self.emit_statements(body)
             out.jump(end)
-            out.back_to(mark)
+            out.end_scope(mark)
 
-    def if_(self, s: ast.If) -> None:
+    def emit_if(self, s: ast.If) -> None:
         out = self.out
-        then, end = out.label(), out.label()
-        orelse = out.label() if s.orelse else end
-        self.branch(s.test, then, orelse)
-        self.way(then, s.body, end)
+        then, end = out.new_label(), out.new_label()
+        orelse = out.new_label() if s.orelse else end
+        self.emit_conditional_branch(s.test, then, orelse)
+        self.emit_branch_body(then, s.body, end)
         if s.orelse:
-            self.way(orelse, s.orelse, end)
-        out.begin(end)
+            self.emit_branch_body(orelse, s.orelse, end)
+        out.begin_block(end)
 
-    def while_(self, s: ast.While) -> None:
+    def emit_while(self, s: ast.While) -> None:
         out = self.out
-        head, body, end = out.label(), out.label(), out.label()
+        head, body, end = out.new_label(), out.new_label(), out.new_label()
         out.jump(head)
-        out.begin(head)
+        out.begin_block(head)
         assigned = ASSIGNED.findall("\n".join(self.lines[s.lineno : s.end_lineno]))
-        out.forget(assigned)
+        out.invalidate_values(assigned)
         for name in dict.fromkeys(assigned):
-            first, last = self.mentions.get(name, (0, 0))
+            first, last = self.local_line_ranges.get(name, (0, 0))
             if s.lineno < first and last <= (s.end_lineno or 0):
-                out.renew(name)
+                out.reset_local(name)
         if self.module.checked:  # after a failed check, a loop might never end
-            on, stop = out.label(), out.label()
-            out.fork(out.pure(f"icmp eq i64 {out.anew('load i64, ptr @broken_at')}, 0"), on, stop)
-            out.begin(stop)
-            out.end("ret i64 -1")
-            out.begin(on)
-        self.branch(s.test, body, end)
+            on, stop = out.new_label(), out.new_label()
+            out.branch_if(
+                out.emit_pure(f"icmp eq i64 {out.emit_impure('load i64, ptr @broken_at')}, 0"),
+                on,
+                stop,
+            )
+            out.begin_block(stop)
+            out.terminate_block("ret i64 -1")
+            out.begin_block(on)
+        self.emit_conditional_branch(s.test, body, end)
         self.loops.append((head, end))
-        self.way(body, s.body, head)
+        self.emit_branch_body(body, s.body, head)
         self.loops.pop()
-        out.begin(end)
+        out.begin_block(end)
 
-    def branch(self, test: ast.expr, then: str, orelse: str) -> None:
+    def emit_conditional_branch(self, test: ast.expr, then: str, orelse: str) -> None:
         """Branch to ``then`` if the test holds, else to ``orelse``, short-circuiting as Python
         does."""
         out = self.out
-        if isinstance(test, ast.BoolOp) and not self.eager(test.values[1], test.values[-1]):
+        if isinstance(test, ast.BoolOp) and not self.can_evaluate_eagerly(
+            test.values[1], test.values[-1]
+        ):
             mark = None
             for v in test.values[:-1]:
-                on = out.label()
-                self.branch(v, *((on, orelse) if isinstance(test.op, ast.And) else (then, on)))
-                mark = out.mark() if mark is None else mark
-                if not out.begin(on):
+                on = out.new_label()
+                self.emit_conditional_branch(
+                    v, *((on, orelse) if isinstance(test.op, ast.And) else (then, on))
+                )
+                mark = out.begin_scope() if mark is None else mark
+                if not out.begin_block(on):
                     break
             else:
-                self.branch(test.values[-1], then, orelse)
+                self.emit_conditional_branch(test.values[-1], then, orelse)
             assert mark is not None
-            out.back_to(mark)
+            out.end_scope(mark)
         elif isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not):
-            self.branch(test.operand, orelse, then)
+            self.emit_conditional_branch(test.operand, orelse, then)
         else:
-            out.fork(self.truth(test), then, orelse)
+            out.branch_if(self.emit_condition(test), then, orelse)
 
     # ------------------------------------------------------------------------- expressions
-    def eager(self, first: ast.expr, last: ast.expr) -> bool:
+    def can_evaluate_eagerly(self, first: ast.expr, last: ast.expr) -> bool:
         """Test whether the operands from ``first`` to ``last`` may be evaluated without a
         branch."""
         start, end = first.col_offset, last.end_col_offset or 0
@@ -372,89 +382,95 @@ class _Function:
             and not harmful.search(self.lines[first.lineno - 1], start, end)
         )
 
-    def truth(self, e: ast.expr, opposite: bool = False) -> str:
+    def emit_condition(self, e: ast.expr, opposite: bool = False) -> str:
         """Emit an expression as an ``i1`` value, negated if ``opposite`` is set."""
-        pure = self.out.pure
+        pure = self.out.emit_pure
         if isinstance(e, ast.Compare):
             signs = COMPARISONS.get(type(e.ops[0]))
             if signs is None or len(e.ops) > 1:
-                raise self.fail(e)
-            left, right = self.value(e.left), self.value(e.comparators[0])
+                raise self.unsupported_syntax_error(e)
+            left, right = self.emit_expression(e.left), self.emit_expression(e.comparators[0])
             return pure(f"icmp {signs[opposite]} i64 {left}, {right}")
         if isinstance(e, ast.UnaryOp) and isinstance(e.op, ast.Not):
-            return self.truth(e.operand, not opposite)
+            return self.emit_condition(e.operand, not opposite)
         if not isinstance(e, ast.BoolOp):
-            value = self.value(e)
-        elif self.eager(e.values[1], e.values[-1]):
+            value = self.emit_expression(e)
+        elif self.can_evaluate_eagerly(e.values[1], e.values[-1]):
             op = "and" if isinstance(e.op, ast.And) != opposite else "or"
-            made = self.truth(e.values[0], opposite)
+            made = self.emit_condition(e.values[0], opposite)
             for v in e.values[1:]:
-                made = pure(f"{op} i1 {made}, {self.truth(v, opposite)}")
+                made = pure(f"{op} i1 {made}, {self.emit_condition(v, opposite)}")
             return made
         else:
-            value = self.choice(e, ast.Constant(1), ast.Constant(0))
+            value = self.emit_lazy_conditional(e, ast.Constant(1), ast.Constant(0))
         if value[0] != "%":
             return "true" if (value == "0") == opposite else "false"
         return pure(f"icmp {'eq' if opposite else 'ne'} i64 {value}, 0")
 
-    def choice(self, test: ast.expr, yes: ast.expr, no: ast.expr) -> str:
+    def emit_lazy_conditional(self, test: ast.expr, yes: ast.expr, no: ast.expr) -> str:
         """Emit a conditional expression that evaluates only the chosen operand."""
         out = self.out
-        then, orelse, end = out.label(), out.label(), out.label()
-        self.branch(test, then, orelse)
-        mark, incoming = out.mark(), []
+        then, orelse, end = out.new_label(), out.new_label(), out.new_label()
+        self.emit_conditional_branch(test, then, orelse)
+        mark, incoming = out.begin_scope(), []
         for start, given in ((then, yes), (orelse, no)):
-            if out.begin(start):
-                value = self.value(given)
+            if out.begin_block(start):
+                value = self.emit_expression(given)
                 incoming.append(f"[{value}, %{out.block}]")
                 out.jump(end)
-                out.back_to(mark)
-        out.begin(end)
-        return out.anew(f"phi i64 {', '.join(incoming)}")
+                out.end_scope(mark)
+        out.begin_block(end)
+        return out.emit_impure(f"phi i64 {', '.join(incoming)}")
 
-    def value(self, e: ast.expr) -> str:
+    def emit_expression(self, e: ast.expr) -> str:
         out = self.out
         if type(e) is ast.Constant and isinstance(e.value, int):  # these three are nearly all
-            return _signed(e.value)
+            return _signed_literal(e.value)
         if type(e) is ast.Name and e.id in self.locals:
-            return out.local(e.id)
+            return out.read_local(e.id)
         if type(e) is ast.BinOp and (op := ARITHMETIC.get(type(e.op))):
-            left, right = self.value(e.left), self.value(e.right)
+            left, right = self.emit_expression(e.left), self.emit_expression(e.right)
             if op in ("shl", "ashr"):
-                right = self.distance(right, e)
-            return out.pure(f"{op} i64 {left}, {right}")
+                right = self.emit_shift_distance(right, e)
+            return out.emit_pure(f"{op} i64 {left}, {right}")
         match e:
             case ast.IfExp():
-                if self.eager(e.body, e.body) and self.eager(e.orelse, e.orelse):
-                    return self.select(self.truth(e.test), self.value(e.body), self.value(e.orelse))
-                return self.choice(e.test, e.body, e.orelse)
+                if self.can_evaluate_eagerly(e.body, e.body) and self.can_evaluate_eagerly(
+                    e.orelse, e.orelse
+                ):
+                    return self.emit_select(
+                        self.emit_condition(e.test),
+                        self.emit_expression(e.body),
+                        self.emit_expression(e.orelse),
+                    )
+                return self.emit_lazy_conditional(e.test, e.body, e.orelse)
             case ast.Call(func=ast.Name(id=name)):
-                return self.call(name, [self.value(x) for x in e.args], e)
+                return self.emit_call(name, [self.emit_expression(x) for x in e.args], e)
             case ast.Name() if e.id in self.module.constants:
                 return self.constants.setdefault(e.id, self.module.constants[e.id])
             case ast.UnaryOp(op=ast.USub()):
-                x = self.value(e.operand)
-                return out.pure(f"sub i64 0, {x}") if x[0] == "%" else _signed(-int(x))
+                x = self.emit_expression(e.operand)
+                return out.emit_pure(f"sub i64 0, {x}") if x[0] == "%" else _signed_literal(-int(x))
             case ast.UnaryOp(op=ast.Invert()):
-                return out.pure(f"xor i64 {self.value(e.operand)}, -1")
+                return out.emit_pure(f"xor i64 {self.emit_expression(e.operand)}, -1")
             case ast.Compare() | ast.UnaryOp(op=ast.Not()) | ast.BoolOp():
-                return out.pure(f"zext i1 {self.truth(e)} to i64")
+                return out.emit_pure(f"zext i1 {self.emit_condition(e)} to i64")
             case ast.Subscript(value=ast.Name(id=table)):
-                index = self.value(e.slice)
+                index = self.emit_expression(e.slice)
                 if self.module.checked:
-                    index = self.within(index, str(self.module.tables[table]), e)
-                place = out.pure(f"getelementptr i64, ptr @{table}, i64 {index}")
-                return out.pure(f"load i64, ptr {place}")
+                    index = self.emit_index_check(index, str(self.module.tables[table]), e)
+                place = out.emit_pure(f"getelementptr i64, ptr @{table}, i64 {index}")
+                return out.emit_pure(f"load i64, ptr {place}")
             case _:
-                raise self.fail(e)
+                raise self.unsupported_syntax_error(e)
 
-    def select(self, truth: str, yes: str, no: str) -> str:
-        return self.out.pure(f"select i1 {truth}, i64 {yes}, i64 {no}")
+    def emit_select(self, truth: str, yes: str, no: str) -> str:
+        return self.out.emit_pure(f"select i1 {truth}, i64 {yes}, i64 {no}")
 
-    def call(self, name: str, args: list[str], e: ast.Call) -> str:
-        out, pure = self.out, self.out.pure
+    def emit_call(self, name: str, args: list[str], e: ast.Call) -> str:
+        out, pure = self.out, self.out.emit_pure
         if name in ACCESSES:
-            return self.accessed(*ACCESSES[name], args, e)
+            return self.emit_load_or_store(*ACCESSES[name], args, e)
         match name:
             case "ctz":
                 return pure(f"call i64 @llvm.cttz.i64(i64 {args[0]}, i1 false)")
@@ -462,84 +478,90 @@ class _Function:
                 return pure(f"call i64 @llvm.ctpop.i64(i64 {args[0]})")
             case "min" | "max":
                 sign = "slt" if name == "min" else "sgt"
-                return self.select(pure(f"icmp {sign} i64 {args[0]}, {args[1]}"), *args)
+                return self.emit_select(pure(f"icmp {sign} i64 {args[0]}, {args[1]}"), *args)
             case "div" | "mod":
-                return self.divided(name == "mod", *args)
+                return self.emit_floor_division(name == "mod", *args)
             case "lshr":
-                return pure(f"lshr i64 {args[0]}, {self.distance(args[1], e)}")
+                return pure(f"lshr i64 {args[0]}, {self.emit_shift_distance(args[1], e)}")
             case "fit":
                 if self.module.checked:
-                    self.tested("ule", args[0], args[1], e, Breach.VALUE)
+                    self.emit_bounds_check("ule", args[0], args[1], e, BoundsCheckKind.VALUE)
                 return "0"
             case "wmul":
                 return pure(f"mul i64 {args[0]}, {args[1]}")
             case "prefetch":
-                place = self.address(args[0], args[1], 64)
-                out.do(f"call void @llvm.prefetch.p0(ptr {place}, i32 0, i32 3, i32 1)")
+                place = self.emit_address(args[0], args[1], 64)
+                out.emit_effect(f"call void @llvm.prefetch.p0(ptr {place}, i32 0, i32 3, i32 1)")
                 return "0"
             case "matches":
-                return self.matches(self.place(args[0], args[1], 8, 128, e), args[2])
+                return self.emit_byte_match(
+                    self.emit_checked_address(args[0], args[1], 8, 128, e), args[2]
+                )
             case "equal" | "transfer":
-                return self.rows(name == "equal", args, e)
+                return self.emit_compare_or_copy(name == "equal", args, e)
             case "gather" | "scatter" if args[1][0] == "%":
                 if not self.module.gathers:
-                    return self.call(f"{name}_by_runs", args, e)
+                    return self.emit_call(f"{name}_by_runs", args, e)
                 return pure(f"call i64 {MOVES[name == 'gather']}(i64 {args[0]}, i64 {args[1]})")
             case "gather" | "scatter":
-                return self.moved(name == "gather", args[0], int(args[1]) % (1 << 64))
+                return self.emit_gather_or_scatter(
+                    name == "gather", args[0], int(args[1]) % (1 << 64)
+                )
             case _:
-                if not self.module.has(name):
-                    raise self.fail(e)
+                if not self.module.has_function(name):
+                    raise self.unsupported_syntax_error(e)
                 out.called[name] = None
-                return out.anew(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
+                return out.emit_impure(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
 
-    def divided(self, rest: bool, x: str, y: str) -> str:
+    def emit_floor_division(self, rest: bool, x: str, y: str) -> str:
         """Emit Python's floor division or, with ``rest``, its remainder. The processor rounds
         towards 0, and must not divide by 0."""
-        pure = self.out.pure
+        pure = self.out.emit_pure
         none = pure(f"icmp eq i64 {y}, 0")
-        quotient = pure(f"sdiv i64 {x}, {self.select(none, '1', y)}")
+        quotient = pure(f"sdiv i64 {x}, {self.emit_select(none, '1', y)}")
         left = pure(f"sub i64 {x}, " + pure(f"mul i64 {quotient}, {y}"))
         signs = pure(f"xor i64 {left}, {y}")
         some, differ = pure(f"icmp ne i64 {left}, 0"), pure(f"icmp slt i64 {signs}, 0")
         too_high = pure(f"and i1 {some}, {differ}")
         if rest:
-            found = self.select(too_high, pure(f"add i64 {left}, {y}"), left)
+            found = self.emit_select(too_high, pure(f"add i64 {left}, {y}"), left)
         else:
-            found = self.select(too_high, pure(f"sub i64 {quotient}, 1"), quotient)
-        return self.select(none, "0", found)
+            found = self.emit_select(too_high, pure(f"sub i64 {quotient}, 1"), quotient)
+        return self.emit_select(none, "0", found)
 
-    def moved(self, together: bool, x: str, mask: int) -> str:
+    def emit_gather_or_scatter(self, together: bool, x: str, mask: int) -> str:
         """Gather or scatter bits under a constant mask: with one instruction where that exists and
         pays, else run by run."""
-        pure = self.out.pure
+        pure = self.out.emit_pure
         runs = [found.span() for found in re.finditer("1+", f"{mask:b}"[::-1])]
         if len(runs) > MOST_RUNS and self.module.gathers:
-            return pure(f"call i64 {MOVES[together]}(i64 {x}, i64 {_signed(mask)})")
+            return pure(f"call i64 {MOVES[together]}(i64 {x}, i64 {_signed_literal(mask)})")
         made, at = "0", 0
         for low, high in runs:
             start, end = (low, at) if together else (at, low)
             part = pure(f"lshr i64 {x}, {start}")
-            part = pure(f"and i64 {part}, {_signed((1 << high - low) - 1)}")
+            part = pure(f"and i64 {part}, {_signed_literal((1 << high - low) - 1)}")
             made = pure(f"or i64 {made}, " + pure(f"shl i64 {part}, {end}"))
             at += high - low
         return made
 
     # ------------------------------------------------------------------------------ memory
-    def accessed(self, unit: int, bits: int, args: list[str], e: ast.expr) -> str:
+    def emit_load_or_store(self, unit: int, bits: int, args: list[str], e: ast.expr) -> str:
         out = self.out
-        place = f"ptr {self.place(args[0], args[1], unit, bits, e)}, align {unit // 8}"
+        place = (
+            f"ptr {self.emit_checked_address(args[0], args[1], unit, bits, e)}, align {unit // 8}"
+        )
         if len(args) == 3:
-            x = args[2] if bits == 64 else out.pure(f"trunc i64 {args[2]} to i{bits}")
-            out.do(f"store i{bits} {x}, {place}")
+            x = args[2] if bits == 64 else out.emit_pure(f"trunc i64 {args[2]} to i{bits}")
+            out.emit_effect(f"store i{bits} {x}, {place}")
             return "0"
-        x = out.anew(f"load i{bits}, {place}")
+        x = out.emit_impure(f"load i{bits}, {place}")
         widened = "zext" if bits == 8 else "sext"
-        return x if bits == 64 else out.pure(f"{widened} i{bits} {x} to i64")
+        return x if bits == 64 else out.emit_pure(f"{widened} i{bits} {x} to i64")
 
-    def matches(self, place: str, byte: str) -> str:
+    def emit_byte_match(self, place: str, byte: str) -> str:
         """Compare sixteen bytes with one value in a single vector instruction."""
-        anew, row = self.out.anew, "<16 x i8>"
+        anew, row = self.out.emit_impure, "<16 x i8>"
         x = anew(f"trunc i64 {byte} to i8")
         x = anew(f"insertelement {row} poison, i8 {x}, i32 0")
         x = anew(f"shufflevector {row} {x}, {row} poison, <16 x i32> zeroinitializer")
@@ -547,12 +569,14 @@ class _Function:
         x = anew(f"bitcast <16 x i1> {x} to i16")
         return anew(f"zext i16 {x} to i64")
 
-    def rows(self, compare: bool, args: list[str], e: ast.expr) -> str:
+    def emit_compare_or_copy(self, compare: bool, args: list[str], e: ast.expr) -> str:
         """Compare or copy words in vectors of up to four. The last two vectors may overlap."""
-        anew, words = self.out.anew, int(args[4])
+        anew, words = self.out.emit_impure, int(args[4])
         width = min(4, 1 << words.bit_length() - 1)
         row = f"<{width} x i64>" if width > 1 else "i64"
-        places = [self.place(args[k], args[k + 1], 64, 64 * words, e) for k in (0, 2)]
+        places = [
+            self.emit_checked_address(args[k], args[k + 1], 64, 64 * words, e) for k in (0, 2)
+        ]
         differing = "zeroinitializer"
         for at in (*range(0, words - width, width), words - width):
             p, q = (anew(f"getelementptr i64, ptr {place}, i64 {at}") for place in places)
@@ -561,58 +585,66 @@ class _Function:
                 x = anew(f"xor {row} {x}, " + anew(f"load {row}, ptr {q}, align 8"))
                 differing = anew(f"or {row} {differing}, {x}")
             else:
-                self.out.do(f"store {row} {x}, ptr {q}, align 8")
+                self.out.emit_effect(f"store {row} {x}, ptr {q}, align 8")
         if not compare:
             return "0"
         x = anew(f"bitcast {row} {differing} to i{64 * width}")
         x = anew(f"icmp eq i{64 * width} {x}, 0")
         return anew(f"zext i1 {x} to i64")
 
-    def address(self, memory: str, index: str, unit: int) -> str:
-        start = self.out.pure(f"inttoptr i64 {memory} to ptr")
-        return self.out.pure(f"getelementptr i{unit}, ptr {start}, i64 {index}")
+    def emit_address(self, memory: str, index: str, unit: int) -> str:
+        start = self.out.emit_pure(f"inttoptr i64 {memory} to ptr")
+        return self.out.emit_pure(f"getelementptr i{unit}, ptr {start}, i64 {index}")
 
-    def place(self, memory: str, index: str, unit: int, bits: int, e: ast.expr) -> str:
+    def emit_checked_address(
+        self, memory: str, index: str, unit: int, bits: int, e: ast.expr
+    ) -> str:
         """Emit the address of an access of ``bits`` bits, with a bounds check in a checked
         program."""
         if self.module.checked:
-            pure = self.out.pure
-            size = pure(f"load i64, ptr {self.address(memory, '-1', 64)}")
+            pure = self.out.emit_pure
+            size = pure(f"load i64, ptr {self.emit_address(memory, '-1', 64)}")
             size = pure(f"mul i64 {size}, {64 // unit}")
-            index = self.within(index, pure(f"sub i64 {size}, {bits // unit - 1}"), e)
-        return self.address(memory, index, unit)
+            index = self.emit_index_check(index, pure(f"sub i64 {size}, {bits // unit - 1}"), e)
+        return self.emit_address(memory, index, unit)
 
     # ----------------------------------------------------------------------------- checking
-    def within(self, index: str, size: str, e: ast.expr) -> str:
+    def emit_index_check(self, index: str, size: str, e: ast.expr) -> str:
         """Return the index. A checked program replaces it by 0 unless it is below ``size``."""
-        return self.tested("ult", index, size, e, Breach.INDEX) if self.module.checked else index
+        return (
+            self.emit_bounds_check("ult", index, size, e, BoundsCheckKind.INDEX)
+            if self.module.checked
+            else index
+        )
 
-    def distance(self, by: str, e: ast.expr) -> str:
+    def emit_shift_distance(self, by: str, e: ast.expr) -> str:
         """Return a shift distance below 64, because LLVM leaves larger shifts undefined."""
         if by.isdigit() and int(by) < 64:
             return by
         if self.module.checked:
-            return self.tested("ule", by, "63", e, Breach.SHIFT)
-        return self.out.pure(f"and i64 {by}, 63")
+            return self.emit_bounds_check("ule", by, "63", e, BoundsCheckKind.SHIFT)
+        return self.out.emit_pure(f"and i64 {by}, 63")
 
-    def tested(self, sign: str, number: str, limit: str, e: ast.expr, breach: Breach) -> str:
+    def emit_bounds_check(
+        self, sign: str, number: str, limit: str, e: ast.expr, breach: BoundsCheckKind
+    ) -> str:
         """Return the number if it is within the limit; else record the failure and return 0."""
         out = self.out
-        bad, good = out.label(), out.label()
-        holds = out.pure(f"icmp {sign} i64 {number}, {limit}")
-        out.fork(holds, good, bad)
-        out.begin(bad)
+        bad, good = out.new_label(), out.new_label()
+        holds = out.emit_pure(f"icmp {sign} i64 {number}, {limit}")
+        out.branch_if(holds, good, bad)
+        out.begin_block(bad)
         line = self.before + e.lineno
-        out.do(f"call void @note(i64 {4 * line + breach}, i64 {number}, i64 {limit})")
+        out.emit_effect(f"call void @note(i64 {4 * line + breach}, i64 {number}, i64 {limit})")
         out.jump(good)
-        out.begin(good)
-        return self.select(holds, number, "0")
+        out.begin_block(good)
+        return self.emit_select(holds, number, "0")
 
-    def fail(self, node: ast.stmt | ast.expr) -> InternalError:
+    def unsupported_syntax_error(self, node: ast.stmt | ast.expr) -> InternalError:
         name, line = self.definition.name, self.before + node.lineno
         return InternalError(f"generated {name}, line {line}: {ast.unparse(node)}")
 
 
-def _signed(x: int) -> str:
+def _signed_literal(x: int) -> str:
     x &= (1 << 64) - 1
     return str(x - (1 << 64) if x >> 63 else x)

@@ -21,14 +21,19 @@ from ...backends.symmetry import Symmetry
 from ...ir import nodes as n
 from ...passes.premise import premise
 from ..kernels import kernel_text
-from ..lower import marks
-from ..lower.bounds import ELSEWHERE, Bounds
-from ..lower.canonical import canonical
-from ..lower.components import Component, components_read, components_written, is_plain
+from ..lower import fingerprints
+from ..lower.bounds import USE_INTERPRETER, Bounds
+from ..lower.canonical import generate_canonicaliser
+from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
-from ..lower.lower import Lowering
+from ..lower.lowering import Lowering
 from ..lower.packing import Packing
-from ..lower.write import Program, Written
+from ..lower.read_write_sets import (
+    Component,
+    components_read,
+    components_written,
+    is_identity_mapping,
+)
 from ..machine.interface import APART, BUCKET, NEVER, Meta, Status, Walk
 from . import property_memo
 from .compression import block_constants
@@ -51,7 +56,7 @@ LOOKAHEAD = 32
 class _PropertyPart:
     """The generated function for one conjunct of a property, and the state that it reads."""
 
-    written: Written
+    written: GeneratedFunction
     reads: frozenset[Component]
     kept_by: frozenset[int] = frozenset()  # the numbers of actions that cannot break it
 
@@ -88,7 +93,8 @@ def generate_program(
         return builder.build()
     except RecursionError:
         raise Unsupported(
-            f"{spec.span}: an action or property nests too deeply for native code; {ELSEWHERE}"
+            f"{spec.span}: an action or property nests too deeply for native code; "
+            f"{USE_INTERPRETER}"
         ) from None
 
 
@@ -118,7 +124,7 @@ class _ProgramBuilder:
         self.abstract = abstract
         self.symmetry = symmetry
         self.layout = Layout(self.spec, codec, bounds)
-        self.out = Program(bounds, checked)
+        self.out = ProgramWriter(bounds, checked)
         self.lowering = Lowering(self.spec, self.layout, self.out)
         self.writes = [frozenset(components_written(a.body)) for a in self.spec.actions]
         self.memoised: property_memo.BitsRead = {}
@@ -142,15 +148,15 @@ class _ProgramBuilder:
         self.add_terminal_check()
         pending = self.add_reachability_check()
         stepping, still = self.add_step_checks()
-        self.function_texts.append(canonical(self.layout, self.out, self.symmetry))
+        self.function_texts.append(generate_canonicaliser(self.layout, self.out, self.symmetry))
         batch = max(1, min(MOST_BATCHED, MOST_SUCCESSORS // successors))
         words = self.layout.words
-        packing = Packing.of(self.layout)
-        saved = self.out.scratch(words)
+        packing = Packing.from_layout(self.layout)
+        saved = self.out.allocate_scratch(words)
         record = packing.words + 2
         factors = None
-        if self.mark and packing.size > min(self.mark, marks.LEAST):
-            factors = self.out.scratch(marks.factors_of(packing))
+        if self.mark and packing.size > min(self.mark, fingerprints.LEAST):
+            factors = self.out.allocate_scratch(fingerprints.count_factors(packing))
             record += 2
         sizes = words, record, successors, batch * successors
         counted = rank_bits(self.spec, self.layout)
@@ -173,13 +179,13 @@ class _ProgramBuilder:
             "NEVER": NEVER,
             "DUPLICATE": -1,
             "SAVED": saved,
-            "OLD": self.out.scratch(words),
-            "NEW": self.out.scratch(words),
-            "KEY": self.out.scratch(packing.words),
-            "HOME": self.out.scratch(2 * packing.words),
-            "HASHES": self.out.scratch(LOOKAHEAD),
-            "NUMBERS": self.out.scratch(LOOKAHEAD),
-            **({} if self.walks else expansion_constants(self.out.scratch, *sizes)),
+            "OLD": self.out.allocate_scratch(words),
+            "NEW": self.out.allocate_scratch(words),
+            "KEY": self.out.allocate_scratch(packing.words),
+            "HOME": self.out.allocate_scratch(2 * packing.words),
+            "HASHES": self.out.allocate_scratch(LOOKAHEAD),
+            "NUMBERS": self.out.allocate_scratch(LOOKAHEAD),
+            **({} if self.walks else expansion_constants(self.out.allocate_scratch, *sizes)),
             **{m.name: m.value for m in Meta},
             **({m.name: m.value for m in Walk} if self.walks else {}),
             **{f"IS_{s.name}": s.value for s in Status if self.walks or s is not Status.ENTER},
@@ -197,7 +203,7 @@ class _ProgramBuilder:
                 *self.function_texts,
                 packing.text(),
                 rank_text(counted),
-                self.search_kernels(packing, fingerprints=factors is not None),
+                self.search_kernels(packing, hashed=factors is not None),
             ]
         )
         return Source(
@@ -221,7 +227,7 @@ class _ProgramBuilder:
         )
 
     # -------------------------------------------------------------------------- the model
-    def add_action_dispatch(self, acts: list[Written]) -> None:
+    def add_action_dispatch(self, acts: list[GeneratedFunction]) -> None:
         """Add ``apply_action(a, st, s, out, o, tmp)``, which calls action number ``a``."""
         lines = ["def apply_action(a, st, s, out, o, tmp):"]
         for i, a in enumerate(acts):
@@ -380,7 +386,7 @@ class _ProgramBuilder:
                 continue
             # Fields that are mapped unchanged share their bounds with the concrete fields, and an
             # action that both specifications define identically cannot break the refinement.
-            plain = is_plain(r)
+            plain = is_identity_mapping(r)
             prefix = "" if plain else f"{r.name}:"
             layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
             lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
@@ -407,12 +413,12 @@ class _ProgramBuilder:
         return bool(everything), any(c.written.constant != 1 for c in still)
 
     # --------------------------------------------------------------------------- the search
-    def search_kernels(self, packing: Packing, *, fingerprints: bool) -> str:
+    def search_kernels(self, packing: Packing, *, hashed: bool) -> str:
         """Return the hand-written functions that this kind of program needs."""
         text = hashing_text(packing.words) + kernel_text("copying", "hash_table", "admission")
         if self.walks:
             return text + kernel_text("full_keys", "walks")
         text += kernel_text("insertion", "expansion")
-        if fingerprints:  # without the disk kernel, which needs whole keys
-            return f"{text}\n{marks.marking(packing, self.mark)}"
+        if hashed:  # without the disk kernel, which needs whole keys
+            return f"{text}\n{fingerprints.fingerprint_text(packing, self.mark)}"
         return text + kernel_text("full_keys", "compression", "disk")

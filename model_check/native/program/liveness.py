@@ -19,9 +19,9 @@ from ...ir.sorts import BOOL, INT
 from ...passes.close import close
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
+from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
-from ..lower.lower import Lowering
-from ..lower.write import Program, Written
+from ..lower.lowering import Lowering
 from ..machine.interface import ROWS, Node, Tally
 
 __all__ = ["LivenessProgram"]
@@ -54,14 +54,14 @@ class LivenessProgram:
         sorts = {x: p.sort for some in self._ghost_fields.values() for x, p in some.items()}
         more = [n.FieldDecl(x, sort) for x, sort in {ACTION: INT, **sorts}.items()]
         spec = replace(spec, fields=(*spec.fields, *more), actions=tuple(actions))
-        bounds.admit(ACTION, len(actions))
+        bounds.include_int(ACTION, len(actions))
         for f in more:
             if f.sort == INT and f.name != ACTION:
-                bounds.admit(f.name, 63)
+                bounds.include_int(f.name, 63)
         self.layout = layout = Layout(spec, system.codec, bounds)
-        self.labels = LABELS * bounds.length("labels") ** 4
+        self.labels = LABELS * bounds.capacity("labels") ** 4
 
-        out = Program(bounds)
+        out = ProgramWriter(bounds)
         lowering = Lowering(spec, layout, out)
         acts = [lowering.action(i) for i in range(len(actions))]
         lines = ["def successors(st, s, out, o, tmp):"]
@@ -82,9 +82,9 @@ class LivenessProgram:
         lines += ["    return -1", *_detach_label_lines(layout, more)]
         constants = {
             "W": layout.words,
-            "LABEL": out.scratch(layout.words),
-            "STEPS": out.scratch(layout.words * sum(a.successors for a in acts)),
-            "MORE_LABELS": -2 - bounds.number("room", "labels"),
+            "LABEL": out.allocate_scratch(layout.words),
+            "STEPS": out.allocate_scratch(layout.words * sum(a.successors for a in acts)),
+            "MORE_LABELS": -2 - bounds.bound_number("room", "labels"),
             "ROWS": ROWS,
             **{x.name: x.value for x in Node},
             **{x.name: x.value for x in Tally},
@@ -105,7 +105,7 @@ class LivenessProgram:
     def argument_words(self, claim: LongRun) -> bytes:
         """Return the state words that pass its arguments to a property."""
         pairs = zip(self._ghost_fields[claim.name], claim.arguments, strict=True)
-        return self.layout.packed({ACTION: [0], **{name: [x] for name, x in pairs}})
+        return self.layout.pack_columns({ACTION: [0], **{name: [x] for name, x in pairs}})
 
 
 def _ghost_fields(parameters: Iterable[n.Parameter]) -> Ghosts:
@@ -136,7 +136,7 @@ def _truth_value_expression(p: n.Property, ghosts: Ghosts) -> n.Expr:
     return made
 
 
-def _call_text(f: Written) -> str:
+def _call_text(f: GeneratedFunction) -> str:
     return f"{f.name}(st, s, tmp)" if f.constant is None else str(f.constant)
 
 

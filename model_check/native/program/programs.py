@@ -38,10 +38,10 @@ from .source import Source
 __all__ = [
     "NO_CACHE",
     "ProgramCache",
-    "describe_model",
     "build_program",
-    "source_digest",
+    "describe_model",
     "selected_properties",
+    "source_digest",
 ]
 
 NO_CACHE = Cache(None)
@@ -65,7 +65,7 @@ class SavedBounds(msgspec.Struct):
             bounds.high,
             bounds.room,
             bounds.keys,
-            patterns.record(),
+            patterns.to_json(),
             sorted(patterns.tried),
         )
 

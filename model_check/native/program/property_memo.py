@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.packing import Packing
-from ..lower.write import Program, Written
 
 __all__ = [
     "BitsRead",
@@ -62,10 +62,10 @@ def bits_read(text: str) -> BitsRead | None:
 
 
 def choose_memoised(
-    functions: Sequence[tuple[Written, BitsRead]], state_bits: int
-) -> tuple[list[Written], BitsRead]:
+    functions: Sequence[tuple[GeneratedFunction, BitsRead]], state_bits: int
+) -> tuple[list[GeneratedFunction], BitsRead]:
     """Choose the property functions worth memoising together, and return what they read."""
-    chosen: list[Written] = []
+    chosen: list[GeneratedFunction] = []
     read: BitsRead = {}
     for function, its in sorted(functions, key=lambda pair: _count_bits(pair[1].values())):
         both = {x: read.get(x, 0) | its.get(x, 0) for x in sorted({*read, *its})}
@@ -76,11 +76,11 @@ def choose_memoised(
     return (chosen, read) if read and sum(len(c.text) for c in chosen) >= LEAST_TEXT else ([], {})
 
 
-def memo_lookup_lines(program: Program, read: BitsRead, checks: list[str]) -> list[str]:
+def memo_lookup_lines(program: ProgramWriter, read: BitsRead, checks: list[str]) -> list[str]:
     """Wrap the lines ``checks``, which return unless all properties hold, in a cache lookup. Key
     words are stored inverted, so that no key equals an empty entry."""
     key = _memo_key_words(read)
-    start = program.scratch(len(key) << PLACES_BITS)
+    start = program.allocate_scratch(len(key) << PLACES_BITS)
     mixed = "0"
     for i in range(len(key)):
         mixed = f"wmul({mixed} ^ k{i}, -7046029254386353131)"

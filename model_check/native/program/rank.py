@@ -18,7 +18,7 @@ from ...ir import nodes as n
 from ...ir import walk
 from ..kernels import kernel_text
 from ..lower.layout import Layout
-from ..lower.shapes import SetShape, SplitShape
+from ..lower.shapes import BitSetShape, SplitSetShape
 
 __all__ = ["rank_bits", "rank_of", "rank_text"]
 
@@ -28,8 +28,8 @@ def rank_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
     set."""
     written = [walk.fields_written(a.body) for a in spec.actions]
     for name, shape in layout.fields.items():
-        parts = shape.parts if isinstance(shape, SplitShape) else (shape,)
-        if all(isinstance(p, SetShape) for p in parts) and all(name in w for w in written if w):
+        parts = shape.parts if isinstance(shape, SplitSetShape) else (shape,)
+        if all(isinstance(p, BitSetShape) for p in parts) and all(name in w for w in written if w):
             masks = [0] * layout.words
             for place in layout.places[name]:
                 masks[place.word] |= (1 << place.lane.width) - 1 << place.offset

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 
 from ..kernels import kernel_text
 from ..lower.packing import Packing
-from ..lower.terms import Bits, Const, Name, Op, Term, Test
+from ..lower.terms import Bits, Const, MaskTest, Name, Op, Term
 from ..machine.interface import SORTED_BITS
 from .property_memo import BitsRead, state_load
 
@@ -50,7 +50,7 @@ def _masked_words(guard: Term) -> Iterator[tuple[Term, int]]:
     work = [guard]
     while work:
         term = work.pop()
-        if isinstance(term, Bits | Test):
+        if isinstance(term, Bits | MaskTest):
             yield term.word, term.mask
             work.append(term.word)
         elif isinstance(term, Op):

@@ -24,7 +24,7 @@ from typing import Any, BinaryIO, Literal
 import msgspec
 
 from ....spec.lang.errors import CheckpointError, UsageError
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from .store import Shard
 
 __all__ = ["Archive", "Header", "Piece", "discard", "has_checkpoint", "read_header", "read_values"]

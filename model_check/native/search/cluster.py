@@ -32,7 +32,7 @@ from ...explore.system import State
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
 from ..machine.interface import NEVER, Meta, Status
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.programs import ProgramCache
 from .connect import Lost, Spread, failure, start
 from .deal import dealt

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ...explore.resources import Resources
 from ...explore.search import Stopped, Why
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from . import store
 from .checkpoint import Archive, Header
 from .memory import Budget

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from typing import Any
 
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.compression import BLOCK, FIRST_BLOCK, max_block_words
 
 __all__ = ["Freezer"]

@@ -78,20 +78,20 @@ class Judge:
                     self.stored.code.expect(len(states) / (start + 1))
                     yield from self._sown(states[start : start + SOWN])
         except OutOfBounds as error:
-            raise TooNarrow(self.source.bounds.number(error.which, error.place)) from None
+            raise TooNarrow(self.source.bounds.bound_number(error.which, error.place)) from None
         self.here = lambda: None
 
     def _alone(self, state: State) -> tuple[State, bytes, int, bool]:
         self.here = partial(Path, state)
         inside = self.system.within(state)
         words = self.stored.representative(self.source.layout.pack(self.stored.whole(state)))
-        if (broken_bound := self.source.packing.without_place(words)) is not None:
+        if (broken_bound := self.source.packing.violated_bound(words)) is not None:
             raise TooNarrow(broken_bound)
         return state, self.source.packing.pack(words), inside, False
 
     def _sown(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
         code, size, end = self.stored.code, self.source.packing.size, len(states)
-        data = self.source.layout.packed(room.columns_of(self.system, states))
+        data = self.source.layout.pack_columns(room.columns_of(self.system, states))
         words, keys, flags = (code.memory(x // 8 + 2) for x in (len(data), end * size, end))
         code.view(words, 0, len(data))[:] = data
         stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
@@ -205,4 +205,4 @@ class Judge:
                         observe_state(self.system, self.source.bounds, target, met)
         except SpecError:
             pass  # the search itself will meet the mistake
-        self.source.bounds.level()
+        self.source.bounds.equalise_related_ints()

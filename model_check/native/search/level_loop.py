@@ -28,8 +28,8 @@ from .stored_levels import StoredLevels
 from .team import Team
 
 if TYPE_CHECKING:
-    from ..lower.marks import Marks
-    from ..machine.machine import Code
+    from ..lower.fingerprints import Fingerprinter
+    from ..machine.runtime import Code
 
 __all__ = ["LevelSearch"]
 
@@ -40,7 +40,7 @@ class LevelSearch(Search):
     stored: StoredLevels
 
     def _open_store(
-        self, code: Code, stored: StoredLevels, marks: Marks | None, resources: Resources
+        self, code: Code, stored: StoredLevels, marks: Fingerprinter | None, resources: Resources
     ) -> None:
         self.code, self.stored, self.marks, self.resources = code, stored, marks, resources
         self.key_bytes = stored.shards[0].source.packing.size

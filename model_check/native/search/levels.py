@@ -21,9 +21,9 @@ from ...explore.search import (
 )
 from ...explore.system import State
 from ..lower.bounds import Bounds
-from ..lower.marks import Marks
+from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import Meta, Status
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.programs import ProgramCache, source_digest
 from ..program.source import Source
 from . import room, rounds, thin
@@ -83,7 +83,7 @@ class Native(LevelSearch):
         self.source: Source = programs.program(claims, bounds, symmetry, checked=checked, mark=mark)
         compiled, marks = code(self.source.text), None
         if seed is not None and self.source.factors is not None:
-            marks = Marks(self.source.packing, seed, mark)
+            marks = Fingerprinter(self.source.packing, seed, mark)
         stored = States(system, self.source, compiled, symmetry, marks)
         stored.shards = [Shard(compiled, self.source, marks=marks)]
         self._open_store(compiled, stored, marks, resources)
@@ -271,7 +271,7 @@ class Native(LevelSearch):
             "high": bounds.high,
             "room": bounds.room,
             "keys": bounds.keys,
-            "patterns": bounds.patterns.record(),
+            "patterns": bounds.patterns.to_json(),
             "witnesses": self.judge.seen,
             "home": f"{self._home:x}",
         }

@@ -20,7 +20,7 @@ from ...explore.system import Form, LongRun, State
 from ...validation.disagreement import Disagreement
 from ..lower.bounds import Bounds
 from ..machine.interface import ROWS, Node, Tally
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
 from .memory import claim_for_long_run
 from .room import TooNarrow, columns_of
@@ -112,7 +112,7 @@ class _Graph:
         self.order, self.stack = memory(states, half=True), memory(states, half=True)
         numbering = self.states, table, labels, index, meta
         initial = self.system.initial()
-        roots = self.holding(self.program.layout.packed(columns_of(self.system, initial)))
+        roots = self.holding(self.program.layout.pack_columns(columns_of(self.system, initial)))
         failed = self.call("add_roots", *numbering, roots, len(initial), self.tmp)
         self.initial = meta[Tally.STATES]
         for v in range(0, states, ROUND):

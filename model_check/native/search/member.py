@@ -14,7 +14,7 @@ import msgspec
 
 from ....spec.lang.classes import dataclass
 from ..machine.interface import EXPORTED, Meta, Status
-from ..machine.machine import Compiled
+from ..machine.runtime import Compiled
 from .store import Shard
 
 __all__ = ["CLUSTER_EXPORTED", "Member", "Plan", "words_of"]

@@ -11,9 +11,9 @@ from typing import Any
 from ...backends.interpret import Interpreter
 from ...explore.probe import Expansion
 from ...explore.system import State
-from ..lower.marks import Marks
+from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.source import Source
 from .room import cells_of
 from .states import States
@@ -26,7 +26,7 @@ class SearchProbe:
     """A :class:`...explore.probe.Probe`. It runs one level of a search in an empty store, so the
     very functions that made the verdict are tested: packing and symmetry included."""
 
-    def __init__(self, stored: States, marks: Marks | None, actions: Sequence[str]) -> None:
+    def __init__(self, stored: States, marks: Fingerprinter | None, actions: Sequence[str]) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
 
     def expand(self, states: Sequence[State]) -> Expansion | None:

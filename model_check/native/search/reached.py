@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ..machine.interface import Meta
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from .deal import Dealer
 from .disk import Disk
 from .memory import Budget

@@ -28,7 +28,7 @@ from ...explore.system import State
 from ..lower.bounds import OutOfBounds
 from ..machine.cache import key
 from ..machine.interface import Meta, Status
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.programs import describe_model, selected_properties, source_digest
 from ..program.source import Source
 from .checkpoint import Archive, Header

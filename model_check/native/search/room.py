@@ -14,7 +14,7 @@ from typing import Any, cast
 from ....spec.lang.errors import SpecError
 from ...backends.interpret import Interpreter
 from ...explore.system import State
-from ..lower.bounds import Bounds, observe
+from ..lower.bounds import Bounds, widen_for_value
 from .survey import survey
 
 __all__ = [
@@ -55,7 +55,7 @@ class TooNarrow(Exception):
 
 def outgrown(bounds: Bounds, levels: list[int], states: int) -> int | None:
     """The bound to widen, if the search has become too long for a program that is brief."""
-    number = bounds.brevity()
+    number = bounds.unroll_limit_number()
     lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
     return number if lasts else None
 
@@ -75,7 +75,7 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
             for name, column in columns_of(system, waiting).items():
                 sort = system.spec.field(name).sort
                 for value in dict.fromkeys(column):
-                    observe(sort, value, name, bounds, system.codec)
+                    widen_for_value(sort, value, name, bounds, system.codec)
             waiting = random.Random(0).sample(waiting, 10 * SAMPLE)
         seen = set(waiting)
         for state in waiting:  # grows while it is read
@@ -85,7 +85,7 @@ def sample(system: Interpreter, bounds: Bounds) -> None:
                 seen.update(new)
                 waiting += new
         waiting += _walked(system, bounds, waiting, met)
-        bounds.spare()
+        bounds.add_spare_capacity()
         last = list(dict.fromkeys(waiting[-10 * SURVEYED :]))
         survey(system, bounds, last[:: 1 + len(last) // SURVEYED])
     except SpecError:
@@ -103,7 +103,7 @@ def _walked(
     chance, taken = random.Random(0), dict.fromkeys(system.actions, 1)
     seen: dict[State, None] = {}
     leading: dict[str, list[State]] = {}  # for each bound, the path on which it last grew
-    extent, steps, idle = bounds.extent(), 0, 0
+    extent, steps, idle = bounds.sizes_by_place(), 0, 0
     starts = [x for x in starts[:SAMPLE] if system.within(x)]
     for number in range(WALKS if starts else 0):
         if number % 3 and leading:
@@ -122,7 +122,7 @@ def _walked(
                 if system.within(target):
                     path.append(target)
                     break
-        wider = bounds.extent()
+        wider = bounds.sizes_by_place()
         for place in wider:
             if wider[place] != extent.get(place):
                 leading.pop(place, None)
@@ -148,7 +148,7 @@ def observe_state(
     for f, value in zip(system.spec.fields, whole, strict=True):
         if (f.name, value) not in met:
             met.add((f.name, value))
-            observe(f.sort, value, f.name, bounds, system.codec)
+            widen_for_value(f.sort, value, f.name, bounds, system.codec)
 
 
 def columns_of(system: Interpreter, states: Sequence[State]) -> dict[str, list[Any]]:

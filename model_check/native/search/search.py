@@ -25,10 +25,10 @@ from ...explore.search import (
     Sift,
 )
 from ..lower.bounds import BRIEF, Bounds
-from ..lower.flow import kinds_of
-from ..machine.broken import BoundBroken
+from ..lower.int_flow import find_int_flow_groups
+from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
-from ..machine.machine import Code, Compiled
+from ..machine.runtime import Code, Compiled
 from ..program.programs import NO_CACHE, ProgramCache, selected_properties
 from .checkpoint import has_checkpoint, read_header
 from .levels import Native
@@ -73,10 +73,10 @@ def native(
     this engine cannot do; BoundBroken for a program that is wrong.
     """
     programs = ProgramCache(system, kept)
-    bounds = Bounds(kinds_of(system.inlined))
+    bounds = Bounds(find_int_flow_groups(system.inlined))
     if not programs.load_sampled_bounds(bounds):
         sample(system, bounds)
-        bounds.level()
+        bounds.equalise_related_ints()
         programs.save_sampled_bounds(bounds)
     folder, earlier_s = resources.checkpoint, 0.0
     if folder is not None and resources.resume:
@@ -90,7 +90,7 @@ def native(
             "takes it up; or name another directory"
         )
     if folder is None and make is None and resources.disk is None:  # else it is to be a long one
-        bounds.length(BRIEF)
+        bounds.capacity(BRIEF)
     if resources.disk is not None:
         try:
             resources.disk.mkdir(parents=True, exist_ok=True)
@@ -170,8 +170,8 @@ def with_room(
             try:
                 result = search.run()
                 break
-            except BoundBroken as error:
-                raise error.at(search.source.span_of_line(error.line)) from None
+            except BoundsViolation as error:
+                raise error.with_span(search.source.span_of_line(error.line)) from None
             except TooNarrow as narrow:
                 bounds.widen(narrow.number)
                 if search.result.states > furthest.states:

@@ -11,8 +11,8 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import Symmetry
 from ...explore.system import State
 from ..lower.bounds import OutOfBounds
-from ..lower.marks import Marks
-from ..machine.machine import Code
+from ..lower.fingerprints import Fingerprinter
+from ..machine.runtime import Code
 from ..program.source import Source
 from .room import cells_of
 from .store import Shard
@@ -55,7 +55,7 @@ class States(StoredLevels):
         source: Source,
         code: Code,
         symmetry: Symmetry | None,
-        marks: Marks | None,
+        marks: Fingerprinter | None,
     ) -> None:
         super().__init__([])
         self._system = system
@@ -97,11 +97,13 @@ class States(StoredLevels):
         """Whether two states are of one orbit. The second one has room in the layout."""
         if self._symmetry is None or state == stored:
             return state == stored
-        from ..lower.canonical import is_exact  # noqa: PLC0415  # only for a counterexample
+        from ..lower.canonical import has_unique_representatives  # noqa: PLC0415  # only for a counterexample
 
         if self.key(state) == self.key(stored):
             return True
-        return not is_exact(self._symmetry) and self._symmetry.alike(state, stored)
+        return not has_unique_representatives(self._symmetry) and self._symmetry.alike(
+            state, stored
+        )
 
     def behaviour_to(self, level: int, place: int) -> list[State]:
         """The states of a behaviour that ends in a state of the orbit that is stored so."""
@@ -168,7 +170,7 @@ class States(StoredLevels):
             if at == len(wanted) - 1:
                 found = key == wanted[at]
             else:
-                found = self._marks.of(key) == wanted[at] and self._system.within(state)
+                found = self._marks.fingerprint(key) == wanted[at] and self._system.within(state)
             if found:
                 tried.add((at, state))
                 yield self.unpacked(self.source.packing.unpack(key))
@@ -181,7 +183,7 @@ class States(StoredLevels):
             return None
         words = self.representative(words)
         packing = self.source.packing
-        return None if packing.without_place(words) is not None else packing.pack(words)
+        return None if packing.violated_bound(words) is not None else packing.pack(words)
 
     def remember_some(self) -> None:
         """Remember some of the states that were just expanded as a whole."""

@@ -18,9 +18,9 @@ from functools import partial
 from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
-from ..lower.marks import Marks
+from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
-from ..machine.machine import Code
+from ..machine.runtime import Code
 from ..program.source import Source
 from .freezer import Freezer
 
@@ -72,7 +72,7 @@ class Shard:
         number: int = 0,
         shards: int = 1,
         box: int = 0,
-        marks: Marks | None = None,
+        marks: Fingerprinter | None = None,
     ) -> None:
         self.code = code
         self.source = source
@@ -132,7 +132,7 @@ class Shard:
         meta[Meta.DEEPER] = 1
         if marks is not None:
             assert source.factors is not None
-            for i, factor in enumerate(marks.signed(), start=source.factors):
+            for i, factor in enumerate(marks.signed_factors(), start=source.factors):
                 self.scratch[i] = factor
         self._settle_room()
 
@@ -397,7 +397,10 @@ class Shard:
         keys = b"".join(initial)
         parts = [(self.keys, keys)]
         if self.marks is not None:
-            parts = [(self.reached, keys), (self.keys, b"".join(map(self.marks.of, initial)))]
+            parts = [
+                (self.reached, keys),
+                (self.keys, b"".join(map(self.marks.fingerprint, initial))),
+            ]
         for memory, data in (*parts, (self.parents, array("i", initial.values()).tobytes())):
             with self.code.view(memory, 0, len(data)) as view:
                 view[:] = data
@@ -657,7 +660,12 @@ def to_come(first: int, second: int, third: int, levels: int = 100) -> float:
 
 
 def shards_of(
-    code: Code, source: Source, number: int, box: int, marks: Marks | None = None, home: int = 0
+    code: Code,
+    source: Source,
+    number: int,
+    box: int,
+    marks: Fingerprinter | None = None,
+    home: int = 0,
 ) -> list[Shard]:
     """Shards of one process, which share their boxes. Each sends up to ``box`` records a round,
     to all others together. ``home`` says which bits of a key decide (:mod:`.home`)."""

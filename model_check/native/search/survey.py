@@ -31,8 +31,8 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from ..lower.bounds import Bounds, observe
-from ..lower.components import is_plain
+from ..lower.bounds import Bounds, widen_for_value
+from ..lower.read_write_sets import is_identity_mapping
 
 __all__ = ["survey"]
 
@@ -43,7 +43,9 @@ def pays(spec: n.Spec) -> bool:
     bodies += [p.body for p in spec.properties]
     found = (e for body in bodies for e in walk.everything_in(body) if isinstance(e, n.Fold))
     built = {e.sort for e in found if e.op in (n.Op.SET, n.Op.SEQ, n.Op.LOOP)}
-    built.update(f.sort for r in spec.refinements for f in r.abstract.fields if not is_plain(r))
+    built.update(
+        f.sort for r in spec.refinements for f in r.abstract.fields if not is_identity_mapping(r)
+    )
     return any(map(_has_bounds, built))
 
 
@@ -77,9 +79,11 @@ def survey(system: Interpreter, bounds: Bounds, states: Iterable[State]) -> None
     def watched(e: n.Expr) -> n.Expr:
         match e := walk.map_children(watched, e):
             case n.Fold(op=n.Op.LOOP):
-                return replace(e, body=noted(bounds.set_apart("local", e.sort), e.body, e.sort))
+                return replace(
+                    e, body=noted(bounds.create_own_place("local", e.sort), e.body, e.sort)
+                )
             case n.Fold(op=n.Op.SET | n.Op.SEQ | n.Op.MIN | n.Op.MAX) | n.SetOf() | n.UnionOf():
-                return noted(bounds.set_apart("temporary", e.sort), e, e.sort)
+                return noted(bounds.create_own_place("temporary", e.sort), e, e.sort)
             case _:
                 return e
 
@@ -88,11 +92,13 @@ def survey(system: Interpreter, bounds: Bounds, states: Iterable[State]) -> None
         return replace(r, mapping=tuple(fields))
 
     def note(place: str, sort: Sort, value: Any) -> Any:
-        observe(sort, value, place, bounds, system.codec)
+        widen_for_value(sort, value, place, bounds, system.codec)
         return value
 
     spec = replace(walk.map_spec(watched, system.inlined), init=system.inlined.init)
-    spec = replace(spec, refinements=tuple(mapped(r) for r in spec.refinements if not is_plain(r)))
+    spec = replace(
+        spec, refinements=tuple(mapped(r) for r in spec.refinements if not is_identity_mapping(r))
+    )
     helpers = tuple(
         n.Function(name, (("x", sort),), (n.Return(n.Var("x", sort)),), sort, (), ())
         for (_, sort), name in names.items()

@@ -30,11 +30,11 @@ from ...explore.search import (
     Why,
 )
 from ...explore.system import State, Transition
-from ..lower.bounds import Bounds, OutOfBounds, observe
-from ..lower.flow import kinds_of
-from ..machine.broken import BoundBroken
+from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
+from ..lower.int_flow import find_int_flow_groups
+from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
-from ..machine.machine import Code, Compiled
+from ..machine.runtime import Code, Compiled
 from ..program.programs import build_program, selected_properties
 from .interruption import interruptions
 from .probe import WalkProbe
@@ -82,9 +82,9 @@ def native_walks(
     **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
     this engine cannot do.
     """
-    bounds = Bounds(kinds_of(system.inlined))
+    bounds = Bounds(find_int_flow_groups(system.inlined))
     sample(system, bounds)
-    bounds.level()
+    bounds.equalise_related_ints()
     found: list[Finding] = []
     again = True
     start_s = time.monotonic()
@@ -98,8 +98,8 @@ def native_walks(
         )
         try:
             result = search.run()
-        except BoundBroken as error:
-            raise error.at(search.source.span_of_line(error.line)) from None
+        except BoundsViolation as error:
+            raise error.with_span(search.source.span_of_line(error.line)) from None
         except TooNarrow as narrow:
             bounds.widen(narrow.number)
             with suppress(SpecError):  # the walks themselves will meet the mistake
@@ -223,8 +223,8 @@ class NativeWalks(Search):
             try:
                 packed = self.source.layout.pack(whole)
             except OutOfBounds as error:
-                raise TooNarrow(self.source.bounds.number(error.which, error.place)) from None
-            number = self.source.packing.without_place(packed)
+                raise TooNarrow(self.source.bounds.bound_number(error.which, error.place)) from None
+            number = self.source.packing.violated_bound(packed)
             if number is not None:
                 raise TooNarrow(number)
             for k, word in enumerate(packed):
@@ -346,8 +346,8 @@ class NativeWalks(Search):
             for step in self.system.successors(self._path.last):
                 whole = self.system.cells.whole(cells_of(step.target))
                 for f, value in zip(self.system.spec.fields, whole, strict=True):
-                    observe(f.sort, value, f.name, self.source.bounds, self.system.codec)
-        self.source.bounds.level()
+                    widen_for_value(f.sort, value, f.name, self.source.bounds, self.system.codec)
+        self.source.bounds.equalise_related_ints()
 
     def finish(self) -> None:
         size, layout = self.source.packing.size, self.source.layout

@@ -5,7 +5,7 @@ from __future__ import annotations
 from array import array
 from collections.abc import Sequence
 
-from ...native.machine.machine import HUGE_PAGE, NativeMemory
+from ...native.machine.runtime import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value
 from .kernel import layout as at

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ...native.machine import objects
+from ...native.machine import object_code
 from ...native.machine.cache import Cache, folder, key
 
 __all__ = ["address", "function", "optimise", "packed_engine"]
@@ -60,7 +60,9 @@ def engine() -> Any:
     """The best code that there is without waiting long."""
     if not _LOADED:
         code = Cache(folder()).get(name_of(quick=False))
-        _LOADED[code is None] = loaded(quick=True) if code is None else objects.loaded(code)
+        _LOADED[code is None] = (
+            loaded(quick=True) if code is None else object_code.load_object(code)
+        )
     return _LOADED[min(_LOADED)]
 
 
@@ -82,17 +84,23 @@ def text_of(files: Iterable[str | Path]) -> str:
 
 
 def name_of(*, quick: bool, packed: bool = False) -> str:
-    return key([*objects.identity(), text_of(FILES + OTHERS + FOR_PACKED * packed), str(quick)])
+    return key(
+        [
+            *object_code.toolchain_identity(),
+            text_of(FILES + OTHERS + FOR_PACKED * packed),
+            str(quick),
+        ]
+    )
 
 
 def loaded(*, quick: bool, packed: bool = False) -> Any:
     kept, name = Cache(folder()), name_of(quick=quick, packed=packed)
     if (code := kept.get(name)) is not None:
-        return objects.loaded(code)
+        return object_code.load_object(code)
     from .translation import assembly  # noqa: PLC0415  # only the first time
 
     called = tuple(CALLED_PACKED if packed else CALLED)
     text = assembly(text_of(FILES + FOR_PACKED * packed), called, nodes=not packed)
-    made, code = objects.machine_code(text, quick=quick, inlined=True)
+    made, code = object_code.compile_and_load(text, quick=quick, inlined=True)
     kept.put(name, code)
     return made

@@ -19,10 +19,10 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import BOOL
-from ballotproof.model_check.native.lower import largest, layout
+from ballotproof.model_check.native.lower import lane_limits, layout
 from ballotproof.model_check.native.lower.shapes import IntShape, ScalarShape
-from ballotproof.model_check.native.machine.broken import BoundBroken, Breach
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.bounds_violation import BoundsCheckKind, BoundsViolation
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -59,24 +59,24 @@ def repartition(m, i):
 @pytest.mark.parametrize(
     ("function", "good", "bad", "breach", "line", "limit"),
     [
-        ("run", 2, 3, Breach.INDEX, 5, 3),
-        ("run", 0, -1, Breach.INDEX, 5, 3),
-        ("receive_records", 62, 64, Breach.SHIFT, 9, 63),
-        ("receive_records", 0, -1, Breach.SHIFT, 9, 63),
-        ("rehash", 6, 7, Breach.VALUE, 14, 6),
-        ("rehash", 0, -1, Breach.VALUE, 14, 6),
-        ("recount_steps", 3, -1, Breach.INDEX, 21, 25),  # it would go on for ever
-        ("repartition", 7, 8, Breach.INDEX, 25, 8),
+        ("run", 2, 3, BoundsCheckKind.INDEX, 5, 3),
+        ("run", 0, -1, BoundsCheckKind.INDEX, 5, 3),
+        ("receive_records", 62, 64, BoundsCheckKind.SHIFT, 9, 63),
+        ("receive_records", 0, -1, BoundsCheckKind.SHIFT, 9, 63),
+        ("rehash", 6, 7, BoundsCheckKind.VALUE, 14, 6),
+        ("rehash", 0, -1, BoundsCheckKind.VALUE, 14, 6),
+        ("recount_steps", 3, -1, BoundsCheckKind.INDEX, 21, 25),  # it would go on for ever
+        ("repartition", 7, 8, BoundsCheckKind.INDEX, 25, 8),
     ],
 )
 def test_a_bound_is_tested(
-    function: str, good: int, bad: int, breach: Breach, line: int, limit: int
+    function: str, good: int, bad: int, breach: BoundsCheckKind, line: int, limit: int
 ) -> None:
     code = Compiled(CODE, checked=True, cache=False)
     run = code.function(function)
     memory = code.memory(4)
     run(memory, good)
-    with pytest.raises(BoundBroken) as caught:
+    with pytest.raises(BoundsViolation) as caught:
         run(memory, bad)
     error = caught.value
     assert (error.breach, error.line, error.limit) == (breach, line, limit)
@@ -104,7 +104,7 @@ CHECKED = partial(Compiled, checked=True, cache=False)
 
 def test_a_packed_value_without_room_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
     """A lane that is one value too small: there are four states of a resource manager."""
-    whole = largest.most_in
+    whole = lane_limits.max_lane_values
 
     def seeded(shape: layout.Shape) -> tuple[int, ...]:
         if isinstance(shape, layout.MapShape) and shape.of == ScalarShape(shape.sort.value, 4):
@@ -112,11 +112,13 @@ def test_a_packed_value_without_room_is_caught(monkeypatch: pytest.MonkeyPatch) 
         return whole(shape)
 
     search(CHECKED)
-    monkeypatch.setattr("ballotproof.model_check.native.lower.function.most_in", seeded)
-    with pytest.raises(BoundBroken) as caught:
+    monkeypatch.setattr(
+        "ballotproof.model_check.native.lower.state_function.max_lane_values", seeded
+    )
+    with pytest.raises(BoundsViolation) as caught:
         search(CHECKED)
     error = caught.value
-    assert (error.breach, error.number, error.limit) == (Breach.VALUE, 3, 2)
+    assert (error.breach, error.number, error.limit) == (BoundsCheckKind.VALUE, 3, 2)
     assert error.span is not None
     line = Path(error.span.file).read_text().splitlines()[error.span.line - 1]
     assert "self.status[r] = " in line
@@ -124,8 +126,8 @@ def test_a_packed_value_without_room_is_caught(monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_the_largest_number_may_be_less_than_the_bits_hold() -> None:
-    assert largest.most_in(IntShape(-2, 4)) == (6,)
-    assert largest.most_in(ScalarShape(BOOL, 3)) == (2,)
+    assert lane_limits.max_lane_values(IntShape(-2, 4)) == (6,)
+    assert lane_limits.max_lane_values(ScalarShape(BOOL, 3)) == (2,)
 
 
 def test_a_scratch_memory_that_is_too_small_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -135,10 +137,10 @@ def test_a_scratch_memory_that_is_too_small_is_caught(monkeypatch: pytest.Monkey
         return memory(self, words - 1 if 2 < words < 60 and not half else words, half=half)
 
     monkeypatch.setattr(Compiled, "memory", smaller)
-    with pytest.raises(BoundBroken) as caught:
+    with pytest.raises(BoundsViolation) as caught:
         search(CHECKED)
-    assert caught.value.breach is Breach.INDEX
-    assert "made of the search itself" in str(caught.value)
+    assert caught.value.breach is BoundsCheckKind.INDEX
+    assert "generated from the search itself" in str(caught.value)
 
 
 def test_the_command_ends_with_exit_code_70(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -149,13 +151,13 @@ def test_the_command_ends_with_exit_code_70(monkeypatch: pytest.MonkeyPatch) -> 
     target += ["--engine", "native", "--no-cache"]
     assert CliRunner().invoke(main, target).exit_code == 0
     monkeypatch.setattr(
-        "ballotproof.model_check.native.lower.function.most_in",
+        "ballotproof.model_check.native.lower.state_function.max_lane_values",
         lambda shape: (0,) * len(shape.lanes),
     )
     result = CliRunner().invoke(main, target)
     assert result.exit_code == 70
     assert "a bounds check failed in the generated program" in result.output
-    assert "made of spec/commit/two_phase.py:" in result.output
+    assert "generated from spec/commit/two_phase.py:" in result.output
     assert "Traceback" not in result.output
     answer = json.loads(CliRunner().invoke(main, [*target, "--json"]).stdout)
     assert (answer["exit_code"], answer["error"]["code"]) == (70, "internal")

@@ -25,7 +25,7 @@ import pytest
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import shipped
-from ballotproof.model_check.native.machine.machine import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import checkpoint, levels, store
 from ballotproof.model_check.native.search.checkpoint import Archive
 from ballotproof.model_check.native.search.store import Shard

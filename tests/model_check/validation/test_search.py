@@ -198,7 +198,10 @@ def test_native_code_that_ignores_invariants():
 
 def test_native_symmetry_that_merges_different_states():
     merging = "def canonical(p, i, tmp):\n    return sto(p, i, 0)"
-    with patch.object(builder, "canonical", return_value=merging), pytest.raises(Disagreement):
+    with (
+        patch.object(builder, "generate_canonicaliser", return_value=merging),
+        pytest.raises(Disagreement),
+    ):
         natively(replace(COMMIT[0], symmetry=True, expect=None, properties=["agreement"]))
 
 

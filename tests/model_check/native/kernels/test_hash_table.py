@@ -5,7 +5,7 @@ import random
 import pytest
 
 from ballotproof.model_check.native.kernels import kernel_text
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 
 SOURCE = f"""BUCKET = 12
 LOOKAHEAD = 4

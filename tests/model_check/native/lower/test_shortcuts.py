@@ -8,8 +8,13 @@ from itertools import permutations, product
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.lower import choice, scratch, shapes, write
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.lower import (
+    code_writer,
+    equality_and_selection,
+    scratch_areas,
+    shapes,
+)
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search import room
 
 from ....agree.test_constructs import text_of
@@ -62,7 +67,7 @@ def test_a_claim_is_asked_whenever_its_class_of_messages_changes(every):
 ])  # fmt: skip
 def test_long_sequences_long_lists_and_large_maps(example, monkeypatch):
     monkeypatch.setattr(shapes, "CODE_BITS", 20)
-    monkeypatch.setattr(scratch, "LONG", 0)
-    monkeypatch.setattr(choice, "FEW_ENTRIES", 0)
-    monkeypatch.setattr(write, "WRITTEN_OUT", 0)
+    monkeypatch.setattr(scratch_areas, "LONG", 0)
+    monkeypatch.setattr(equality_and_selection, "FEW_ENTRIES", 0)
+    monkeypatch.setattr(code_writer, "WRITTEN_OUT", 0)
     compare(text_of(example))

@@ -19,7 +19,7 @@ TABLE = (3, 1, 4, 1, 5, 9, 2, 6)
 
 def evaluated(term: Term, values: dict[str, int]) -> int:
     names = {**values, "T": TABLE, "popcount": int.bit_count}
-    return int(eval(t.show(term), names))  # the text that the generated program would contain
+    return int(eval(t.to_source(term), names))  # the text that the generated program would contain
 
 
 class Builder:
@@ -50,15 +50,15 @@ class Builder:
             case 4:
                 return t.maximum(a, b), f"max({left}, {right})"
             case 5:
-                return t.band(a, b), f"({left} & {right})"
+                return t.bitwise_and(a, b), f"({left} & {right})"
             case 6:
-                return t.bor(a, b), f"({left} | {right})"
+                return t.bitwise_or(a, b), f"({left} | {right})"
             case 7:
-                low = t.band(b, Const(3))
+                low = t.bitwise_and(b, Const(3))
                 return t.shift_left(a, low), f"({left} << ({right} & 3))"
             case 8:
-                at = t.band(b, Const(7))
-                return t.index(Name("T"), at), f"T[{right} & 7]"
+                at = t.bitwise_and(b, Const(7))
+                return t.table_entry(Name("T"), at), f"T[{right} & 7]"
             case _:
                 test, asked = self.condition(depth - 1)
                 return t.select(test, a, b), f"({left} if {asked} else {right})"
@@ -73,10 +73,10 @@ class Builder:
             case 0:
                 parts = [self.condition(depth - 1) for _ in range(3)]
                 text = " and ".join(p for _, p in parts)
-                return t.both(p for p, _ in parts), f"({text})"
+                return t.conjunction(p for p, _ in parts), f"({text})"
             case 1:
                 parts = [self.condition(depth - 1) for _ in range(3)]
-                return t.either(p for p, _ in parts), f"({' or '.join(p for _, p in parts)})"
+                return t.disjunction(p for p, _ in parts), f"({' or '.join(p for _, p in parts)})"
             case 2:
                 a, left = self.condition(depth - 1)
                 return t.negation(a), f"(not {left})"
@@ -88,7 +88,7 @@ class Builder:
                 return t.less_equal(a, b), f"({left} <= {right})"
             case 5:
                 a, left = self.number(depth - 1)
-                return t.bit(a, 1), f"({left} >> 1 & 1)"
+                return t.is_bit_set(a, 1), f"({left} >> 1 & 1)"
             case _:
                 (a, left), (b, right) = self.number(depth - 1), self.number(depth - 1)
                 return t.equal(a, b), f"({left} == {right})"
@@ -109,9 +109,9 @@ def test_a_simplified_term_has_the_same_value(seed: int) -> None:
 
 def test_questions_about_one_word_become_one_comparison() -> None:
     word = Name("w0")
-    voted = [t.bit(Bits(word, 4, 5), i) for i in (0, 2)]
-    assert t.show(t.both(voted)) == "w0 & 0x50 == 0x50".replace("0x50", "80")
-    assert t.show(t.either(voted)) == "not (w0 & 80 == 0)"
-    assert t.both((voted[0], t.negation(voted[0]))) == t.FALSE
+    voted = [t.is_bit_set(Bits(word, 4, 5), i) for i in (0, 2)]
+    assert t.to_source(t.conjunction(voted)) == "w0 & 0x50 == 0x50".replace("0x50", "80")
+    assert t.to_source(t.disjunction(voted)) == "not (w0 & 80 == 0)"
+    assert t.conjunction((voted[0], t.negation(voted[0]))) == t.FALSE
     role_and_term = (t.equal(Bits(word, 0, 2), Const(2)), t.equal(Bits(word, 2, 2), Const(1)))
-    assert t.show(t.both(role_and_term)) == "w0 & 15 == 6"
+    assert t.to_source(t.conjunction(role_and_term)) == "w0 & 15 == 6"

@@ -5,12 +5,14 @@ from math import prod
 
 from ballotproof.model_check.ir.sorts import INT
 from ballotproof.model_check.native.lower.terms import Name
-from ballotproof.model_check.native.lower.values import Known, Scan, places_of
+from ballotproof.model_check.native.lower.values import Scan, StaticValue, all_scan_positions
 
 
 def test_a_table_for_more_loops_has_the_value_at_each_place():
     scans = [Scan(Name("i"), tuple(range(size))) for size in (1, 2, 3, 4)]
     for own in (x for number in range(4) for x in permutations(scans, number)):
-        value = Known(INT, tuple(range(prod(len(s.domain) for s in own))), own)
+        value = StaticValue(INT, tuple(range(prod(len(s.domain) for s in own))), own)
         for every in (own, *permutations(scans)):
-            assert list(value.over(every)) == [value.at(x) for x in places_of(every)]
+            assert list(value.table_over(every)) == [
+                value.value_at(x) for x in all_scan_positions(every)
+            ]

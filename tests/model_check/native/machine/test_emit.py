@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.native.machine import cache, emit, machine, objects
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine import cache, emit, object_code, runtime
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.spec.lang.errors import InternalError
 
 SOURCE = '''
@@ -96,15 +96,15 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
-    monkeypatch.setattr(machine, "PATIENCE_S", 1.0)
+    monkeypatch.setattr(runtime, "PATIENCE_S", 1.0)
     made: list[str] = []
-    compile_ = objects.object_code
+    compile_ = object_code.compile_assembly
 
-    def counted(text: str, tier: objects.Tier) -> bytes:
+    def counted(text: str, tier: object_code.Tier) -> bytes:
         made.append(text)
         return compile_(text, tier)
 
-    monkeypatch.setattr(objects, "object_code", counted)
+    monkeypatch.setattr(object_code, "compile_assembly", counted)
 
     def result() -> int:
         code = Compiled(SOURCE)
@@ -161,23 +161,23 @@ def test_code_that_has_run_for_a_while_is_optimised_and_kept_so(tmp_path, monkey
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
     code = Compiled(ONCE)
     run = code.function("run")
-    assert code.tier is objects.Tier.QUICK
+    assert code.tier is object_code.Tier.QUICK
     first = run(0, 10_000_000)
     assert run(0, 10_000_000) == first
-    assert code.tier > objects.Tier.QUICK
+    assert code.tier > object_code.Tier.QUICK
     assert Compiled(ONCE).tier is code.tier
 
 
 def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) -> None:
     text = "N = 1\nTUNED = 1\ndef run(x):\n    return x + TUNED\n"
-    monkeypatch.setattr(machine, "PATIENCE_S", 3.2 / len(text))
-    monkeypatch.setattr(machine.time, "thread_time", iter(range(999)).__next__)
-    monkeypatch.setattr(machine, "FOR_BEST", 8)
+    monkeypatch.setattr(runtime, "PATIENCE_S", 3.2 / len(text))
+    monkeypatch.setattr(runtime.time, "thread_time", iter(range(999)).__next__)
+    monkeypatch.setattr(runtime, "FOR_BEST", 8)
     for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
         code = Compiled(text, cache=False)
         code.expect(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
-        assert [seen.count((x is objects.Tier.BEST, x)) for x in objects.Tier] == calls
+        assert [seen.count((x is object_code.Tier.BEST, x)) for x in object_code.Tier] == calls
 
 
 def test_a_translation_is_used_again_only_where_it_means_the_same() -> None:
@@ -230,12 +230,12 @@ def statements(chance, depth, in_loop):
             yield from ("    " + x for x in ["n = n + 1", *statements(chance, depth - 1, True)])
 
 
-@pytest.mark.parametrize("tier", objects.Tier)
+@pytest.mark.parametrize("tier", object_code.Tier)
 @pytest.mark.parametrize("checked", [False, True])
 def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
     """Values that are used again, operands computed ahead, locals without memory, dead blocks."""
-    make = objects.object_code
-    monkeypatch.setattr(objects, "object_code", lambda text, _: make(text, tier))
+    make = object_code.compile_assembly
+    monkeypatch.setattr(object_code, "compile_assembly", lambda text, _: make(text, tier))
     chance = random.Random(3 * checked + tier)
     names = tuple(f"f{i}" for i in range(25))
     source = "OFF = 0\nT = (4, -1, 2)\n"

@@ -20,7 +20,7 @@ from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.cache import PROGRAM, Cache
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.program.programs import ProgramCache
 from ballotproof.model_check.native.search import search
@@ -153,7 +153,7 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                 bounds = Bounds()
                 if not kept.load_sampled_bounds(bounds):
                     sample(system, bounds)
-                    bounds.level()
+                    bounds.equalise_related_ints()
                     kept.save_sampled_bounds(bounds)
                 sources.append(kept.program(Claims(system), bounds, symmetry))
             made, found = sources
@@ -170,7 +170,7 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                 "patterns": 0,
                 "_met": 0,
             }
-            assert made.bounds.patterns.record() == found.bounds.patterns.record()
+            assert made.bounds.patterns.to_json() == found.bounds.patterns.to_json()
 
 
 def test_another_search_is_another_program(tmp_path: Path, count: Count) -> None:
@@ -212,7 +212,7 @@ def test_an_edit_of_our_own_is_another_name(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ours = Path(programs.__file__).parents[2]
-    lower = ours / "native" / "lower" / "lower.py"
+    lower = ours / "native" / "lower" / "lowering.py"
     read_text = Path.read_text
 
     def edited(self: Path, **options: Any) -> str:

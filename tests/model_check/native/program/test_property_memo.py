@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.program import property_memo
 
 from .test_builder import PAXOS, TWO_PHASE, generated

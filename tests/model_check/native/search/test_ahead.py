@@ -10,7 +10,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.program import scratch_layout
 from ballotproof.model_check.native.program.sorting import sorting_text
 from ballotproof.model_check.native.search import ahead, freezer, levels, store

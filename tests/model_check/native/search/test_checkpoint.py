@@ -27,7 +27,7 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import checkpoint, levels, store
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase

@@ -5,7 +5,7 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search import reached, room
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model, Protocol, action, constraint, invariant, reachable

@@ -13,7 +13,7 @@ from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine import emit
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.program.compression import block_constants
 from ballotproof.model_check.native.search import freezer, levels, store
 from ballotproof.model_check.native.search.freezer import Freezer

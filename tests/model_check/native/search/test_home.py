@@ -9,7 +9,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import home, levels, rounds, store
 from ballotproof.model_check.native.search.checkpoint import read_header
 

@@ -17,7 +17,7 @@ from ballotproof.model_check.explore.search import Limits, MistakeFound
 from ballotproof.model_check.frontend.discover import shipped
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower.bounds import Bounds
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.program import liveness
 from ballotproof.model_check.native.search.long_run import Sifter
 from ballotproof.model_check.native.search.room import sample

@@ -13,7 +13,7 @@ from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Search, Why
 from ballotproof.model_check.languages import python_search
-from ballotproof.model_check.native.machine import machine
+from ballotproof.model_check.native.machine import runtime
 from ballotproof.model_check.native.search import long_run, memory, search
 
 from ... import fair_lock
@@ -22,7 +22,7 @@ from ... import fair_lock
 @pytest.fixture(autouse=True)
 def _without_llvm(monkeypatch, tmp_path):
     monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
-    monkeypatch.setattr(machine, "Compiled", lambda text, **_: machine.Interpreted(text))
+    monkeypatch.setattr(runtime, "Compiled", lambda text, **_: runtime.Interpreted(text))
     monkeypatch.setattr(memory, "process_bytes", lambda: 100 << 20)
     monkeypatch.chdir(tmp_path)
     shutil.copy(fair_lock.__file__, "own_lock.py")

@@ -13,9 +13,9 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
 from ballotproof.model_check.languages import python_search
-from ballotproof.model_check.native.lower import canonical, marks
+from ballotproof.model_check.native.lower import canonical, fingerprints
 from ballotproof.model_check.native.machine import interface
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.program import source
 from ballotproof.model_check.native.search import judge, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
@@ -118,7 +118,7 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     monkeypatch.setattr(search, "sample", lambda *_: None)
     monkeypatch.setattr(reached, "WORTH", 1)
     monkeypatch.setattr(room, "WALKS", 0)
-    monkeypatch.setattr(marks, "LEAST", 0)
+    monkeypatch.setattr(fingerprints, "LEAST", 0)
     if on_disk:
         monkeypatch.setattr(store, "MOST_HELD", 3)
     starts, start = [], levels.Native._store_initial_states

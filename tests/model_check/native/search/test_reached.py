@@ -7,7 +7,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.native.lower import layout
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.search import freezer, levels, reached, room, search, store
 from ballotproof.model_check.native.search.search import native
 

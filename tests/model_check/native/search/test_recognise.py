@@ -23,7 +23,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.machine import Compiled
+from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.native.search import recognise, store

@@ -14,7 +14,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.layout import Layout
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search import room, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline

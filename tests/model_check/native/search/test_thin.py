@@ -4,7 +4,7 @@ import pytest
 
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.machine import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.search import reached, store, thin
 from ballotproof.spec.lang import Model, Protocol, action, invariant, reachable, require
 

@@ -35,8 +35,8 @@ from ballotproof.model_check.explore.system import State, Transition
 from ballotproof.model_check.frontend.discover import find, shipped
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
-from ballotproof.model_check.native.lower.flow import kinds_of
-from ballotproof.model_check.native.machine.machine import Interpreted
+from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
+from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.program.programs import build_program
 from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.room import cells_of, sample
@@ -81,9 +81,9 @@ class Order:
 
     def __init__(self, system: Interpreter) -> None:
         self.system = system
-        self.bounds = Bounds(kinds_of(inline(system.spec)))
+        self.bounds = Bounds(find_int_flow_groups(inline(system.spec)))
         sample(system, self.bounds)
-        self.bounds.level()
+        self.bounds.equalise_related_ints()
         self.source = build_program(system, Claims(system), self.bounds, None, walks=True)
         self.code = Interpreted(self.source.text)
 

@@ -1,0 +1,98 @@
+"""Element codes: the lanes of an element concatenated, as sequences and lists store it.
+
+A code is one word, or several for a wide element. Codes are ordered lexicographically.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from . import terms as t
+from .code_writer import FunctionWriter
+from .shapes import SeqShape, SortedListShape
+from .terms import Const, Term
+from .value_access import slice_bits, value_from_lanes
+from .values import RuntimeValue, Val
+
+__all__ = [
+    "Code",
+    "are_codes_equal",
+    "code_from_lanes",
+    "code_or_zeros",
+    "decode_element",
+    "encode_element",
+    "is_code_less",
+    "lanes_of_code",
+    "list_slots",
+    "max_code",
+    "min_code",
+]
+
+Code = tuple[Term, ...]
+Holder = SeqShape | SortedListShape
+
+
+def code_from_lanes(holder: Holder, lanes: Sequence[Term]) -> Code:
+    """Return the code of an element whose lanes are given in stored form, counted from 0."""
+    words = [
+        t.concatenate_bit_fields((lanes[i], holder.lane_positions[i][1]) for i in g)
+        for g in holder.lanes_per_word
+    ]
+    if isinstance(holder, SortedListShape):
+        words[0] = t.bitwise_or(Const(holder.occupied_bit), words[0])
+    return tuple(words)
+
+
+def lanes_of_code(holder: Holder, code: Code) -> tuple[Term, ...]:
+    """Return an element's lanes in stored form. Bits above the code are ignored."""
+    return tuple(
+        slice_bits(code[word], offset, lane.width)
+        for lane, (word, offset) in zip(holder.of.lanes, holder.lane_positions, strict=True)
+    )
+
+
+def encode_element(holder: Holder, v: RuntimeValue) -> Code:
+    """Return the code of an element."""
+    pairs = zip(v.lanes, v.shape.lanes, strict=True)
+    return code_from_lanes(holder, [t.subtract(x, Const(lane.low)) for x, lane in pairs])
+
+
+def decode_element(holder: Holder, code: Code) -> Val:
+    """Return the element with this code."""
+    pairs = zip(lanes_of_code(holder, code), holder.of.lanes, strict=True)
+    return value_from_lanes(holder.of, tuple(t.add(x, Const(lane.low)) for x, lane in pairs))
+
+
+def list_slots(shape: SortedListShape, lanes: tuple[Term, ...]) -> list[Code]:
+    """Return the codes in all slots of a list. A slot is occupied if its first word is not 0."""
+    words = len(shape.lanes_per_word)
+    return [lanes[i : i + words] for i in range(0, len(lanes), words)]
+
+
+def code_or_zeros(condition: Term, code: Code) -> Code:
+    """Return the code if the condition holds, else zeros."""
+    return tuple(t.select(condition, x, Const(0)) for x in code)
+
+
+def are_codes_equal(a: Code, b: Code) -> Term:
+    return t.conjunction(map(t.equal, a, b))
+
+
+def is_code_less(a: Code, b: Code) -> Term:
+    first = t.less(a[0], b[0])
+    return (
+        first if len(a) == 1 else t.select(t.equal(a[0], b[0]), is_code_less(a[1:], b[1:]), first)
+    )
+
+
+def max_code(f: FunctionWriter, a: Code, b: Code) -> Code:
+    return (t.maximum(a[0], b[0]),) if len(a) == 1 else _select_code(f, is_code_less(b, a), a, b)
+
+
+def min_code(f: FunctionWriter, a: Code, b: Code) -> Code:
+    return (t.minimum(a[0], b[0]),) if len(a) == 1 else _select_code(f, is_code_less(a, b), a, b)
+
+
+def _select_code(f: FunctionWriter, test: Term, a: Code, b: Code) -> Code:
+    test = f.name_if_large(test)
+    return tuple(t.select(test, x, y) for x, y in zip(a, b, strict=True))

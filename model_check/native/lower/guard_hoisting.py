@@ -1,0 +1,41 @@
+"""Hoist guards, so that each is evaluated once and not for every choice that it ignores."""
+
+from __future__ import annotations
+
+from ...ir import nodes as n
+from ...ir import walk
+from .static_evaluation import can_fail
+
+__all__ = ["Block", "hoist_guards"]
+
+Block = tuple[n.Stmt, ...]
+
+
+def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
+    """Return the guards and locals that can precede the binding of these names, and the rest.
+
+    A guard overtakes a statement only if neither can raise an error, so the same errors are found.
+    """
+    first: list[n.Stmt] = []
+    passed: list[n.Stmt] = []
+    for s in body:
+        if not isinstance(s, n.Require | n.Let | n.Choose):
+            break
+        free = names.isdisjoint(walk.variables((s,)))
+        if isinstance(s, n.Require):
+            moves = not passed or _cannot_fail(s)
+        else:
+            moves = isinstance(s, n.Let) and not passed and s.name not in names
+        if free and moves:
+            first.append(s)
+        elif _cannot_fail(s):
+            passed.append(s)
+            names = names if isinstance(s, n.Require) else names | {s.name}
+        else:
+            break
+    return tuple(first), (*passed, *body[len(first) + len(passed) :])
+
+
+def _cannot_fail(s: n.Stmt) -> bool:
+    (e,) = walk.expressions_of(s)
+    return not can_fail(e) and not any(isinstance(x, n.As) for x in walk.everything_in(e))

@@ -1,0 +1,154 @@
+"""The entry point of lowering: generate one function for each action and property."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Concatenate, ParamSpec
+
+from ...ir import nodes as n
+from . import terms as t
+from .action import StepTestWriter, SuccessorWriter
+from .code_writer import GeneratedFunction, ProgramWriter, assemble_function
+from .expressions import ExpressionWriter
+from .layout import Layout
+from .static_evaluation import StaticEvaluator
+from .terms import Const
+
+__all__ = ["Lowering"]
+
+P = ParamSpec("P")
+
+
+def _with_compact_fallback(
+    write: Callable[Concatenate[Lowering, P], GeneratedFunction],
+) -> Callable[Concatenate[Lowering, P], GeneratedFunction]:
+    """Decorate a method that writes a function, so that it is retried with loops if the unrolled
+    form is too long. The method's name becomes part of a bound's name, which checkpoints store."""
+
+    @wraps(write)
+    def write_with_fallback(
+        self: Lowering, /, *args: P.args, **named: P.kwargs
+    ) -> GeneratedFunction:
+        name = f"{self.prefix}{write.__name__} {args[0]}"
+        return self.program.generate_function(name, lambda: write(self, *args, **named))
+
+    return write_with_fallback
+
+
+class Lowering:
+    """Writes the functions of one specification into a program."""
+
+    def __init__(
+        self, spec: n.Spec, layout: Layout, program: ProgramWriter, prefix: str = ""
+    ) -> None:
+        self.spec = spec
+        self.layout = layout
+        self.program = program
+        self.prefix = prefix
+        self.static = StaticEvaluator(layout.spec, layout.codec)
+
+    @_with_compact_fallback
+    def action(self, number: int) -> GeneratedFunction:
+        """Generate ``act_k(st, s, out, o, tmp)``, which writes the successors of ``st[s:]`` under
+        one action to ``out[o:]`` and returns their end."""
+        action = self.spec.actions[number]
+        name = f"{self.prefix}act_{number}"
+        function = SuccessorWriter(self.program, self.layout, self.static, action)
+        function.span = action.span
+        function.load_state("st", "s", "w")
+        function.write_action()
+        function.span = action.span
+        function.add_line("return o")
+        return self._finish_function(name, "st, s, out, o, tmp", function, function.successors)
+
+    @_with_compact_fallback
+    def property(self, name: str, value: n.Expr) -> GeneratedFunction:
+        """Generate ``name(st, s, tmp)``, which tests a property in a state."""
+        function = ExpressionWriter(self.program, self.layout, self.static)
+        function.span = value.span
+        function.load_state("st", "s", "w")
+        return self._finish_predicate(name, "st, s, tmp", function, value)
+
+    @_with_compact_fallback
+    def step_property(self, name: str, value: n.Expr, *, still: bool = False) -> GeneratedFunction:
+        """Generate ``name(st, s, out, t, tmp)``, which tests a property of a step. With ``still``,
+        generate ``name(st, s, tmp)`` for a stuttering step."""
+        function = ExpressionWriter(self.program, self.layout, self.static)
+        function.span = value.span
+        function.load_state("st", "s", "w")
+        if still:
+            function.after = dict(function.fields)
+            return self._finish_predicate(name, "st, s, tmp", function, value)
+        function.load_state("out", "t", "v", after=True)
+        return self._finish_predicate(name, "st, s, out, t, tmp", function, value)
+
+    @_with_compact_fallback
+    def refinement(self, name: str, r: n.Refinement, abstract: Lowering) -> GeneratedFunction:
+        """Generate ``name(st, s, out, t, tmp)``, which tests that a step maps to an abstract step
+        or to stuttering."""
+        words = abstract.layout.words
+        places = self.program.allocate_scratch(words), self.program.allocate_scratch(words)
+        images = []
+        function = ExpressionWriter(self.program, self.layout, self.static)
+        function.span = r.span
+        for source, index, prefix in (("st", "s", "w"), ("out", "t", "v")):
+            function.load_state(source, index, prefix)
+            images.append(
+                [
+                    function.assign_to_local(x)
+                    for x in function.abstract_state_words(r, abstract.layout)
+                ]
+            )
+        before, after = images
+        same = t.conjunction(map(t.equal, before, after))
+        function.add_line(f"if {t.to_source(same)}:")
+        function.lines.append(["return 1"])
+        for at, image in zip(places, images, strict=True):
+            for i, x in enumerate(image):
+                function.add_line(f"sto(tmp, {at + i}, {t.to_source(x)})")
+        for i in range(len(abstract.spec.actions)):
+            arrives = abstract.arrival(i)
+            function.add_line(f"r = {arrives.name}(tmp, {places[0]}, tmp, {places[1]}, tmp)")
+            function.lines += ["if r != 0:", ["return r"]]
+        function.add_line("return 0")
+        return self._finish_function(name, "st, s, out, t, tmp", function)
+
+    @_with_compact_fallback
+    def arrival(self, number: int) -> GeneratedFunction:
+        """Generate ``arrives_k(st, s, out, t, tmp)``, which tests whether one action leads from
+        ``st[s:]`` to ``out[t:]``."""
+        action = self.spec.actions[number]
+        function = StepTestWriter(self.program, self.layout, self.static, action)
+        function.span = action.span
+        function.load_state("st", "s", "w")
+        function.load_state("out", "t", "v", after=True)
+        function.write_action()
+        function.span = action.span
+        function.add_line("return 0")
+        return self._finish_function(
+            f"{self.prefix}arrives_{number}", "st, s, out, t, tmp", function
+        )
+
+    def _finish_predicate(
+        self, name: str, parameters: str, function: ExpressionWriter, value: n.Expr
+    ) -> GeneratedFunction:
+        term = function.lower_condition(value)
+        pure = not function.lines[function.loaded :]
+        constant = term.value if isinstance(term, Const) and pure else None
+        function.add_line(f"return {t.to_source(term)}")
+        return self._finish_function(name, parameters, function, constant=constant)
+
+    def _finish_function(
+        self,
+        name: str,
+        parameters: str,
+        function: ExpressionWriter,
+        successors: int = 0,
+        constant: int | None = None,
+    ) -> GeneratedFunction:
+        lines = function.lines_without_dead_loads()
+        made = assemble_function(name, parameters, lines, constant=constant, successors=successors)
+        if constant is None:
+            self.program.functions.append(made)
+        return made

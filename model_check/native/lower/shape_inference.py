@@ -1,0 +1,162 @@
+"""Infer shapes that are large enough for intermediate values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import partial
+
+from ...ir.sorts import (
+    IntSort,
+    OptionSort,
+    RecordSort,
+    SeqSort,
+    SetSort,
+    Sort,
+    TupleSort,
+    UnionSort,
+    records_of,
+)
+from .code_writer import FunctionWriter
+from .shapes import (
+    BitSetShape,
+    IntShape,
+    MapShape,
+    OptionShape,
+    ProductShape,
+    SeqShape,
+    Shape,
+    SortedListShape,
+    SplitSetShape,
+    UnionShape,
+)
+from .terms import Const
+from .value_access import value_from_lanes
+from .values import (
+    CollectionLiteral,
+    MapValue,
+    OptionalValue,
+    ProductValue,
+    RuntimeValue,
+    StaticValue,
+    Val,
+)
+
+__all__ = [
+    "infer_shape",
+    "join_shapes",
+    "loop_variable_shape",
+    "temporary_shape",
+    "unreachable_value",
+]
+
+
+def infer_shape(f: FunctionWriter, v: Val) -> Shape:
+    """Return a shape that is large enough for a value."""
+    match v:
+        case RuntimeValue():
+            return v.shape
+        case ProductValue():
+            if isinstance(v.sort, RecordSort):
+                return f.layout.record_shape(v.sort)
+            return ProductShape(v.sort, tuple(map(partial(infer_shape, f), v.parts)))
+        case OptionalValue():
+            return OptionShape(v.sort, infer_shape(f, v.of))
+        case MapValue():
+            return MapShape(
+                v.sort, len(v.entries), join_shapes(f, map(partial(infer_shape, f), v.entries))
+            )
+        case CollectionLiteral():
+            if isinstance(v.sort, SeqSort):
+                if not v.items:
+                    return SeqShape(v.sort, temporary_shape(f, v.sort.of), 0)
+                of = join_shapes(f, map(partial(infer_shape, f), v.items))
+                return SeqShape(v.sort, of, len(v.items))
+            return temporary_shape(f, v.sort)
+        case StaticValue():
+            return infer_known_shape(f, v)
+
+
+def infer_known_shape(f: FunctionWriter, v: StaticValue) -> Shape:
+    match v.sort:
+        case IntSort():
+            return IntShape(min(0, *v.table), max(0, *v.table))
+        case OptionSort() if v.sort.of == IntSort():
+            found = [x for x in v.table if x is not None]
+            return OptionShape(v.sort, IntShape(min(0, 0, *found), max(0, 0, *found)))
+        case SeqSort():
+            items = tuple(x for row in v.table for x in row)
+            room = max(len(row) for row in v.table)
+            if not items:
+                return SeqShape(v.sort, temporary_shape(f, v.sort.of), room)
+            return SeqShape(v.sort, infer_known_shape(f, StaticValue(v.sort.of, items)), room)
+        case TupleSort():
+            columns = zip(*v.table, strict=True)
+            parts = tuple(
+                infer_known_shape(f, StaticValue(s, tuple(c)))
+                for s, c in zip(v.sort.items, columns, strict=True)
+            )
+            return ProductShape(v.sort, parts)
+        case _:
+            return temporary_shape(f, v.sort)
+
+
+def temporary_shape(f: FunctionWriter, sort: Sort) -> Shape:
+    """Return the shape of intermediate values of a sort."""
+    return f.layout.shape_for_sort(sort, f.layout.bounds.place_of("temporary", sort))
+
+
+def loop_variable_shape(f: FunctionWriter, sort: Sort) -> Shape:
+    """Return the shape of a local that a loop changes. Its range is not known at compile time, so
+    it has its own bounds, which are widened like those of a field."""
+    return f.layout.shape_for_sort(sort, f.layout.bounds.place_of("local", sort))
+
+
+def unreachable_value(f: FunctionWriter, sort: Sort) -> Val:
+    """Return a placeholder for a value behind a check that always fails."""
+    shape = temporary_shape(f, sort)
+    return value_from_lanes(shape, (Const(0),) * len(shape.lanes))
+
+
+def join_shapes(f: FunctionWriter, shapes: Iterable[Shape]) -> Shape:
+    """Return a shape that is large enough for the values of all these shapes."""
+    first, *rest = shapes
+    for other in rest:
+        first = join_two_shapes(f, first, other)
+    return first
+
+
+def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
+    if a == b:
+        return a
+    match a, b:
+        case IntShape(), IntShape():
+            return IntShape(min(a.low, b.low), max(a.high, b.high))
+        case OptionShape(), OptionShape():
+            of = join_two_shapes(f, a.of, b.of)
+            return OptionShape(OptionSort(of.sort), of)
+        case SeqShape(), SeqShape():
+            return SeqShape(a.sort, join_two_shapes(f, a.of, b.of), max(a.room, b.room))
+        case ProductShape(sort=TupleSort()), ProductShape():
+            parts = tuple(map(partial(join_two_shapes, f), a.parts, b.parts))
+            return ProductShape(a.sort, parts)
+        case SortedListShape(), SortedListShape() if a.of == b.of:
+            return SortedListShape(a.sort, a.of, max(a.room, b.room), a.place)
+        case SplitSetShape(), SplitSetShape() if a.sort == b.sort:
+            both_ = map(partial(join_two_shapes, f), a.parts, b.parts)
+            split = tuple(p for p in both_ if isinstance(p, BitSetShape | SortedListShape))
+            return SplitSetShape(a.sort, split)
+        case (
+            (BitSetShape() | SortedListShape() | SplitSetShape()),
+            (BitSetShape() | SortedListShape() | SplitSetShape()),
+        ):
+            if isinstance(a.sort.of, RecordSort | UnionSort) and a.sort != b.sort:
+                classes = (*records_of(a.sort.of), *records_of(b.sort.of))
+                return temporary_shape(f, SetSort(UnionSort(tuple(dict.fromkeys(classes)))))
+        case MapShape(), MapShape():
+            return MapShape(a.sort, a.keys, join_two_shapes(f, a.of, b.of))
+        case ((ProductShape() | UnionShape()), (ProductShape() | UnionShape())):
+            records = dict.fromkeys((*records_of(a.sort), *records_of(b.sort)))
+            return temporary_shape(f, UnionSort(tuple(records)))
+        case _:
+            pass
+    return temporary_shape(f, a.sort)

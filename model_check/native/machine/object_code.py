@@ -1,0 +1,120 @@
+"""Compile LLVM assembly to an object file for this processor, and load it with LLVM's JIT.
+
+**Source** llvmlite provides LLVM.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from enum import IntEnum
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
+
+__all__ = ["Tier", "compile_and_load", "compile_assembly", "load_object", "toolchain_identity"]
+
+
+class Tier(IntEnum):
+    """The optimisation level of native code."""
+
+    QUICK = 0
+    """No optimisation."""
+    FAIR = 1
+    """Values stay in registers: most of the possible gain, for a fifth of the best tier's cost."""
+    BEST = 2
+
+
+PASSES: tuple[Callable[[Any], None], ...] = (
+    lambda p: p.add_always_inliner_pass(),
+    lambda p: p.add_global_dead_code_eliminate_pass(),
+    lambda p: p.add_sroa_pass(),
+    lambda p: p.add_simplify_cfg_pass(),
+    lambda p: p.add_instruction_combine_pass(),
+    lambda p: p.add_jump_threading_pass(),
+    lambda p: p.add_simplify_cfg_pass(),
+    lambda p: p.add_instruction_combine_pass(),
+    lambda p: p.add_aggressive_dce_pass(),
+)
+"""The passes that pay for generated programs. The code runs as fast as with LLVM's full level 2,
+and compiles in a third of the time. NewGVN is left out because it aborts on large programs."""
+
+TRANSLATOR = (
+    "emit.py",
+    "assembly.py",
+    "../kernels/bit_runs.py",
+    "interface.py",
+    "object_code.py",
+    "compiler.py",
+)
+"""The modules that determine the native code of a program."""
+
+
+def import_llvm() -> Any:
+    """Import LLVM, which is slow, on first use."""
+    return import_module("llvmlite.binding")
+
+
+def compile_and_load(
+    assembly: str, *, quick: bool = False, inlined: bool = False
+) -> tuple[Any, bytes]:
+    """Compile and load assembly. Return the engine that holds the code, and the object file for the
+    cache. ``quick`` code is not optimised, but with ``inlined`` its calls are still inlined."""
+    code = compile_assembly(assembly, Tier.QUICK if quick else Tier.BEST, inlined=inlined)
+    return load_object(code), code
+
+
+def compile_assembly(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
+    """Compile assembly to an object file."""
+    llvm, target = import_llvm(), create_target_machine(tier.value)
+    module = llvm.parse_assembly(assembly)
+    module.verify()
+    if inlined or tier is not Tier.QUICK:
+        options = llvm.create_pipeline_tuning_options(speed_level=2)
+        passes = llvm.create_new_module_pass_manager()
+        for add in PASSES if tier is Tier.BEST else PASSES[:4]:
+            add(passes)
+        passes.run(module, llvm.create_pass_builder(target, options))
+    if tier is Tier.FAIR:  # fast instruction selection, but the good register allocator
+        for function in module.functions:
+            if not function.is_declaration:
+                function.add_function_attribute("noinline")
+                function.add_function_attribute("optnone")
+    code: bytes = target.emit_object(module)
+    return code
+
+
+def toolchain_identity() -> tuple[str, ...]:
+    """Return what native code depends on besides its source: the translator, LLVM, the
+    processor."""
+    texts = ((Path(__file__).parent / name).read_text(encoding="utf-8") for name in TRANSLATOR)
+    return (*texts, llvmlite.__version__, describe_host_cpu())
+
+
+def describe_host_cpu() -> str:
+    llvm = import_llvm()
+    features = llvm.get_host_cpu_features().flatten()
+    return f"{llvm.get_default_triple()} {llvm.get_host_cpu_name()} {features}"
+
+
+def create_target_machine(level: int = 2) -> Any:
+    llvm = import_llvm()
+    llvm.initialize_native_target()
+    llvm.initialize_native_asmprinter()
+    return llvm.Target.from_default_triple().create_target_machine(
+        cpu=llvm.get_host_cpu_name(),
+        features=llvm.get_host_cpu_features().flatten(),
+        opt=level,
+        jit=True,
+    )
+
+
+def load_object(code: bytes) -> Any:
+    """Load an object file, and return the execution engine that holds it."""
+    llvm, target = import_llvm(), create_target_machine()
+    empty = llvm.parse_assembly(f'target triple = "{llvm.get_default_triple()}"')
+    engine = llvm.create_mcjit_compiler(empty, target)
+    engine.add_object_file(llvm.ObjectFileRef.from_data(code))
+    engine.finalize_object()
+    return engine

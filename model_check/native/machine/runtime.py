@@ -1,0 +1,380 @@
+"""Run a generated program: as native code with tiered compilation, or in CPython for the tests.
+
+Native code is cached between runs (:mod:`.cache`).
+"""
+
+from __future__ import annotations
+
+import ctypes
+import mmap
+import re
+import sys
+import threading
+import time
+from array import array
+from collections.abc import Callable
+from contextlib import suppress
+from functools import lru_cache, partial
+from types import CodeType
+from typing import Any, Protocol
+
+from ....spec.lang.errors import InternalError
+from ..kernels import intrinsics
+from . import object_code
+from .bounds_violation import BoundsCheckKind, BoundsViolation
+from .cache import Cache, folder, key
+from .compiler import CompileRequest, compile_to_object
+from .interface import EXPORTED, FIRST, SHARED
+from .object_code import Tier
+from .resident_memory import release_library_pages
+
+__all__ = ["Code", "Compiled", "Interpreted", "Memory"]
+
+Function = Callable[..., int]
+
+
+class Memory(Protocol):
+    """An array of words, initially zero."""
+
+    def __getitem__(self, at: int, /) -> int: ...
+    def __setitem__(self, at: int, value: int, /) -> None: ...
+    def __len__(self) -> int: ...
+
+
+class Code(Protocol):
+    """A runnable program, and an allocator for its memories. ``half`` memories hold 32-bit words.
+
+    The result of ``grown`` replaces the memory passed to it. ``view`` exposes a byte range of a
+    memory, and must be released before the memory grows. ``release`` declares the bytes from
+    ``first`` to ``end`` unused; those up to ``before`` were released earlier. ``shed`` frees the
+    compiler's memory, and returns whether code was loaded since the last call. ``expect`` forecasts
+    the remaining work, as a multiple of the work done so far.
+    """
+
+    def function(self, name: str) -> Function: ...
+    def memory(self, words: int, *, half: bool = False) -> Any: ...
+    def grown(self, memory: Any, words: int, *, half: bool = False) -> Any: ...
+    def view(self, memory: Any, first: int, size: int) -> memoryview: ...
+    def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
+    def shed(self) -> bool: ...
+    def expect(self, times: float) -> None: ...
+
+
+# --------------------------------------------------------------------------------- by CPython
+class Interpreted:
+    """A program run by CPython, for tests and debugging."""
+
+    def __init__(self, source: str) -> None:
+        self._names: dict[str, Any] = {x: getattr(intrinsics, x) for x in intrinsics.__all__}
+        for part in source.replace("\ndef ", "\n\0def ").split("\0"):
+            if part.startswith("def ") and not UNINDENTED.search(part):
+                name = part[4 : part.index("(")]
+                self._names[name] = partial(self._compile_on_first_call, name, part)
+            else:
+                exec(_compile_to_bytecode(part), self._names)  # made by kernel, of the IR alone
+
+    def _compile_on_first_call(self, name: str, text: str, *given: Any) -> int:
+        """Compile a function when it is first called: a small search calls few of them."""
+        if isinstance(self._names[name], partial):
+            exec(_compile_to_bytecode(text), self._names)
+        return self.function(name)(*given)
+
+    def function(self, name: str) -> Function:
+        found: Function = self._names[name]
+        return found
+
+    def memory(self, words: int, *, half: bool = False) -> Any:
+        return array("i" if half else "q", bytes((4 if half else 8) * words))
+
+    def grown(self, memory: Any, words: int, *, half: bool = False) -> Any:
+        made = self.memory(words, half=half)
+        made[: len(memory)] = memory
+        return made
+
+    def view(self, memory: Any, first: int, size: int) -> memoryview:
+        return memoryview(memory).cast("B")[first : first + size]
+
+    def release(self, memory: Any, first: int, before: int, end: int) -> None:
+        first = max(first, before)
+        self.view(memory, first, end - first)[:] = bytes(end - first)
+
+    def shed(self) -> bool:
+        return False
+
+    def expect(self, times: float) -> None:
+        pass
+
+
+UNINDENTED = re.compile(r"\n\w")
+ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
+
+
+@lru_cache(maxsize=512)
+def _compile_to_bytecode(part: str) -> CodeType:
+    """Compile a piece of a program for CPython. Cached, because programs share the kernels."""
+    return compile(_with_zeroed_locals(part), "<native>", "exec")
+
+
+def _with_zeroed_locals(source: str) -> str:
+    """Initialise every local to 0 at the start of its function, as native code does."""
+    first, *functions = re.split(r"^(?=def )", source, flags=re.MULTILINE)
+    made = [first]
+    for text in functions:
+        head, _, body = text.partition("\n")
+        parameters = set(head[head.index("(") + 1 : head.rindex(")")].split(", "))
+        found = [x for x in dict.fromkeys(ASSIGNED.findall(body)) if x not in parameters]
+        zeros = f"    {' = '.join(found)} = 0\n" if found else ""
+        made.append(f"{head}\n{zeros}{body}")
+    return "".join(made)
+
+
+# ------------------------------------------------------------------------------- native code
+class NativeMemory:
+    """An array of words in an anonymous memory mapping. The system provides pages when they are
+    first written, so unused capacity costs nothing."""
+
+    HEADER = 8  # one cache line before the data; its last word holds the word count
+
+    def __init__(self, words: int, *, half: bool = False) -> None:
+        self._kind: Any = ctypes.c_int32 if half else ctypes.c_int64
+        size = self._mapping_size(words)
+        if hasattr(mmap, "MAP_PRIVATE"):
+            self._map = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+        else:
+            self._map = mmap.mmap(-1, size)
+        self._bind_to_mapping(words)
+
+    def _mapping_size(self, words: int) -> int:
+        whole = -(-words * ctypes.sizeof(self._kind) // 8)
+        size = 8 * (whole + self.HEADER)
+        # Linux keeps a mapping of whole huge pages aligned, even when it is moved.
+        return size if size < LARGE_BYTES else -(-size // HUGE_PAGE) * HUGE_PAGE
+
+    def _bind_to_mapping(self, words: int) -> None:
+        """Look up the address of the mapping, and write the size into its header."""
+        self._held: Any = ctypes.c_char.from_buffer(self._map)
+        self.address = ctypes.addressof(self._held) + 8 * self.HEADER
+        self._words = (self._kind * words).from_address(self.address)
+        header = ctypes.c_int64.from_address(self.address - 8)
+        header.value = -(-ctypes.sizeof(self._words) // 8)
+        self._size = words
+        if len(self._map) >= LARGE_BYTES and hasattr(mmap, "MADV_HUGEPAGE"):
+            with suppress(OSError):  # a kernel without huge pages
+                self._map.madvise(mmap.MADV_HUGEPAGE)
+
+    def __getitem__(self, at: int) -> int:
+        value: int = self._words[at]
+        return value
+
+    def __setitem__(self, at: int, value: int) -> None:
+        self._words[at] = value
+
+    def __len__(self) -> int:
+        return self._size
+
+    def view(self, first: int, size: int) -> memoryview:
+        first += 8 * self.HEADER
+        return memoryview(self._map)[first : first + size]
+
+    def resize(self, words: int) -> bool:
+        """Grow the memory without copying, or return False where the system cannot do that.
+        **Errors** OSError or ValueError when memory is exhausted."""
+        if sys.platform != "linux":
+            return False
+        self._held = None
+        try:
+            self._map.resize(self._mapping_size(words))
+        except SystemError:
+            words = self._size
+            return False
+        finally:
+            self._bind_to_mapping(
+                words if len(self._map) >= self._mapping_size(words) else self._size
+            )
+        return True
+
+    def release(self, first: int, before: int, end: int) -> None:
+        """Return the whole huge pages of a byte range to the system."""
+        if sys.platform == "linux":
+            at = self.address
+            start = max(-(-(at + first) // HUGE_PAGE), (at + before) // HUGE_PAGE) * HUGE_PAGE
+            size = (at + end) // HUGE_PAGE * HUGE_PAGE - start
+            if size > 0:
+                self._map.madvise(mmap.MADV_DONTNEED, start - at + 8 * self.HEADER, size)
+
+    def copy_from(self, other: NativeMemory) -> None:
+        size = min(ctypes.sizeof(self._words), ctypes.sizeof(other._words))
+        ctypes.memmove(self.address, other.address, size)
+
+
+HUGE_PAGE = 1 << 21
+LARGE_BYTES = 1 << 22
+"""Memories of this size use huge pages, because they are accessed at random."""
+
+
+PATIENCE_S = 3e-6
+"""Per character of a program, the expected remaining run time at which the fair tier pays off."""
+FOR_BEST = 14
+"""The best tier needs this many times as much."""
+AGAIN = 3
+"""A program that is run again from the cache needs this many times less for the best tier."""
+GAIN = 0.6
+"""The run time of fair code as a fraction of that of quick code."""
+AHEAD = 4.5
+MOST_AHEAD = 20.0
+"""The default and the maximum forecast of the remaining work, as a multiple of the work so far.
+Half of the work so far is always added, so that a wrong forecast cannot prevent optimisation."""
+
+
+class Compiled:
+    """A program as native code, with tiered compilation.
+
+    Most searches end before LLVM could have optimised them. So the first code is compiled
+    ``quick``, and replaced between two calls once that is likely to pay. This is safe because a
+    program keeps all its state in its memories. Below the best tier, functions that only large
+    searches need are compiled when they are first called.
+    """
+
+    def __init__(
+        self,
+        source: str,
+        *,
+        checked: bool = False,
+        cache: bool = True,
+        exported: tuple[str, ...] = EXPORTED,
+        quick: bool = True,
+    ) -> None:
+        self._sizes = {
+            line[4 : line.index("(")]: line.count(",") + 1
+            for line in source.splitlines()
+            if line.startswith("def ") and line[4 : line.index("(")] in exported
+        }
+        self._source, self._checked, self._exported = source, checked, exported
+        self._cache = Cache(folder() if cache else None)
+        self._name = key([*object_code.toolchain_identity(), *exported, str(checked), source])
+        self._engines: list[Any] = []  # another thread may still be running the one before
+        self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
+        self._shed_at = 0
+        self._lock = threading.Lock()
+        self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
+        self.tier, self._again = Tier.QUICK, False
+        for tier in reversed(Tier) if quick else [Tier.BEST]:
+            order = self._compile_request(tier)
+            if (kept := self._cache.get(self._cache_key(order))) is not None:
+                self._again = tier is Tier.FAIR
+                self._install_object_code(order, kept)
+                break
+        else:
+            self._load_or_compile(self._compile_request(Tier.QUICK if quick else Tier.BEST))
+        if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
+            self.shed()
+
+    def _compile_request(self, tier: Tier, *functions: str) -> CompileRequest:
+        if not functions:
+            whole = tier is Tier.BEST or "run" not in self._sizes
+            wanted = self._exported if whole else FIRST + SHARED * (tier is Tier.FAIR)
+            functions = tuple(x for x in wanted if x in self._sizes)
+        return CompileRequest(self._source, functions, self._checked, tier)
+
+    def _cache_key(self, order: CompileRequest) -> str:
+        return key([self._name, order.tier.name, *order.functions])
+
+    def _load_or_compile(self, order: CompileRequest) -> None:
+        name = self._cache_key(order)
+        if (code := self._cache.get(name)) is None:
+            code = compile_to_object(order)
+            self._cache.put(name, code)
+        self._install_object_code(order, code)
+
+    def _install_object_code(self, order: CompileRequest, code: bytes) -> None:
+        engine = object_code.load_object(code)
+        self._engines.append(engine)
+
+        def bind_function(x: str, size: int) -> Function:
+            word = ctypes.c_int64
+            return ctypes.CFUNCTYPE(word, *[word] * size)(engine.get_function_address(x))
+
+        broken = bind_function("broken", 1) if self._checked else None
+        self._calls |= {x: (bind_function(x, self._sizes[x]), broken) for x in order.functions}
+        if order.tier > self.tier:
+            self.tier = order.tier
+            self._spent_s *= GAIN
+
+    def _tier_up_if_worthwhile(self) -> None:
+        """Recompile at a higher tier if the expected remaining work pays for it."""
+        coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
+        quick = self.tier is Tier.QUICK
+        sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
+        if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
+            self._load_or_compile(self._compile_request(Tier.BEST))
+        elif quick and coming_s > fair_s:
+            self._load_or_compile(self._compile_request(Tier.FAIR))
+
+    def _ensure_compiled(self, name: str) -> None:
+        with self._lock:
+            if self.tier is not Tier.BEST:
+                self._tier_up_if_worthwhile()
+            if name not in self._calls:
+                self._load_or_compile(self._compile_request(self.tier, name))
+
+    def function(self, name: str) -> Function:
+        if name not in self._sizes:
+            raise InternalError(f"the program has no function {name}")
+
+        def call_native(*args: Any) -> int:
+            if self.tier is not Tier.BEST:
+                self._ensure_compiled(name)
+            call, broken = self._calls[name]
+            given = [x.address if isinstance(x, NativeMemory) else x for x in args]
+            if self.tier is not Tier.BEST:
+                start_s = time.thread_time()
+                result = call(*given)
+                used_s = time.thread_time() - start_s
+                self._spent_s += used_s
+            else:
+                result = call(*given)
+            if broken is not None:
+                noted, number, limit = map(broken, range(3))
+                if noted:
+                    line, breach = divmod(noted, 4)
+                    raise BoundsViolation(
+                        self._source, line, BoundsCheckKind(breach), number, limit
+                    )
+            return result
+
+        return call_native
+
+    def expect(self, times: float) -> None:
+        self._ahead = min(times, MOST_AHEAD)
+
+    def shed(self) -> bool:
+        loaded, self._shed_at = self._shed_at, len(self._engines)
+        if loaded < self._shed_at:
+            if f"{__package__}.emit" in sys.modules:
+                from .emit import clear_translation_cache  # noqa: PLC0415  # only if it has run
+
+                clear_translation_cache()
+            release_library_pages("llvmlite")
+        return loaded < self._shed_at
+
+    def memory(self, words: int, *, half: bool = False) -> NativeMemory:
+        try:
+            return NativeMemory(words, half=half)
+        except (OSError, ValueError, OverflowError) as error:
+            raise MemoryError from error
+
+    def grown(self, memory: NativeMemory, words: int, *, half: bool = False) -> NativeMemory:
+        try:
+            if memory.resize(words):
+                return memory
+        except (OSError, ValueError, OverflowError) as error:
+            raise MemoryError from error
+        made = self.memory(words, half=half)
+        made.copy_from(memory)
+        return made
+
+    def view(self, memory: NativeMemory, first: int, size: int) -> memoryview:
+        return memory.view(first, size)
+
+    def release(self, memory: NativeMemory, first: int, before: int, end: int) -> None:
+        memory.release(first, before, end)
