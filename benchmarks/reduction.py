@@ -120,7 +120,9 @@ class Graph:
     ) -> int:
         """How many states a reduced search for these visits; it may prefer ``actions``, or any."""
         parts = watched(claims, refinements)
-        cells = [c for c in self.system.cells.all if (c.field, c.record and c.record.name) in parts]
+        cells = [
+            c for c in self.system.cells.all_cells if (c.field, c.record and c.record.name) in parts
+        ]
         visible = [[state[c.number] for c in cells] for state in self.states]
         work = list(range(self.initial))
         seen = set(work)
@@ -156,7 +158,7 @@ def partial_orders(settings: Settings) -> list[Row]:
         graph = Graph(found.model)
         spec, states = graph.spec, len(graph.states)
         whole[name] = states / graph.reduced(spec.properties, spec.refinements)
-        first[name] = states / graph.reduced(spec.of_kind(n.PropertyKind.INVARIANT)[:1])
+        first[name] = states / graph.reduced(spec.properties_of_kind(n.PropertyKind.INVARIANT)[:1])
         if free_actions(spec):
             free[name] = states / graph.reduced(
                 spec.properties, spec.refinements, free_actions(spec)

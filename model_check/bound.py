@@ -17,7 +17,7 @@ from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .answers.words import count
 from .backends.interpret import Interpreter
-from .backends.z3.bounded import BoundedResult, bounded
+from .backends.z3.bounded import BoundedResult, bounded_model_check
 from .check import run_stages, versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first
@@ -56,10 +56,10 @@ def check_bounded(
     """
     if model.properties and (wanted := unsupported_properties(model)):
         raise UsageError(f"{wanted[0]} cannot be checked by `bound`; use `check`")
-    from .backends.z3.solver import Name, version  # noqa: PLC0415  # importing Z3 takes a while
+    from .backends.z3.solver import SolverName, solver_version  # noqa: PLC0415  # importing Z3 takes a while
 
-    using = Name(solver)
-    shown = {Name.Z3: "Z3", Name.CADICAL: "CaDiCaL"}[using]
+    using = SolverName(solver)
+    shown = {SolverName.Z3: "Z3", SolverName.CADICAL: "CaDiCaL"}[using]
     spec = read(model.protocol, model)
     system = Interpreter(spec, model)
     made: list[BoundedResult] = []
@@ -76,7 +76,7 @@ def check_bounded(
         made.append(BoundedResult(claims=list(names)))
         start_s = time.monotonic()
         try:
-            result = made[0] = bounded(
+            result = made[0] = bounded_model_check(
                 spec,
                 model,
                 system,
@@ -113,11 +113,11 @@ def check_bounded(
         return exploration
 
     loaded = LoadedProtocol(model, Plan(engine=Engine.INTERPRET, checks_liveness=False))
-    loaded.search_name = f"bounded, {shown} {version(using)}"
+    loaded.search_name = f"bounded, {shown} {solver_version(using)}"
     verdict = run_stages(loaded, run_solver)
     if not made:
         return verdict
-    verdict = _restrict_verdict(verdict, made[0], {solver: version(using)})
+    verdict = _restrict_verdict(verdict, made[0], {solver: solver_version(using)})
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
         return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
     return _check_vacuity(verdict, loaded, system) if isinstance(verdict, Holds) else verdict

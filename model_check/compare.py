@@ -109,9 +109,9 @@ class Pair:
         self.mine = Interpreter(replace(ours, records=records), mine)
         base.universe()  # raises if the first needs a size or a constant that is not given
         self.base = self.beside(theirs, base.protocol)
-        numbers = {(c.field, c.record): c.number for c in self.mine.cells.all}
+        numbers = {(c.field, c.record): c.number for c in self.mine.cells.all_cells}
         retyped = [f.name for f in theirs.fields if f.sort != ours.field(f.name).sort]
-        for c in self.base.cells.all:
+        for c in self.base.cells.all_cells:
             if (c.field, c.record) not in numbers or (c.record is None and c.field in retyped):
                 raise UsageError(
                     f"{c.field} is {theirs.field(c.field).sort} in {theirs.name} and "
@@ -120,7 +120,7 @@ class Pair:
                 )
         self.models = base, mine
         self.retyped = bool(retyped)
-        self.taken = [numbers[c.field, c.record] for c in self.base.cells.all]
+        self.taken = [numbers[c.field, c.record] for c in self.base.cells.all_cells]
         self.whole = self.taken == list(range(len(numbers)))
         self.pick: Any = itemgetter(*self.taken)
         self.symmetry = self.mine.symmetry()
@@ -151,7 +151,7 @@ class Pair:
             getattr(theirs, part) == getattr(ours, part) for part in ("properties", "refinements")
         )
         bound = n.PropertyKind.CONSTRAINT
-        self.same_constraints = theirs.of_kind(bound) == ours.of_kind(bound)
+        self.same_constraints = theirs.properties_of_kind(bound) == ours.properties_of_kind(bound)
         before = {p.name: replace(p, doc="") for p in theirs.properties}
         for p in ours.properties:
             if replace(p, doc="") != before.get(p.name):
@@ -278,7 +278,7 @@ class Pair:
         abstract = replace(abstract, properties=(), refinements=())
         spec = replace(
             spec,
-            properties=spec.of_kind(n.PropertyKind.CONSTRAINT),
+            properties=spec.properties_of_kind(n.PropertyKind.CONSTRAINT),
             refinements=(n.Refinement(ALLOWED, abstract, (), mapping),),
         )
         marked = {ALLOWED: SimpleNamespace(__abstract__=other.protocol)}  # as @refines does

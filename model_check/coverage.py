@@ -20,8 +20,8 @@ from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import fields_of, persistence
 from ..spec.lang.source import class_ast, text_of
 from ..spec.lang.values import SubsetOf
+from .backends.instrumented import CoveragePoint, InstrumentedInterpreter
 from .backends.interpret import Interpreter
-from .backends.marked import Marked, Place
 from .engine import Engine, system_of
 from .explore.reachable import ReachableStates
 from .explore.system import NoEffect, State, System
@@ -54,17 +54,17 @@ class Coverage:
     may have reached it.
     """
 
-    places: tuple[Place, ...]
+    places: tuple[CoveragePoint, ...]
     states: int
     whole: bool
     witnesses: Mapping[State, Sequence[str]] = field(default_factory=dict)
 
     @property
-    def missed(self) -> list[Place]:
+    def missed(self) -> list[CoveragePoint]:
         """The first unreached statement of each block whose `if` or `for` was reached, and the
         unevaluated subexpressions of reached statements."""
         reached = {p.span for p in self.places if p.count}
-        first: dict[tuple[Span, bool], Place] = {}
+        first: dict[tuple[Span, bool], CoveragePoint] = {}
         for p in self.places:
             if p.inside in reached and not p.count and not p.part:
                 before = first.setdefault((p.inside, p.orelse), p)
@@ -90,30 +90,30 @@ def coverage_of(
         system = system_of(model, Engine.INTERPRET)
         assert isinstance(system, Interpreter)
         states = [system.encode(cast("Snapshot", state)) for state in states]
-    marked = Marked(system)
+    marked = InstrumentedInterpreter(system)
     marked.initial()
     strided = (state for first in range(STRIDE) for state in states[first::STRIDE])
     for number, state in enumerate(strided, 1):
-        marked.try_out(state)
-        if marked.reached():
-            return Coverage(tuple(marked.counted()), number, True, marked.witnesses)
+        marked.run_uncovered_actions(state)
+        if marked.is_covered():
+            return Coverage(tuple(marked.coverage_points()), number, True, marked.witnesses)
     number, whole = len(states), len(states) == total
     if search and not whole and (total or 0) <= MOST_STATES:
         number, whole = _look(marked, most=MOST_STATES)
-    return Coverage(tuple(marked.counted()), number, whole, marked.witnesses)
+    return Coverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
 def whole_coverage(model: Model) -> Coverage:
     """Count how often each location is reached when every step of every state is taken once."""
     system = system_of(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
-    marked = Marked(system)
+    marked = InstrumentedInterpreter(system)
     number, whole = _look(marked, wanted=None, every=True)
-    return Coverage(tuple(marked.counted()), number, whole)
+    return Coverage(tuple(marked.coverage_points()), number, whole)
 
 
 def _look(
-    marked: Marked,
+    marked: InstrumentedInterpreter,
     *,
     most: int | None = None,
     until_s: float | None = None,
@@ -124,7 +124,7 @@ def _look(
     number of states examined, and whether nothing more can be reached."""
     states = ReachableStates(marked.initial(), marked.successors, within=marked.of.within)
     for number, _ in enumerate(states, 1):
-        if not every and marked.reached(wanted):
+        if not every and marked.is_covered(wanted):
             return number, True
         if number == most or (until_s is not None and time.monotonic() > until_s):
             return number, False
@@ -145,7 +145,7 @@ def never_reached(model: Model, coverage: Coverage, *, seconds: float = 1.0) -> 
     return found
 
 
-def own_places(model: Model, coverage: Coverage) -> list[Place]:
+def own_places(model: Model, coverage: Coverage) -> list[CoveragePoint]:
     """The uncovered locations in the file that defines the protocol."""
     own, _ = class_ast(model.protocol)
     return [place for place in coverage.missed if place.span.file == own]
@@ -180,11 +180,11 @@ def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
         try:
             system = system_of(larger, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
-            marked = Marked(system)
+            marked = InstrumentedInterpreter(system)
             _look(marked, most=MOST_STATES, until_s=until_s, wanted=[span])
         except (BallotproofError, ArithmeticError, LookupError, TypeError):
             continue  # not a valid instance, or one with an error of its own
-        if marked.reached([span]):
+        if marked.is_covered([span]):
             return options
     return None
 

@@ -51,11 +51,11 @@ def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSyst
 
             return Interpreter(read(model.protocol, model), model)
         case Engine.PYTHON:
-            from .backends.run import run  # noqa: PLC0415  # likewise
+            from .backends.plain_python import plain_python_system  # noqa: PLC0415  # likewise
             from .frontend.read import read  # noqa: PLC0415  # likewise
 
             read(model.protocol, model)  # what is outside the language has no meaning in any engine
-            return run(model)
+            return plain_python_system(model)
         case _:
             assert_never(engine)
 

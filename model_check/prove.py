@@ -16,8 +16,8 @@ from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported
 from ..spec.lang.proof import Proof
 from .answers.verdict import ExitCode
-from .backends.fol.fragment import Fragment, fragment_of
-from .backends.fol.signature import Style
+from .backends.fol.fragment import LogicFragment, fragment_of
+from .backends.fol.signature import EncodingOptions
 from .backends.fol.terms import Term
 from .induction.cache import CachedProof, ProofCache
 from .induction.conditions import ProofObligation, VerificationConditions, conditions_of
@@ -28,14 +28,14 @@ from .induction.queries import is_trivially_preserved
 from .induction.scope import ProofScope, scope_of
 from .induction.strategies import alternative_styles, first_attempt_style
 from .induction.witnesses import VacuityWitnesses, find_witnesses
-from .validation.proofs.instances import Validated, validate_proof
+from .validation.proofs.instances import ValidationSummary, validate_proof
 
 __all__ = ["ProofResult", "cpu_time_s", "prove"]
 
 CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache."""
 
-NOT_VALIDATED = Validated()
+NOT_VALIDATED = ValidationSummary()
 
 Report = Callable[[int, int, str], None]
 """A progress callback. It gets the number of finished obligations, the total, and the last name."""
@@ -55,13 +55,13 @@ class ProofResult:
     conditions: VerificationConditions
     results: Mapping[str, ObligationResult]
     witnesses: VacuityWitnesses
-    fragment: Fragment | None
+    fragment: LogicFragment | None
     seconds: float
     partial: bool = False
     solver: str = "z3"
     minimal: MinimalProof | None = None
     cpu_s: float = 0.0
-    validated: Validated = NOT_VALIDATED
+    validated: ValidationSummary = NOT_VALIDATED
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -189,14 +189,14 @@ def prove(
 
 def _validate_encodings(
     prover: Prover, results: Collection[ObligationResult], found: VacuityWitnesses
-) -> Validated:
+) -> ValidationSummary:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.
 
     Styles that encode orders and sealed records in the same way differ only in solver hints, so one
     of them is validated.
     """
     used = [first_attempt_style(prover.conditions), *(r.known.style for r in results if r.known)]
-    styles: dict[tuple[str, bool], Style] = {}
+    styles: dict[tuple[str, bool], EncodingOptions] = {}
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
     work = sum(r.work for r in results)
@@ -225,7 +225,7 @@ def _obligations_needing_solver(
 
 def _logic_fragment(
     prover: Prover, cells: Iterable[ProofObligation], results: Iterable[ObligationResult]
-) -> Fragment | None:
+) -> LogicFragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
     style = alternative_styles(first_attempt_style(prover.conditions))["all unfolded"]

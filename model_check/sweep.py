@@ -27,10 +27,10 @@ from .compare import MOST_PERMUTATIONS
 from .engine import Engine
 from .explore.search import Limits, Why
 from .frontend.discover import SPEC, Found, find
-from .frontend.overrides import Overrides, apply, network_text
+from .frontend.overrides import Overrides, apply_overrides, format_network
 from .frontend.read import read
 from .ir import nodes as n
-from .ir.walk import everything_in
+from .ir.walk import subexpressions
 
 __all__ = [
     "Axis",
@@ -95,7 +95,7 @@ class Grid:
 
     def model_at(self, point: GridPoint) -> Model:
         said = self.overrides(point)
-        return replace(apply(self.model, said), name=said.text() or self.model.name)
+        return replace(apply_overrides(self.model, said), name=said.describe() or self.model.name)
 
     def neighbours(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
         """Yield the immediate successors (``by`` is 1) or predecessors (``by`` is -1) of a
@@ -129,7 +129,11 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
         for sort in sorts_of(model.protocol)
         if not issubclass(sort, SubsetOf)
     ]
-    parts = (e for p in spec.of_kind(n.PropertyKind.CONSTRAINT) for e in everything_in(p.body))
+    parts = (
+        e
+        for p in spec.properties_of_kind(n.PropertyKind.CONSTRAINT)
+        for e in subexpressions(p.body)
+    )
     bounds = {e.name for e in parts if isinstance(e, n.Constant)}
     axes += [
         Axis("const", name, min(m.constants.get(name, value) for m in models))
@@ -140,7 +144,7 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
     if forgets and "restart" not in methods_of(model.protocol, "action"):
         axes.append(Axis("restarts", "restarts", 0))
     if not networks and any(f.network for f in spec.fields):
-        own = [network_text(m.network or SetNetwork()) for m in models]
+        own = [format_network(m.network or SetNetwork()) for m in models]
         networks = NETWORKS if "set" in own else own
     return Grid(
         replace(model, properties=claims, fairness=(), lengths=None, integers=None, expect=None),

@@ -44,7 +44,7 @@ from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..files import refuse_large_trace, text_of, write_text
-from ..frontend.overrides import network_text, read_network
+from ..frontend.overrides import format_network, parse_network
 from .counterexample import Behaviour, Claim, Step
 from .rendering import in_order, parts_of, render
 
@@ -215,7 +215,7 @@ class Codec:
             },
             quorums=quorums,
             constants=constants,
-            network=network_text(model.network),
+            network=format_network(model.network),
             restarts=model.restarts,
             fairness=[
                 FairnessMeta(f.strength.value, list(f.actions), list(f.each))
@@ -489,7 +489,7 @@ def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
         protocol=protocol,
         sizes={sorts[name]: size for name, size in meta.sizes.items()},
         quorums=explicitly,
-        network=read_network(meta.network) if meta.network else None,
+        network=parse_network(meta.network) if meta.network else None,
         restarts=meta.restarts,
         fairness=[_fairness(said) for said in meta.fairness],
         assume=False,

@@ -23,39 +23,39 @@ from ..ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .cells import Cells
 from .codec import State, Value
+from .state_layout import StateLayout
 
-__all__ = ["Bounds"]
+__all__ = ["BoundsChecker"]
 
 Test = Callable[[Value], bool]
 
 
-class Bounds:
+class BoundsChecker:
     """The bounds that ``model`` sets on the states of ``spec``; without a model, none."""
 
-    def __init__(self, spec: n.Spec, cells: Cells, model: Model | None) -> None:
+    def __init__(self, spec: n.Spec, cells: StateLayout, model: Model | None) -> None:
         self._lengths = None if model is None else model.lengths
         self._integers = None if model is None else model.integers
         self._tags = cells.codec.tags
         self._tests: list[tuple[int, Test]] = []
         if self._lengths is None and self._integers is None:
             return
-        for cell in cells.all:
+        for cell in cells.all_cells:
             f = spec.field(cell.field)
-            test = self.test(f.sort)
-            if test is not None and f in spec.declared:
-                self._tests.append((cell.number, _remembering(test)))
+            test = self.predicate_for(f.sort)
+            if test is not None and f in spec.declared_fields:
+                self._tests.append((cell.number, _memoise_predicate(test)))
 
     @cached_property
-    def any(self) -> bool:
+    def has_bounds(self) -> bool:
         """Whether any field is subject to a bound."""
         return bool(self._tests)
 
-    def hold(self, state: State) -> bool:
+    def is_within_bounds(self, state: State) -> bool:
         return all(test(state[number]) for number, test in self._tests)
 
-    def test(self, sort: Sort) -> Test | None:
+    def predicate_for(self, sort: Sort) -> Test | None:
         """Return a predicate that a value of this sort is within bounds, or None if it always
         is."""
         match sort:
@@ -63,62 +63,64 @@ class Bounds:
                 low, high = self._integers
                 return lambda v: bool(low <= v <= high)
             case SeqSort():
-                return self._sequence(self.test(sort.of))
+                return self._sequence_predicate(self.predicate_for(sort.of))
             case SetSort():
-                return _each(self.test(sort.of))
+                return _elements_predicate(self.predicate_for(sort.of))
             case BagSort():
-                return _copies(self.test(sort.of))
+                return _bag_predicate(self.predicate_for(sort.of))
             case MapSort():
-                return _each(self.test(sort.value))
+                return _elements_predicate(self.predicate_for(sort.value))
             case OptionSort():
-                return _option(self.test(sort.of))
+                return _option_predicate(self.predicate_for(sort.of))
             case TupleSort():
-                return _parts([self.test(s) for s in sort.items])
+                return _tuple_predicate([self.predicate_for(s) for s in sort.items])
             case RecordSort():
-                return _parts([None, *(self.test(s) for _, s in sort.fields)])
+                return _tuple_predicate([None, *(self.predicate_for(s) for _, s in sort.fields)])
             case UnionSort():
-                return _of_class({self._tags[r]: self.test(r) for r in sort.records})
+                return _union_predicate(
+                    {self._tags[r]: self.predicate_for(r) for r in sort.records}
+                )
             case _:
                 return None
 
-    def _sequence(self, test: Test | None) -> Test | None:
+    def _sequence_predicate(self, test: Test | None) -> Test | None:
         longest = self._lengths
         if longest is None:
-            return _each(test)
+            return _elements_predicate(test)
         return lambda v: len(v) <= longest and (test is None or all(map(test, v)))
 
 
-def _each(test: Test | None) -> Test | None:
+def _elements_predicate(test: Test | None) -> Test | None:
     return None if test is None else lambda v: all(map(test, v))
 
 
-def _copies(test: Test | None) -> Test | None:
+def _bag_predicate(test: Test | None) -> Test | None:
     return None if test is None else lambda v: all(test(x) for x, _ in v)
 
 
-def _option(test: Test | None) -> Test | None:
+def _option_predicate(test: Test | None) -> Test | None:
     return None if test is None else lambda v: v is None or test(v)
 
 
-def _parts(tests: list[Test | None]) -> Test | None:
+def _tuple_predicate(tests: list[Test | None]) -> Test | None:
     wanted = [(i, test) for i, test in enumerate(tests) if test is not None]
     if not wanted:
         return None
     return lambda v: all(test(v[i]) for i, test in wanted)
 
 
-def _of_class(tests: dict[int, Test | None]) -> Test | None:
+def _union_predicate(tests: dict[int, Test | None]) -> Test | None:
     wanted = {tag: test for tag, test in tests.items() if test is not None}
     if not wanted:
         return None
     return lambda v: v[0] not in wanted or wanted[v[0]](v)
 
 
-def _remembering(test: Test) -> Test:
+def _memoise_predicate(test: Test) -> Test:
     """Memoise the values that pass a test, since most steps leave most cells unchanged."""
     good: set[Value] = set()
 
-    def ask(value: Value) -> bool:
+    def memoised(value: Value) -> bool:
         if value in good:
             return True
         if not test(value):
@@ -128,4 +130,4 @@ def _remembering(test: Test) -> Test:
         good.add(value)
         return True
 
-    return ask
+    return memoised

@@ -94,53 +94,53 @@ class Codec:
 
     @cached_property
     def _classes(self) -> dict[str, type[Any]]:
-        return {c.__name__: c for c in _classes_of(self.protocol)}
+        return {c.__name__: c for c in _referenced_classes(self.protocol)}
 
     @cached_property
     def _enums(self) -> dict[str, type[Enum]]:
         return {name: c for name, c in self._classes.items() if issubclass(c, Enum)}
 
     # ---------------------------------------------------------------------------- universe
-    def size(self, sort: Sort) -> int:
+    def sort_size(self, sort: Sort) -> int:
         """Return the number of values of a finite sort."""
-        return len(self.values(sort))
+        return len(self.all_values(sort))
 
-    def values(self, sort: Sort) -> tuple[Value, ...]:
+    def all_values(self, sort: Sort) -> tuple[Value, ...]:
         """Return all values of a finite sort, in order."""
         match sort:
             case BoolSort():
                 return (False, True)
             case ElementSort() | SubsetSort():
-                return tuple(range(len(self.pool(sort))))
+                return tuple(range(len(self.python_elements(sort))))
             case EnumSort():
                 return tuple(range(len(sort.members)))
             case OptionSort():
-                return (None, *self.values(sort.of))
+                return (None, *self.all_values(sort.of))
             case TupleSort():
-                return tuple(itertools.product(*map(self.values, sort.items)))
+                return tuple(itertools.product(*map(self.all_values, sort.items)))
             case _:
                 raise InternalError(f"the sort {sort} is not enumerable")
 
-    def pool(self, sort: ElementSort | SubsetSort) -> tuple[Any, ...]:
+    def python_elements(self, sort: ElementSort | SubsetSort) -> tuple[Any, ...]:
         """Return the elements of a sort in this universe, as Python objects."""
         if sort.name not in self._elements:
             raise InternalError(f"the model {self.model.name} gives no size to {sort}")
         return self._elements[sort.name]
 
-    def members(self, sort: SubsetSort) -> tuple[tuple[int, ...], ...]:
+    def subset_members(self, sort: SubsetSort) -> tuple[tuple[int, ...], ...]:
         """Return the indices of the members of each element of a subset sort."""
-        return tuple(tuple(x.index for x in subset) for subset in self.pool(sort))
+        return tuple(tuple(x.index for x in subset) for subset in self.python_elements(sort))
 
-    def constant(self, name: str, sort: Sort) -> Value:
+    def constant_value(self, name: str, sort: Sort) -> Value:
         """Return the value of a constant in this universe."""
         return self.encode(sort, self.universe.constants[name])
 
-    def key_number(self, sort: Sort, key: Value) -> int:
+    def key_index(self, sort: Sort, key: Value) -> int:
         """Return the index of a key in the tuple that represents a map."""
         if isinstance(sort, TupleSort):
             number = 0
             for part, x in zip(sort.items, key, strict=True):
-                number = number * self.size(part) + int(x)
+                number = number * self.sort_size(part) + int(x)
             return number
         return int(key)
 
@@ -158,7 +158,7 @@ class Codec:
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
             case UnionSort():
-                return self.encode(self._record_of(sort, x), x)
+                return self.encode(self._record_sort_of(sort, x), x)
             case OptionSort():
                 return None if x is None else self.encode(sort.of, x)
             case TupleSort():
@@ -171,7 +171,9 @@ class Codec:
                 pairs = ((y, x.count(y)) for y in x) if isinstance(x, Bag) else x
                 return frozenset((self.encode(sort.of, y), copies) for y, copies in pairs)
             case MapSort():
-                values = [v for _, v in self._in_key_order(sort, x)] if isinstance(x, Map) else x
+                values = (
+                    [v for _, v in self._entries_in_key_order(sort, x)] if isinstance(x, Map) else x
+                )
                 return tuple(self.encode(sort.value, v) for v in values)
             case _:
                 assert_never(sort)
@@ -185,13 +187,15 @@ class Codec:
             case IntSort():
                 return int(v)
             case ElementSort() | SubsetSort():
-                return self.pool(sort)[v]
+                return self.python_elements(sort)[v]
             case EnumSort():
-                return list(self.enum(sort))[v]
+                return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
                 record = self.records[v[0]]
                 parts = zip(record.fields, v[1:], strict=True)
-                return self.record(record)(**{name: self.decode(s, x) for (name, s), x in parts})
+                return self.record_class(record)(
+                    **{name: self.decode(s, x) for (name, s), x in parts}
+                )
             case OptionSort():
                 return None if v is None else self.decode(sort.of, v)
             case TupleSort():
@@ -207,28 +211,28 @@ class Codec:
             case _:
                 assert_never(sort)
 
-    def enum(self, sort: EnumSort) -> type[Enum]:
+    def enum_class(self, sort: EnumSort) -> type[Enum]:
         """Return the Python enumeration of a sort."""
         if sort.name not in self._enums:
             raise InternalError(f"no enumeration {sort} is known")
         return self._enums[sort.name]
 
-    def record(self, sort: RecordSort) -> type[Any]:
+    def record_class(self, sort: RecordSort) -> type[Any]:
         """Return the Python record class of a sort."""
         if sort.name not in self._classes:
             raise InternalError(f"no record class {sort} is known")
         return self._classes[sort.name]
 
-    def _record_of(self, sort: UnionSort, x: Any) -> RecordSort:
+    def _record_sort_of(self, sort: UnionSort, x: Any) -> RecordSort:
         return next(r for r in sort.records if r.name == type(x).__name__)
 
-    def _in_key_order(self, sort: MapSort, x: Map[Any, Any]) -> Iterator[tuple[Any, Any]]:
+    def _entries_in_key_order(self, sort: MapSort, x: Map[Any, Any]) -> Iterator[tuple[Any, Any]]:
         entries = dict(x.items())
-        return ((k, entries[k]) for k in self.keys(sort))
+        return ((k, entries[k]) for k in self.python_keys(sort))
 
-    def keys(self, sort: MapSort) -> list[Any]:
+    def python_keys(self, sort: MapSort) -> list[Any]:
         """Return the keys of a map as Python objects, in order."""
-        return [self.decode(sort.key, k) for k in self.values(sort.key)]
+        return [self.decode(sort.key, k) for k in self.all_values(sort.key)]
 
     # ------------------------------------------------------------------------------ states
     def encode_state(self, snapshot: Snapshot) -> State:
@@ -249,7 +253,7 @@ class Codec:
             case n.Network.FIFO:
                 assert isinstance(f.sort, MapSort)
                 queues = dict(x[1])
-                waiting = (queues.get(k, ()) for k in self.keys(f.sort))
+                waiting = (queues.get(k, ()) for k in self.python_keys(f.sort))
                 return tuple(self.encode(f.sort.value, q) for q in waiting)
 
     def decode_state(self, state: State) -> Snapshot:
@@ -268,16 +272,16 @@ class Codec:
                 return (x, frozenset())
             case n.Network.FIFO:
                 assert isinstance(f.sort, MapSort)
-                queues = zip(self.keys(f.sort), x, strict=True)
+                queues = zip(self.python_keys(f.sort), x, strict=True)
                 return (frozenset(), frozenset((k, q) for k, q in queues if q))
 
     def show_state(self, state: State) -> Mapping[str, Any]:
         """Decode a state to the objects that a protocol's fields hold: Map, Set, Bag, Network."""
         with self.universe:
             fields_ = zip(self.spec.fields, state, strict=True)
-            return {f.name: self._field_object(f, v) for f, v in fields_}
+            return {f.name: self._decode_field_object(f, v) for f, v in fields_}
 
-    def _field_object(self, f: n.FieldDecl, v: Value) -> Any:
+    def _decode_field_object(self, f: n.FieldDecl, v: Value) -> Any:
         if f.network is not None:
             network: NetworkField[Any] = NetworkField()
             bag, queues = self.decode_field(f, v)
@@ -286,22 +290,22 @@ class Codec:
         x = self.decode(f.sort, v)
         match f.sort:
             case MapSort():
-                return Map(dict(zip(self.keys(f.sort), x, strict=True)))
-            case SetSort() if self._declared_as(f.name) is Set:
+                return Map(dict(zip(self.python_keys(f.sort), x, strict=True)))
+            case SetSort() if self._declared_container(f.name) is Set:
                 return Set(x)
             case BagSort():
                 return Bag(y for y, copies in x for _ in range(copies))
             case _:
                 return x
 
-    def _declared_as(self, field: str) -> Any:
+    def _declared_container(self, field: str) -> Any:
         """Return the generic type in a field's annotation: Set or frozenset, which are one sort."""
         annotation, _ = persistence(fields_of(self.protocol).get(field))
         return get_origin(annotation)
 
 
 # ------------------------------------------------------------------------------- Python classes
-def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
+def _referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
     """Return the record classes and enumerations that a protocol mentions anywhere."""
     found: dict[type[Any], None] = {}
 
@@ -332,7 +336,7 @@ def _classes_of(protocol: type[Protocol]) -> list[type[Any]]:
                     visit(value)
                 abstract = getattr(method, "__abstract__", None)
                 if abstract is not None:
-                    for other in _classes_of(abstract):
+                    for other in _referenced_classes(abstract):
                         found.setdefault(other)
     return list(found)
 

@@ -27,27 +27,27 @@ from ...spec.lang.protocol import Protocol
 from ..explore.system import Form, LongRun, RequireCount, State, Transition
 from ..ir import nodes as n
 from ..ir.show import show_stmt
-from ..ir.wellformed import Stage, wellformed
+from ..ir.wellformed import Stage, check_wellformed
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
-from ..passes.once import once
-from ..passes.premise import premise
-from .bounds import Bounds
-from .cells import Cells
+from ..passes.memoise import memoise_per_spec
+from ..passes.premise import premise_of
+from .bounds import BoundsChecker
 from .codec import Codec, all_records
 from .prelude import NonePassed
-from .python import Emitted, Routine, emit
-from .steps import Steps
+from .python import GeneratedFunction, GeneratedModule, emit_module
+from .state_layout import StateLayout
+from .successor_cache import SuccessorCache
 
 if TYPE_CHECKING:
-    from .symmetry import Symmetry
+    from .symmetry import SymmetryGroup
 
-__all__ = ["Interpreter", "compiled", "source"]
+__all__ = ["Interpreter", "execute_generated_source", "generated_source"]
 
 Kind = n.PropertyKind
 
 
-def source(spec: n.Spec, model: Model) -> str:
+def generated_source(spec: n.Spec, model: Model) -> str:
     """Return the Python source that the interpreter runs for this model."""
     return Interpreter(spec, model).source
 
@@ -73,47 +73,48 @@ class Interpreter:
         self.model = model
         self.protocol = model.protocol if protocol is None else protocol
         self.read = spec
-        self.spec = _without_effects(spec)
+        self.spec = _inline_effects_checked(spec)
         universe = None if refined_by is None else refined_by.codec.universe
         records = all_records(spec) if refined_by is None else refined_by.codec.records
         self.codec: Codec = Codec(
             self.spec, model, protocol=self.protocol, universe=universe, records=records
         )
-        self.cells = Cells(self.spec, self.codec)
-        self._bounds = Bounds(self.spec, self.cells, model if refined_by is None else None)
-        self._abstract = {r.name: self._interpreter_of(r) for r in self.spec.refinements}
-        premises = _premises(self.spec)
+        self.cells = StateLayout(self.spec, self.codec)
+        self._bounds = BoundsChecker(self.spec, self.cells, model if refined_by is None else None)
+        self._abstract = {r.name: self._abstract_interpreter(r) for r in self.spec.refinements}
+        premises = _invariant_premises(self.spec)
         cells_of = {name: abstract.cells for name, abstract in self._abstract.items()}
-        self._emit = partial(emit, self.spec, self.codec, self.cells, premises, cells_of)
-        self._emitted: Emitted = self._emit()
-        self._functions = self._compiled(self._emitted)
-        self._initial = self._function(self._emitted.initial)
-        self._successors = self._function(self._emitted.successors)
-        self._actions = Steps(
-            [(self._function(x), x.cells) for x in self._emitted.actions], len(self.cells.all)
+        self._emit = partial(emit_module, self.spec, self.codec, self.cells, premises, cells_of)
+        self._emitted: GeneratedModule = self._emit()
+        self._functions = self._load_module(self._emitted)
+        self._initial = self._compiled_function(self._emitted.initial)
+        self._successors = self._compiled_function(self._emitted.successors)
+        self._actions = SuccessorCache(
+            [(self._compiled_function(x), x.cells) for x in self._emitted.actions],
+            len(self.cells.all_cells),
         )
 
         self.actions = tuple(a.name for a in self.spec.actions)
-        self.invariants = self._names(Kind.INVARIANT)
-        self.step_invariants = self._names(Kind.STEP_INVARIANT)
-        self.reachables = self._names(Kind.REACHABLE)
+        self.invariants = self._property_names(Kind.INVARIANT)
+        self.step_invariants = self._property_names(Kind.STEP_INVARIANT)
+        self.reachables = self._property_names(Kind.REACHABLE)
         self.refinements = tuple(r.name for r in self.spec.refinements)
         self._long_run = {p.name: p for p in self.spec.properties if p.kind in n.LIVENESS}
         self.liveness = tuple(self._long_run)
-        self._constraints = self._names(Kind.CONSTRAINT)
-        self._terminals = self._names(Kind.TERMINAL)
-        self._of_states, self._of_steps = _Tally(), _Tally()
+        self._constraints = self._property_names(Kind.CONSTRAINT)
+        self._terminals = self._property_names(Kind.TERMINAL)
+        self._of_states, self._of_steps = _QueryCounter(), _QueryCounter()
         self._asked = {
-            name: self._remembered(routine, of_steps=name in self.step_invariants)
+            name: self._make_memo_table(routine, of_steps=name in self.step_invariants)
             for name, routine in self._emitted.properties.items()
             if name not in self._long_run
         }
-        self._judged: dict[LongRun, tuple[_Remembered, _Tally]] = {}
+        self._judged: dict[LongRun, tuple[_AdaptiveMemoTable, _QueryCounter]] = {}
         self._premises = {
-            name: self._remembered(routine) for name, routine in self._emitted.premises.items()
+            name: self._make_memo_table(routine) for name, routine in self._emitted.premises.items()
         }
         self._images = {
-            name: self._remembered(routine) for name, routine in self._emitted.images.items()
+            name: self._make_memo_table(routine) for name, routine in self._emitted.images.items()
         }
         self._state_checks = [
             (name, self._asked[name].before, self._asked[name]) for name in self.invariants
@@ -123,7 +124,8 @@ class Interpreter:
             for name in self.step_invariants
         ]
         self._refinement_checks = [
-            (name, self._images[name].before, self._allowed(name)) for name in self.refinements
+            (name, self._images[name].before, self._refinement_step_test(name))
+            for name in self.refinements
         ]
         self._abstract_steps: dict[str, dict[State, frozenset[State]]] = {
             name: {} for name in self.refinements
@@ -145,10 +147,10 @@ class Interpreter:
         """The specification with all helpers inlined, except those that are too large."""
         return inline(self.spec, sparing=True)
 
-    def _compiled(self, emitted: Emitted) -> dict[str, Any]:
+    def _load_module(self, emitted: GeneratedModule) -> dict[str, Any]:
         """Compile a generated module. A helper depends only on the few cells that it is given, so
         one with a loop gets an LRU cache."""
-        made = compiled(
+        made = execute_generated_source(
             emitted.text, self.spec, self.model.name + ", counted" * bool(emitted.counters)
         )
         for helper in emitted.looping:
@@ -161,23 +163,27 @@ class Interpreter:
             self._functions[self._emitted.helpers[name].name] = function
 
     @cached_property
-    def _counters(self) -> dict[str, Callable[..., None]]:
+    def _guard_counters(self) -> dict[str, Callable[..., None]]:
         actions = replace(self.spec, properties=(), refinements=())
-        emitted = emit(actions, self.codec, self.cells, {}, {}, counting=True)
-        made = self._compiled(emitted)
+        emitted = emit_module(actions, self.codec, self.cells, {}, {}, counting=True)
+        made = self._load_module(emitted)
         return {name: made[routine.name] for name, routine in emitted.counters.items()}
 
-    def _remembered(self, routine: Routine, *, of_steps: bool = False) -> _Remembered:
+    def _make_memo_table(
+        self, routine: GeneratedFunction, *, of_steps: bool = False
+    ) -> _AdaptiveMemoTable:
         tally = self._of_steps if of_steps else self._of_states
-        return _Remembered(self._function(routine), routine, tally, of_steps=of_steps)
+        return _AdaptiveMemoTable(
+            self._compiled_function(routine), routine, tally, of_steps=of_steps
+        )
 
-    def _names(self, kind: Kind) -> tuple[str, ...]:
-        return tuple(p.name for p in self.spec.of_kind(kind))
+    def _property_names(self, kind: Kind) -> tuple[str, ...]:
+        return tuple(p.name for p in self.spec.properties_of_kind(kind))
 
-    def _function(self, routine: Routine) -> Callable[..., Any]:
+    def _compiled_function(self, routine: GeneratedFunction) -> Callable[..., Any]:
         return cast("Callable[..., Any]", self._functions[routine.name])
 
-    def _interpreter_of(self, r: n.Refinement) -> Interpreter:
+    def _abstract_interpreter(self, r: n.Refinement) -> Interpreter:
         """Build the interpreter of a refinement's abstract protocol, with the same universe."""
         method = getattr(self.protocol, r.name)
         abstract: type[Protocol] = method.__abstract__
@@ -191,10 +197,10 @@ class Interpreter:
 
     def decode(self, state: State) -> Snapshot:
         """Convert a state to a snapshot of plain Python."""
-        return self.cells.decode(_cells(state))
+        return self.cells.decode(_as_cells(state))
 
     def show(self, state: State) -> Mapping[str, Any]:
-        return self.codec.show_state(self.cells.whole(_cells(state)))
+        return self.codec.show_state(self.cells.cells_to_fields(_as_cells(state)))
 
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         action = next(a for a in self.spec.actions if a.name == transition.action)
@@ -203,11 +209,11 @@ class Interpreter:
             for p, x in zip(action.parameters, transition.arguments, strict=True)
         }
 
-    def symmetry(self) -> Symmetry:
+    def symmetry(self) -> SymmetryGroup:
         """Return the symmetry group of this model."""
-        from .symmetry import Symmetry  # noqa: PLC0415  # loaded on demand
+        from .symmetry import SymmetryGroup  # noqa: PLC0415  # loaded on demand
 
-        return Symmetry(self.spec, self.codec, self.cells)
+        return SymmetryGroup(self.spec, self.codec, self.cells)
 
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[State]:
@@ -218,39 +224,43 @@ class Interpreter:
         try:
             states = list(dict.fromkeys(self._initial()))
         except Exception as error:
-            self._mistake(error, lambda plain: list(plain.initial()))
-        if self._bounds.any and not all(map(self._bounds.hold, states)):
+            self._raise_explained_error(error, lambda plain: list(plain.initial()))
+        if self._bounds.has_bounds and not all(map(self._bounds.is_within_bounds, states)):
             beyond = InternalError("engines disagree on the bounds of the model")
-            self._mistake(beyond, lambda plain: list(plain.initial()))
+            self._raise_explained_error(beyond, lambda plain: list(plain.initial()))
         return states
 
     def successors(self, state: State) -> Sequence[Transition]:
         try:
             steps: list[Transition] = self._successors(state)
         except Exception as error:
-            self._mistake(error, partial(_take_every_step, self.decode(state)))
-        if self._bounds.any and not all(self._bounds.hold(_cells(t.target)) for t in steps):
+            self._raise_explained_error(error, partial(_take_every_step, self.decode(state)))
+        if self._bounds.has_bounds and not all(
+            self._bounds.is_within_bounds(_as_cells(t.target)) for t in steps
+        ):
             beyond = InternalError("engines disagree on the bounds of the model")
-            self._mistake(beyond, partial(_take_every_step, self.decode(state)))
+            self._raise_explained_error(beyond, partial(_take_every_step, self.decode(state)))
         return steps
 
     def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return the successors as plain (action, arguments, target) tuples, which is much
         faster."""
         try:
-            steps = self._actions.of(state)
+            steps = self._actions.successors_of(state)
         except Exception:
             return self.successors(state)  # which explains the error
-        if self._bounds.any and not all(self._bounds.hold(_cells(t[2])) for t in steps):
+        if self._bounds.has_bounds and not all(
+            self._bounds.is_within_bounds(_as_cells(t[2])) for t in steps
+        ):
             return self.successors(state)
         return steps
 
     # -------------------------------------------------------------------------- properties
     def within(self, state: State) -> bool:
-        return not self._constraints or not self._false_in(state, self._constraints)
+        return not self._constraints or not self._false_properties(state, self._constraints)
 
     def is_terminal(self, state: State) -> bool:
-        return any(not self._false_in(state, (name,)) for name in self._terminals)
+        return any(not self._false_properties(state, (name,)) for name in self._terminals)
 
     def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
         self._of_states.count += 1
@@ -261,7 +271,9 @@ class Interpreter:
                 if (only is None or name in only) and not known[before(state)]:
                     broken.append(name)
         except Exception as error:
-            self._mistake(error, partial(_ask, name, self.decode(state), None))
+            self._raise_explained_error(
+                error, partial(_evaluate_property, name, self.decode(state), None)
+            )
         return broken
 
     def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
@@ -276,10 +288,10 @@ class Interpreter:
 
     def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
         names = tuple(names)
-        false = self._false_in(state, names)
+        false = self._false_properties(state, names)
         return [name for name in names if name not in false]
 
-    def _false_in(self, state: State, names: Sequence[str]) -> list[str]:
+    def _false_properties(self, state: State, names: Sequence[str]) -> list[str]:
         """Return those of the named properties that are false in a state."""
         false = []
         name = ""
@@ -289,7 +301,9 @@ class Interpreter:
                 if not known[known.before(state)]:
                     false.append(name)
         except Exception as error:
-            self._mistake(error, partial(_ask, name, self.decode(state), None))
+            self._raise_explained_error(
+                error, partial(_evaluate_property, name, self.decode(state), None)
+            )
         return false
 
     def broken_step_invariants(
@@ -303,7 +317,9 @@ class Interpreter:
                 if (only is None or name in only) and not known[before(state), after(target)]:
                     broken.append(name)
         except Exception as error:
-            self._mistake(error, partial(_ask, name, self.decode(state), self.decode(target)))
+            self._raise_explained_error(
+                error, partial(_evaluate_property, name, self.decode(state), self.decode(target))
+            )
         return broken
 
     def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
@@ -311,7 +327,9 @@ class Interpreter:
         None if they read all of it."""
         routines = self._emitted.properties | self._emitted.images
         read = {c for name in names for c in (*routines[name].cells, *routines[name].after)}
-        return _picker(tuple(sorted(read))) if len(read) < len(self.cells.all) else None
+        return (
+            _cell_selector(tuple(sorted(read))) if len(read) < len(self.cells.all_cells) else None
+        )
 
     def premises(self) -> Sequence[str]:
         return tuple(self._premises)
@@ -325,21 +343,21 @@ class Interpreter:
                     found.append(name)
             except Exception:
                 # The invariant raises the same error, and it is evaluated in every state.
-                self._false_in(state, (name,))
+                self._false_properties(state, (name,))
         return found
 
     # ---------------------------------------------------------------------------- liveness
     def long_run(self, name: str) -> Sequence[LongRun]:
         p = self._long_run[name]
-        domains = [self.codec.values(x.sort) for x in p.parameters]
+        domains = [self.codec.all_values(x.sort) for x in p.parameters]
         form = Form(p.kind.value)
         return [LongRun(name, form, chosen) for chosen in itertools.product(*domains)]
 
     def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
         if claim not in self._judged:
-            routine, tally = self._emitted.properties[claim.name], _Tally()
-            function = partial(self._function(routine), *claim.arguments)
-            made = _Remembered(function, routine, tally, of_steps=False)
+            routine, tally = self._emitted.properties[claim.name], _QueryCounter()
+            function = partial(self._compiled_function(routine), *claim.arguments)
+            made = _AdaptiveMemoTable(function, routine, tally, of_steps=False)
             self._judged[claim] = (made, tally)
         known, tally = self._judged[claim]
         tally.count += 1
@@ -348,7 +366,9 @@ class Interpreter:
         except Exception as error:
             arguments = tuple(self.show_choice(claim).values())
             snapshot = self.decode(state)
-            self._mistake(error, lambda plain: plain.judge(claim.name, arguments, snapshot))
+            self._raise_explained_error(
+                error, lambda plain: plain.judge(claim.name, arguments, snapshot)
+            )
         return found if claim.form is Form.LEADS_TO else (True, found)
 
     def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
@@ -364,7 +384,7 @@ class Interpreter:
         for name in self.refinements:
             if name not in self._abstract_initial:
                 self._abstract_initial[name] = frozenset(self._abstract[name].initial())
-            if self._image(name, state) not in self._abstract_initial[name]:
+            if self._abstract_state(name, state) not in self._abstract_initial[name]:
                 broken.append(name)
         return broken
 
@@ -378,10 +398,10 @@ class Interpreter:
                     broken.append(name)
         except Exception as error:
             states = [self.decode(state), self.decode(target)]
-            self._mistake(error, lambda plain: [plain.image(name, s) for s in states])
+            self._raise_explained_error(error, lambda plain: [plain.image(name, s) for s in states])
         return broken
 
-    def _allowed(self, name: str) -> _Remembered:
+    def _refinement_step_test(self, name: str) -> _AdaptiveMemoTable:
         """Return the memoised test that a step is a step of the abstract system or stutters there.
         It is a function of the cells that the refinement reads, before and after."""
         routine = self._emitted.images[name]
@@ -392,23 +412,23 @@ class Interpreter:
             first, second = cells[:split], cells[split:]
             before = images[first if split != 1 else first[0]]
             after = images[second if split != 1 else second[0]]
-            return bool(before == after or after in self._steps_of_abstract(name, before))
+            return bool(before == after or after in self._abstract_successors(name, before))
 
         both = replace(routine, after=routine.cells)
-        return _Remembered(allowed, both, self._of_steps, of_steps=True)
+        return _AdaptiveMemoTable(allowed, both, self._of_steps, of_steps=True)
 
     def image(self, name: str, state: State) -> Mapping[str, Any]:
-        return self._abstract[name].show(self._image(name, state))
+        return self._abstract[name].show(self._abstract_state(name, state))
 
-    def _image(self, name: str, state: State) -> State:
+    def _abstract_state(self, name: str, state: State) -> State:
         known = self._images[name]
         try:
             image: State = known[known.before(state)]
         except Exception as error:
-            self._mistake(error, lambda plain: plain.image(name, self.decode(state)))
+            self._raise_explained_error(error, lambda plain: plain.image(name, self.decode(state)))
         return image
 
-    def _steps_of_abstract(self, name: str, state: State) -> frozenset[State]:
+    def _abstract_successors(self, name: str, state: State) -> frozenset[State]:
         known = self._abstract_steps[name]
         if state not in known:
             if len(known) >= REMEMBER_UP_TO:
@@ -418,31 +438,33 @@ class Interpreter:
 
     # -------------------------------------------------------------------------- diagnosis
     def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
-        count = self._counters[action]
+        count = self._guard_counters[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)
         for state in states:
             try:
                 count(state, asked, held)
             except Exception as error:
-                self._mistake(error, partial(_take_every_step, self.decode(state)))
+                self._raise_explained_error(error, partial(_take_every_step, self.decode(state)))
         # A guard after an early return is in the IR once for each path that leads to it.
         counts: dict[Hashable, RequireCount] = {}
         for i, guard in enumerate(guards):
-            text = _text_of(guard)
+            text = _guard_source_text(guard)
             before = counts.get((guard.span, text), RequireCount(guard.span.line, text, 0, 0))
             counts[guard.span, text] = replace(
                 before, asked=before.asked + asked[i], held=before.held + held[i]
             )
         return list(counts.values())
 
-    def _mistake(self, error: Exception, run: Callable[[Execution], object]) -> NoReturn:
+    def _raise_explained_error(
+        self, error: Exception, run: Callable[[Execution], object]
+    ) -> NoReturn:
         """Explain an exception of generated code by raising the SpecError that plain Python raises
         for the same call. **Errors** InternalError if plain Python raises none."""
         if isinstance(error, SpecError):
             raise error
         try:
-            run(self._plain())
+            run(self._plain_python_execution())
         except SpecError as found:  # for a stored None, plain Python knows only the method
             if not isinstance(error, NonePassed) or found.code != "BP505":
                 raise
@@ -453,10 +475,10 @@ class Interpreter:
             "and plain Python does not"
         ) from error
 
-    def _plain(self) -> Execution:
-        from .run import execution_of  # noqa: PLC0415  # only after an error
+    def _plain_python_execution(self) -> Execution:
+        from .plain_python import make_execution  # noqa: PLC0415  # only after an error
 
-        return execution_of(self.protocol, self.model, self.codec.universe)
+        return make_execution(self.protocol, self.model, self.codec.universe)
 
 
 # --------------------------------------------------------------------------------- memoisation
@@ -466,13 +488,13 @@ ANSWERS = 1 << 12
 
 
 @dataclass
-class _Tally:
+class _QueryCounter:
     """The number of states, or steps, that have been queried."""
 
     count: int = 0
 
 
-class _Remembered(dict[Hashable, Any]):
+class _AdaptiveMemoTable(dict[Hashable, Any]):
     """An adaptive memo table for a function of some cells of a state.
 
     ``known[known.before(state)]`` is the function's value, and ``known[known.before(state),
@@ -482,7 +504,12 @@ class _Remembered(dict[Hashable, Any]):
     """
 
     def __init__(
-        self, function: Callable[..., Any], routine: Routine, tally: _Tally, *, of_steps: bool
+        self,
+        function: Callable[..., Any],
+        routine: GeneratedFunction,
+        tally: _QueryCounter,
+        *,
+        of_steps: bool,
     ) -> None:
         super().__init__()
         self._function = function
@@ -491,8 +518,8 @@ class _Remembered(dict[Hashable, Any]):
         self._limit = TRIAL
         self._pays = True
         self._cells, self._cells_after = len(routine.cells), len(routine.after)
-        self.before = _picker(routine.cells)
-        self.after = _picker(routine.after)
+        self.before = _cell_selector(routine.cells)
+        self.after = _cell_selector(routine.after)
 
     def __missing__(self, key: Any) -> Any:
         before, after = key if self._of_steps else (key, ())
@@ -500,12 +527,12 @@ class _Remembered(dict[Hashable, Any]):
         second = after if self._cells_after > 1 else (after,) * self._cells_after
         value = self._function(*first, *second)
         if self._pays and len(self) >= self._limit:
-            self._make_room()
+            self._grow_or_disable()
         if self._pays:
             self[key] = value
         return value
 
-    def _make_room(self) -> None:
+    def _grow_or_disable(self) -> None:
         """Grow the full table if its hit rate is good enough, and otherwise stop memoising."""
         self._pays = 3 * len(self) < 2 * self._tally.count
         if self._pays and self._limit < REMEMBER_UP_TO:
@@ -514,17 +541,17 @@ class _Remembered(dict[Hashable, Any]):
             self.clear()
 
 
-def _picker(cells: tuple[int, ...]) -> Callable[[Any], Any]:
+def _cell_selector(cells: tuple[int, ...]) -> Callable[[Any], Any]:
     """Return a function that selects these cells from a state: one alone, several as a tuple."""
-    return itemgetter(*cells) if cells else _nothing
+    return itemgetter(*cells) if cells else _select_no_cells
 
 
-def _nothing(state: State) -> tuple[()]:
+def _select_no_cells(state: State) -> tuple[()]:
     return ()
 
 
 # ------------------------------------------------------------------------------------- helpers
-def _cells(state: State) -> tuple[Any, ...]:
+def _as_cells(state: State) -> tuple[Any, ...]:
     return cast("tuple[Any, ...]", state)
 
 
@@ -533,11 +560,13 @@ def _take_every_step(state: Snapshot, plain: Execution) -> None:
         pass
 
 
-def _ask(name: str, state: Snapshot, after: Snapshot | None, plain: Execution) -> None:
+def _evaluate_property(
+    name: str, state: Snapshot, after: Snapshot | None, plain: Execution
+) -> None:
     plain.holds(name, state, after)
 
 
-def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
+def execute_generated_source(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
     """Execute generated source, registered so that a traceback shows its lines.
 
     **Errors** SpecError when it nests more deeply than Python allows.
@@ -548,7 +577,7 @@ def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", SyntaxWarning)  # unreachable code may index None
         try:
-            code = _code(text, name)
+            code = _compile_cached(text, name)
         except (SyntaxError, MemoryError, RecursionError) as error:
             if isinstance(error, SyntaxError) and not error.msg.startswith("too many"):
                 raise  # not one of Python's limits on brackets and blocks
@@ -558,30 +587,32 @@ def compiled(text: str, spec: n.Spec, title: str) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=256)
-def _code(text: str, name: str) -> CodeType:
+def _compile_cached(text: str, name: str) -> CodeType:
     return compile(text, name, "exec")
 
 
-@once
-def _without_effects(spec: n.Spec) -> n.Spec:
+@memoise_per_spec
+def _inline_effects_checked(spec: n.Spec) -> n.Spec:
     made = inline_effects(spec)
-    wellformed(made, Stage.EFFECTS_INLINED)
+    check_wellformed(made, Stage.EFFECTS_INLINED)
     return made
 
 
-@once
-def _premises(spec: n.Spec) -> dict[str, n.Expr]:
+@memoise_per_spec
+def _invariant_premises(spec: n.Spec) -> dict[str, n.Expr]:
     """Return the premise of each invariant that has one."""
     found: dict[str, n.Expr] = {}
-    alone = replace(spec, actions=(), properties=spec.of_kind(Kind.INVARIANT), refinements=())
+    alone = replace(
+        spec, actions=(), properties=spec.properties_of_kind(Kind.INVARIANT), refinements=()
+    )
     for p in inline(alone, sparing=True).properties:
-        condition = premise(p.value)
+        condition = premise_of(p.value)
         if condition is not None:
             found[p.name] = condition
     return found
 
 
-def _text_of(s: n.Require | n.Choose) -> str:
+def _guard_source_text(s: n.Require | n.Choose) -> str:
     """Return the source text of a guard."""
     lines = [linecache.getline(s.span.file, i) for i in range(s.span.line, s.span.end_line + 1)]
     if not s.span.line or not all(lines):

@@ -14,73 +14,80 @@ from collections.abc import Hashable, Iterable, Mapping, Sequence
 from ..ir import sorts as s
 from .codec import Codec, Value
 
-__all__ = ["isomorphic"]
+__all__ = ["are_isomorphic"]
 
 Element = tuple[s.Sort, int]
 Names = Mapping[Element, int]
 
 
-def isomorphic(
+def are_isomorphic(
     codec: Codec, free: Sequence[s.ElementSort], sort: s.Sort, a: Value, b: Value
 ) -> bool:
     """Return whether a permutation of the elements of the ``free`` sorts maps ``a`` to ``b``."""
-    elements: list[Element] = [(of, x) for of in free for x in range(codec.size(of))]
+    elements: list[Element] = [(of, x) for of in free for x in range(codec.sort_size(of))]
     all_named = {x: i for i, x in enumerate(elements)}
 
-    def look(value: Value, names: Names) -> Hashable:
-        return _blurred(codec, sort, value, names)
+    def anonymise(value: Value, names: Names) -> Hashable:
+        return _anonymise(codec, sort, value, names)
 
-    def looks(value: Value, names: Names) -> dict[Element, Hashable]:
+    def element_signatures(value: Value, names: Names) -> dict[Element, Hashable]:
         left = (x for x in elements if x not in names)
-        return {x: (x[0], look(value, {**names, x: len(names)})) for x in left}
+        return {x: (x[0], anonymise(value, {**names, x: len(names)})) for x in left}
 
-    def twins(x: Element, y: Element) -> bool:
-        return look(b, all_named) == look(b, {**all_named, x: all_named[y], y: all_named[x]})
+    def are_interchangeable(x: Element, y: Element) -> bool:
+        return anonymise(b, all_named) == anonymise(
+            b, {**all_named, x: all_named[y], y: all_named[x]}
+        )
 
-    def matched(here: Names, there: Names) -> bool:
-        mine, theirs = looks(a, here), looks(b, there)
+    def extend_matching(here: Names, there: Names) -> bool:
+        mine, theirs = element_signatures(a, here), element_signatures(b, there)
         counts = Counter(mine.values())
         if not mine or counts != Counter(theirs.values()):
             return not mine
         x = min(mine, key=lambda x: counts[mine[x]])
         failed: list[Element] = []
         for y, seen in theirs.items():
-            if seen == mine[x] and not any(twins(y, z) for z in failed):
-                if matched({**here, x: len(here)}, {**there, y: len(there)}):
+            if seen == mine[x] and not any(are_interchangeable(y, z) for z in failed):
+                if extend_matching({**here, x: len(here)}, {**there, y: len(there)}):
                     return True
                 failed.append(y)
         return False
 
-    return look(a, {}) == look(b, {}) and matched({}, {})
+    return anonymise(a, {}) == anonymise(b, {}) and extend_matching({}, {})
 
 
-def _blurred(codec: Codec, sort: s.Sort, value: Value, names: Names) -> Hashable:
-    def of(sort: s.Sort, v: Value) -> Hashable:
+def _anonymise(codec: Codec, sort: s.Sort, value: Value, names: Names) -> Hashable:
+    def anonymise_value(sort: s.Sort, v: Value) -> Hashable:
         match sort:
             case s.ElementSort() if not sort.ordered:
                 return names.get((sort, v), -1)
             case s.SubsetSort():
-                return _bag(of(sort.of, x) for x in codec.members(sort)[v])
+                return _multiset(anonymise_value(sort.of, x) for x in codec.subset_members(sort)[v])
             case s.RecordSort() | s.UnionSort():
-                return v[0], *map(of, (x for _, x in codec.records[v[0]].fields), v[1:])
+                return v[0], *map(
+                    anonymise_value, (x for _, x in codec.records[v[0]].fields), v[1:]
+                )
             case s.OptionSort():
-                return None if v is None else of(sort.of, v)
+                return None if v is None else anonymise_value(sort.of, v)
             case s.TupleSort():
-                return tuple(map(of, sort.items, v))
+                return tuple(map(anonymise_value, sort.items, v))
             case s.SeqSort():
-                return tuple(of(sort.of, x) for x in v)
+                return tuple(anonymise_value(sort.of, x) for x in v)
             case s.SetSort():
-                return _bag(of(sort.of, x) for x in v)
+                return _multiset(anonymise_value(sort.of, x) for x in v)
             case s.BagSort():
-                return _bag((of(sort.of, x), copies) for x, copies in v)
+                return _multiset((anonymise_value(sort.of, x), copies) for x, copies in v)
             case s.MapSort():
-                entries = zip(codec.values(sort.key), v, strict=True)
-                return _bag((of(sort.key, k), of(sort.value, x)) for k, x in entries)
+                entries = zip(codec.all_values(sort.key), v, strict=True)
+                return _multiset(
+                    (anonymise_value(sort.key, k), anonymise_value(sort.value, x))
+                    for k, x in entries
+                )
             case _:
                 return (v,)
 
-    return of(sort, value)
+    return anonymise_value(sort, value)
 
 
-def _bag(parts: Iterable[Hashable]) -> Hashable:
+def _multiset(parts: Iterable[Hashable]) -> Hashable:
     return frozenset(Counter(parts).items())

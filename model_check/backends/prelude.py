@@ -172,17 +172,17 @@ def order(elements: Iterable[Any]) -> tuple[Any, ...]:
     The order of a frozenset depends on hashes, and the hash of None is an address before Python
     3.12.
     """
-    return tuple(sorted(elements, key=_place))
+    return tuple(sorted(elements, key=_sort_key))
 
 
 @lru_cache(1 << 12)
-def _place(x: Any) -> tuple[Any, ...]:
+def _sort_key(x: Any) -> tuple[Any, ...]:
     match x:
         case None:
             return (0,)
         case tuple():
-            return (2, len(x), *map(_place, x))
+            return (2, len(x), *map(_sort_key, x))
         case frozenset():
-            return (3, len(x), *sorted(map(_place, x)))
+            return (3, len(x), *sorted(map(_sort_key, x)))
         case _:
             return (1, x)

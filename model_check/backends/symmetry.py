@@ -34,10 +34,10 @@ from ..ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .cells import Cells
 from .codec import Codec, State, Value
+from .state_layout import StateLayout
 
-__all__ = ["Factor", "Permutation", "Symmetry"]
+__all__ = ["GroupFactor", "Permutation", "SymmetryGroup"]
 
 Permutation = Mapping[str, Sequence[int]]
 """For each sort by name, the image of each of its elements."""
@@ -52,7 +52,7 @@ LARGEST_LISTED = 50_000
 
 
 @dataclass(frozen=True)
-class Factor:
+class GroupFactor:
     """One factor of the symmetry group: permutations of some sorts, independent of other factors.
 
     It is given either by ``blocks`` of elements of one sort, each of which can be permuted freely,
@@ -65,14 +65,14 @@ class Factor:
     members: tuple[Permutation, ...] = ()
 
 
-class Symmetry:
+class SymmetryGroup:
     """The symmetry group of one model, and its action on states.
 
     **Order and cost** the group has up to the product of the factorials of the sizes; an orbit
     takes one pass over the state for each of its members.
     """
 
-    def __init__(self, spec: n.Spec, codec: Codec, cells: Cells) -> None:
+    def __init__(self, spec: n.Spec, codec: Codec, cells: StateLayout) -> None:
         self._spec = spec
         self._codec = codec
         self._cells = cells
@@ -84,19 +84,19 @@ class Symmetry:
 
     def orbit(self, state: Any) -> Iterator[State]:
         """Yield the other states of this state's orbit, possibly with repetitions."""
-        for move in self._moves:
+        for move in self._state_permuters:
             yield tuple(v if f is None else f(v) for f, v in zip(move, state, strict=True))
 
-    def alike(self, a: Any, b: Any) -> bool:
+    def in_same_orbit(self, a: Any, b: Any) -> bool:
         """Return whether two states are in the same orbit, however large the group is."""
-        from .isomorphism import isomorphic  # noqa: PLC0415  # only for a counterexample
+        from .isomorphism import are_isomorphic  # noqa: PLC0415  # only for a counterexample
 
         codec = self._codec
-        fixed = [(sort, codec.constant(name, sort)) for name, sort in self._constants]
-        fixed += [(SetSort(s), range(codec.size(s))) for s in self._subsets]
+        fixed = [(sort, codec.constant_value(name, sort)) for name, sort in self._constants]
+        fixed += [(SetSort(s), range(codec.sort_size(s))) for s in self._subsets]
         sort = TupleSort((*(f.sort for f in self._spec.fields), *(s for s, _ in fixed)))
-        both = ((*self._cells.whole(x), *(v for _, v in fixed)) for x in (a, b))
-        return isomorphic(codec, self._free, sort, *both)
+        both = ((*self._cells.cells_to_fields(x), *(v for _, v in fixed)) for x in (a, b))
+        return are_isomorphic(codec, self._free, sort, *both)
 
     # ------------------------------------------------------------------------------- group
     @cached_property
@@ -104,14 +104,14 @@ class Symmetry:
         """All permutations of the group, the identity first."""
         return tuple(self.permutations(self._free))
 
-    def size(self, sort: ElementSort) -> int:
+    def sort_size(self, sort: ElementSort) -> int:
         """Return the number of elements of a sort."""
-        return self._codec.size(sort)
+        return self._codec.sort_size(sort)
 
     @property
-    def most_elements(self) -> int:
+    def largest_sort_size(self) -> int:
         """The size of the largest sort whose elements have no order."""
-        return max(map(self._codec.size, self._free), default=0)
+        return max(map(self._codec.sort_size, self._free), default=0)
 
     @cached_property
     def order(self) -> int:
@@ -119,29 +119,31 @@ class Symmetry:
         return math.prod(f.order for f in self.factors)
 
     @cached_property
-    def factors(self) -> tuple[Factor, ...]:
+    def factors(self) -> tuple[GroupFactor, ...]:
         """The group as a direct product. If the permutations of some sorts depend on each other and
         are too many to enumerate, it is only the subgroup that transpositions generate."""
-        blocks = {s: self._blocks(s) for s in self._free}
+        blocks = {s: self._interchangeable_blocks(s) for s in self._free}
         whole = [s for s in self._free if len(blocks[s]) == 1]
         rest = [s for s in self._free if len(blocks[s]) > 1]
-        made = [_exchanges(s, blocks[s]) for s in whole]
-        apart = [_exchanges(s, blocks[s]) for s in rest]
-        listed = math.prod(math.factorial(self._codec.size(s)) for s in rest)
+        made = [_factor_of_blocks(s, blocks[s]) for s in whole]
+        apart = [_factor_of_blocks(s, blocks[s]) for s in rest]
+        listed = math.prod(math.factorial(self._codec.sort_size(s)) for s in rest)
         # Any other permutation maps a block to another block of the same size.
         alike = any(len(set(map(len, blocks[s]))) < len(blocks[s]) for s in rest)
         if alike and listed <= LARGEST_LISTED:
             members = tuple(self.permutations(rest))
             if len(members) > math.prod(f.order for f in apart):
-                apart = [Factor(tuple(rest), len(members), members=members)]
+                apart = [GroupFactor(tuple(rest), len(members), members=members)]
         return tuple(f for f in (*made, *apart) if f.order > 1)
 
-    def _blocks(self, sort: ElementSort) -> list[tuple[int, ...]]:
+    def _interchangeable_blocks(self, sort: ElementSort) -> list[tuple[int, ...]]:
         """Partition a sort into blocks of elements that a transposition alone can exchange."""
         found: list[list[int]] = []
-        for x in range(self._codec.size(sort)):
+        for x in range(self._codec.sort_size(sort)):
             for block in found:
-                if self.extended({sort.name: _exchange(self._codec.size(sort), block[0], x)}):
+                if self.extend_permutation(
+                    {sort.name: _transposition(self._codec.sort_size(sort), block[0], x)}
+                ):
                     block.append(x)
                     break
             else:
@@ -150,31 +152,31 @@ class Symmetry:
 
     def permutations(self, sorts: Sequence[ElementSort]) -> Iterator[Permutation]:
         """Yield the members of the group that move only these sorts, the identity first."""
-        choices = [list(itertools.permutations(range(self._codec.size(s)))) for s in sorts]
+        choices = [list(itertools.permutations(range(self._codec.sort_size(s)))) for s in sorts]
         for chosen in itertools.product(*choices):
-            found = self.extended({s.name: p for s, p in zip(sorts, chosen, strict=True)})
+            found = self.extend_permutation({s.name: p for s, p in zip(sorts, chosen, strict=True)})
             if found is not None:
                 yield found
 
-    def extended(self, given: Permutation) -> Permutation | None:
+    def extend_permutation(self, given: Permutation) -> Permutation | None:
         """Extend a permutation to the subset sorts, and by the identity to sorts that are not
         given. Return None if it is not a symmetry of the model."""
         permutation: dict[str, Sequence[int]] = {
-            s.name: range(self._codec.size(s)) for s in self._free
+            s.name: range(self._codec.sort_size(s)) for s in self._free
         }
         permutation.update(given)
-        if all(self._carry(s, permutation) for s in self._subsets) and all(
-            self._fixes(name, sort, permutation) for name, sort in self._constants
+        if all(self._extend_to_subsets(s, permutation) for s in self._subsets) and all(
+            self._fixes_constant(name, sort, permutation) for name, sort in self._constants
         ):
             return permutation
         return None
 
-    def _carry(self, sort: SubsetSort, permutation: dict[str, Sequence[int]]) -> bool:
+    def _extend_to_subsets(self, sort: SubsetSort, permutation: dict[str, Sequence[int]]) -> bool:
         """Extend a permutation to a subset sort. Return False if an image is not in the sort."""
         if sort.of.ordered:
             return True
         move = permutation[sort.of.name]
-        members = [frozenset(q) for q in self._codec.members(sort)]
+        members = [frozenset(q) for q in self._codec.subset_members(sort)]
         numbers = {q: i for i, q in enumerate(members)}
         images = [numbers.get(frozenset(move[i] for i in q)) for q in members]
         if None in images:
@@ -182,69 +184,71 @@ class Symmetry:
         permutation[sort.name] = [i for i in images if i is not None]
         return True
 
-    def _fixes(self, name: str, sort: Sort, permutation: Permutation) -> bool:
-        move = self.mover(sort, permutation)
-        value = self._codec.constant(name, sort)
+    def _fixes_constant(self, name: str, sort: Sort, permutation: Permutation) -> bool:
+        move = self.value_permuter(sort, permutation)
+        value = self._codec.constant_value(name, sort)
         return move is None or move(value) == value
 
     # --------------------------------------------------------------------- permuting values
     @cached_property
-    def _moves(self) -> list[list[Map | None]]:
-        return [self._move(p) for p in self.group[1:]]
+    def _state_permuters(self) -> list[list[Map | None]]:
+        return [self._cell_permuters(p) for p in self.group[1:]]
 
-    def _move(self, permutation: Permutation) -> list[Map | None]:
+    def _cell_permuters(self, permutation: Permutation) -> list[Map | None]:
         """Return a permuting function for each cell of a state, or None where it has no effect."""
         made: list[Map | None] = []
         kept = MOVES_KEPT // len(self.group)
-        for cell in self._cells.all:
+        for cell in self._cells.all_cells:
             sort = self._spec.field(cell.field).sort
             if cell.record is not None:
                 sort = (SetSort if isinstance(sort, SetSort) else BagSort)(cell.record)
-            move = self.mover(sort, permutation)
+            move = self.value_permuter(sort, permutation)
             made.append(None if move is None else lru_cache(kept)(move))
         return made
 
-    def mover(self, sort: Sort, permutation: Permutation) -> Map | None:
+    def value_permuter(self, sort: Sort, permutation: Permutation) -> Map | None:
         """Return the function that permutes values of a sort, or None if it has no effect."""
         match sort:
             case ElementSort() | SubsetSort():
                 to = permutation.get(sort.name)
                 return None if to is None or list(to) == list(range(len(to))) else to.__getitem__
             case RecordSort():
-                parts = [self.mover(s, permutation) for _, s in sort.fields]
-                return _fields(None, *parts) if any(parts) else None
+                parts = [self.value_permuter(s, permutation) for _, s in sort.fields]
+                return _tuple_permuter(None, *parts) if any(parts) else None
             case UnionSort():
-                movers = {self._codec.tags[r]: self.mover(r, permutation) for r in sort.records}
+                movers = {
+                    self._codec.tags[r]: self.value_permuter(r, permutation) for r in sort.records
+                }
                 if not any(movers.values()):
                     return None
                 return lambda v: v if (f := movers[v[0]]) is None else f(v)
             case OptionSort():
-                return _lift(self.mover(sort.of, permutation), _option)
+                return _lift_permuter(self.value_permuter(sort.of, permutation), _option_permuter)
             case TupleSort():
-                parts = [self.mover(s, permutation) for s in sort.items]
-                return _fields(*parts) if any(parts) else None
+                parts = [self.value_permuter(s, permutation) for s in sort.items]
+                return _tuple_permuter(*parts) if any(parts) else None
             case SeqSort():
-                return _lift(self.mover(sort.of, permutation), _sequence)
+                return _lift_permuter(self.value_permuter(sort.of, permutation), _sequence_permuter)
             case SetSort():
-                return _lift(self.mover(sort.of, permutation), _set)
+                return _lift_permuter(self.value_permuter(sort.of, permutation), _set_permuter)
             case BagSort():
-                return _lift(self.mover(sort.of, permutation), _bag)
+                return _lift_permuter(self.value_permuter(sort.of, permutation), _bag_permuter)
             case MapSort():
-                return self._map_mover(sort, permutation)
+                return self._map_permuter(sort, permutation)
             case _:
                 return None
 
-    def _map_mover(self, sort: MapSort, permutation: Permutation) -> Map | None:
+    def _map_permuter(self, sort: MapSort, permutation: Permutation) -> Map | None:
         """Return the function that permutes a map, whose entries move with their keys."""
-        values = self.mover(sort.value, permutation)
-        keys = self.mover(sort.key, permutation)
+        values = self.value_permuter(sort.value, permutation)
+        keys = self.value_permuter(sort.key, permutation)
         if keys is None:
-            return _lift(values, _sequence)
+            return _lift_permuter(values, _sequence_permuter)
         came_from = {
-            self._codec.key_number(sort.key, keys(key)): number
-            for number, key in enumerate(self._codec.values(sort.key))
+            self._codec.key_index(sort.key, keys(key)): number
+            for number, key in enumerate(self._codec.all_values(sort.key))
         }
-        if len(came_from) != self._codec.size(sort.key):
+        if len(came_from) != self._codec.sort_size(sort.key):
             raise InternalError(f"no permutation of the keys of {sort}")
         order = [came_from[i] for i in range(len(came_from))]
         if values is None:
@@ -252,40 +256,40 @@ class Symmetry:
         return lambda v: tuple([values(v[i]) for i in order])
 
 
-def _exchange(size: int, x: int, y: int) -> list[int]:
+def _transposition(size: int, x: int, y: int) -> list[int]:
     to = list(range(size))
     to[x], to[y] = y, x
     return to
 
 
-def _exchanges(sort: ElementSort, blocks: Iterable[tuple[int, ...]]) -> Factor:
+def _factor_of_blocks(sort: ElementSort, blocks: Iterable[tuple[int, ...]]) -> GroupFactor:
     """Build the factor of all permutations within the blocks."""
     some = tuple(b for b in blocks if len(b) > 1)
-    return Factor((sort,), math.prod(math.factorial(len(b)) for b in some), blocks=some)
+    return GroupFactor((sort,), math.prod(math.factorial(len(b)) for b in some), blocks=some)
 
 
-def _lift(move: Map | None, over: Callable[[Map], Map]) -> Map | None:
+def _lift_permuter(move: Map | None, over: Callable[[Map], Map]) -> Map | None:
     """Lift a permutation of elements to a collection, or return None if they do not move."""
     return None if move is None else over(move)
 
 
-def _option(move: Map) -> Map:
+def _option_permuter(move: Map) -> Map:
     return lambda v: None if v is None else move(v)
 
 
-def _sequence(move: Map) -> Map:
+def _sequence_permuter(move: Map) -> Map:
     return lambda v: tuple(map(move, v))
 
 
-def _set(move: Map) -> Map:
+def _set_permuter(move: Map) -> Map:
     return lambda v: frozenset(map(move, v))
 
 
-def _bag(move: Map) -> Map:
+def _bag_permuter(move: Map) -> Map:
     return lambda v: frozenset((move(x), copies) for x, copies in v)
 
 
-def _fields(*parts: Map | None) -> Map:
+def _tuple_permuter(*parts: Map | None) -> Map:
     """Apply a function to each component of a tuple; None leaves a component unchanged."""
 
     def move(v: Value) -> Value:

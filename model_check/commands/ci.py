@@ -27,7 +27,7 @@ from ..files import text_of, write_text
 from ..frontend.contents import contents, line_of
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import skipped_files, specifications
-from ..frontend.unused import unused
+from ..frontend.unused import warn_of_unused
 from .arguments import Duration
 from .options import Options
 
@@ -151,7 +151,7 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.key_for(subject, *asked)
                 if options.strict and isinstance(found, Found):  # looks at other files too
-                    name = keys.key_for(subject, *asked, *map(repr, unused(found.model)))
+                    name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
                 questions.append(Question(found, at, name))
         except BallotproofError as error:
             from .entries import mistaken  # noqa: PLC0415  # brings the engines

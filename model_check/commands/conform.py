@@ -18,8 +18,8 @@ from ..answers.verdict import ExitCode
 from ..answers.words import count
 from ..explore.system import NoEffect
 from ..frontend.discover import SPEC, find
-from ..frontend.left_out import left_out, overridden
-from ..frontend.overrides import Overrides, apply
+from ..frontend.overrides import Overrides, apply_overrides
+from ..frontend.unchecked import warn_of_lost_methods, warn_of_unchecked_methods
 from ..observed.logs.read import LogHeader, read_logs
 from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
 from .common import warn
@@ -47,7 +47,13 @@ def run_conform(
         module = model.protocol.__module__
         invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
     if invariants:
-        warn([*overridden(model), *left_out(model.protocol), *_false_assumption_warnings(model)])
+        warn(
+            [
+                *warn_of_lost_methods(model),
+                *warn_of_unchecked_methods(model.protocol),
+                *_false_assumption_warnings(model),
+            ]
+        )
     found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(f"{shown}: {count(len(lines), 'line')}, validated against {model.protocol.__name__}")
@@ -134,7 +140,7 @@ def model_for_log(head: LogHeader, spec: str | None) -> Model:
         network=head.network or None,
         restarts=head.restarts,
     )
-    return apply(model, overrides)
+    return apply_overrides(model, overrides)
 
 
 def _format_constant(constant: object) -> str:

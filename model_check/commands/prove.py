@@ -20,7 +20,7 @@ from ..answers.words import count
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof, slug_of
-from ..frontend.left_out import left_out, replaced_list
+from ..frontend.unchecked import warn_of_overwritten_list, warn_of_unchecked_methods
 from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
@@ -112,9 +112,9 @@ def run_proofs(
             selection=options.cells, cache=options.cache, least=options.minimise,
             report=report_progress,
         )  # fmt: skip
-        warn(left_out(one.proof.protocol))
+        warn(warn_of_unchecked_methods(one.proof.protocol))
         if one.proof.span is not None:
-            warn(replaced_list(one.proof.span.file, "PROOFS"))
+            warn(warn_of_overwritten_list(one.proof.span.file, "PROOFS"))
         if certifier is not None:
             certifier.certify(one.identity, made, settings, report_progress)
         return made
@@ -382,7 +382,7 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
         if missing:
             yield from wrap_list("    and gives up on ", missing)
     if p.fragment is not None:
-        yield f"  quantifiers: {p.fragment.text()}"
+        yield f"  quantifiers: {p.fragment.describe()}"
     slow = sorted((r for r in results if r.seconds >= 0.5), key=lambda r: -r.seconds)[:SLOW]
     if slow:
         shown = ", ".join(f"{r.name} {duration(r.seconds)} ({r.strategy})" for r in slow)
@@ -482,7 +482,7 @@ def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list
         row += [duration(a.made.cpu_s), verdict_word(a.code, a.made)]
         rows.append(row)
         fragment = a.made.fragment
-        fragments.append("  " + (fragment.text() if fragment is not None else "unknown"))
+        fragments.append("  " + (fragment.describe() if fragment is not None else "unknown"))
     good = sum(a.code is ExitCode.HOLDS for a in attempts)
     lines = [f"{x}{y}".rstrip() for x, y in zip(columns(rows), fragments, strict=True)]
     if good == len(attempts):
@@ -587,7 +587,7 @@ def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
         broken_trace=None
         if broken is None
         else encode_trace(one.source, broken.model, broken.behaviour, description=said),
-        fragment=None if p.fragment is None else p.fragment.text(),
+        fragment=None if p.fragment is None else p.fragment.describe(),
         unused=list(p.unused_lemmas),
         covers="" if p.scope is None else str(p.scope),
         left_out={} if p.scope is None else p.scope.left_out,

@@ -16,7 +16,7 @@ from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
 from ..answers.paint import paint_for
 from ..answers.verdict import ExitCode, Violated, worst
-from ..backends.z3.solver import Name, version
+from ..backends.z3.solver import SolverName, solver_version
 from ..check import Mistake, check, versions
 from ..engine import Engine
 from ..explore.search import Limits
@@ -93,7 +93,7 @@ def run_bounded(options: Options) -> int:
     code = worst([*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)])
     if options.json:
         answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
-        tools = {**versions(), options.solver: version(Name(options.solver))}
+        tools = {**versions(), options.solver: solver_version(SolverName(options.solver))}
         say_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
     elif options.targets:
         note_slow(sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance")
@@ -136,7 +136,7 @@ def _check_instance(
         made = check_proof_on_instance(
             conditions,
             model,
-            solver=Name(options.solver),
+            solver=SolverName(options.solver),
             resources=options.resources,
             cells=tuple(conditions.select_obligations(options.cells)) if options.cells else None,
             ctis=options.ctis,
@@ -199,7 +199,7 @@ def _json_answer(
 
 def _reachability_limits(options: Options) -> ReachabilityLimits:
     """The limits of the search for the states of counterexamples to induction."""
-    made = ReachabilityLimits(solver=Name(options.solver), steps=options.steps)
+    made = ReachabilityLimits(solver=SolverName(options.solver), steps=options.steps)
     if options.max_states is not None:
         made = replace(made, states=min(made.states, options.max_states), more=options.max_states)
     return made if options.resources is None else replace(made, resources=options.resources)

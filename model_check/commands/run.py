@@ -129,7 +129,7 @@ def instance(found: Found | FoundModule, options: Options) -> Found | FoundModul
             constants=(*found.model.constants, *options.constants),
         )
         return replace(found, model=_with_selection(module, options))
-    from ..frontend.overrides import Overrides, apply  # noqa: PLC0415  # TLA+ does not need it
+    from ..frontend.overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
 
     overrides = Overrides(
         sizes=options.sizes,
@@ -138,7 +138,7 @@ def instance(found: Found | FoundModule, options: Options) -> Found | FoundModul
         network=options.network,
         restarts=options.restarts,
     )
-    return replace(found, model=_with_selection(apply(found.model, overrides), options))
+    return replace(found, model=_with_selection(apply_overrides(found.model, overrides), options))
 
 
 def _with_selection(model: M, options: Options) -> M:
@@ -604,7 +604,7 @@ def run_show(options: Options) -> int:
         click.echo(f"# {shown_path(file)}", err=True)
         say("".join(linecache.getlines(file)).rstrip("\n"))
         return int(ExitCode.HOLDS)
-    from ..backends.interpret import source  # noqa: PLC0415  # the text alone needs none of these
+    from ..backends.interpret import generated_source  # noqa: PLC0415  # only for this form
     from ..frontend.read import read  # noqa: PLC0415  # likewise
     from ..ir.show import show  # noqa: PLC0415  # likewise
 
@@ -621,6 +621,6 @@ def run_show(options: Options) -> int:
             f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric
         )
     else:
-        text = show(spec) if options.form == "ir" else source(spec, made.model)
+        text = show(spec) if options.form == "ir" else generated_source(spec, made.model)
     say(text.rstrip("\n"))
     return int(ExitCode.HOLDS)

@@ -22,7 +22,7 @@ from ..answers.words import count
 from ..check import with_options
 from ..explore.search import Why
 from ..frontend.discover import Found
-from ..frontend.overrides import network_text, read_network
+from ..frontend.overrides import format_network, parse_network
 from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
 from .common import say, say_json
 from .options import Options
@@ -41,7 +41,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
-    grid = build_grid(models, given, [network_text(read_network(x)) for x in networks])
+    grid = build_grid(models, given, [format_network(parse_network(x)) for x in networks])
     for name in options.properties:
         if name not in (grid.model.properties or ()):
             raise UsageError(
@@ -123,7 +123,8 @@ def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
     yield from (f"{row}  {word}".rstrip() for row, word in zip(columns(rows), words, strict=True))
     if swept.skipped:
         point, reason = next(iter(swept.skipped.items()))
-        yield f"{len(swept.skipped):,} skipped, such as {grid.overrides(point).text()}: {reason}"
+        example = grid.overrides(point).describe()
+        yield f"{len(swept.skipped):,} skipped, such as {example}: {reason}"
 
 
 def closing(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
@@ -155,7 +156,7 @@ def needs(grid: Grid, known: Model) -> str:
     said = [f"{sort.__name__}={size}" for sort, size in known.sizes.items()]
     said += [f"{a.name}={known.constants[a.name]}" for a in grid.axes if a.name in known.constants]
     said += [count(known.restarts, "restart")] * bool(known.restarts)
-    said += [f"network {network_text(known.network) or 'set'}"] * any(grid.networks)
+    said += [f"network {format_network(known.network) or 'set'}"] * any(grid.networks)
     return ", ".join(said)
 
 

@@ -4,7 +4,7 @@
 which a caller tests for with ``isinstance``. States are opaque and hashable.
 
 There are three implementations: the interpreter (:mod:`..backends.interpret`) and plain Python
-(:mod:`..backends.run`), which must agree on every model, and TLA+ (:mod:`..tla.system`).
+(:mod:`..backends.plain_python`), which must agree on every model, and TLA+ (:mod:`..tla.system`).
 """
 
 from __future__ import annotations

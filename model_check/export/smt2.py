@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
-from ..backends.fol.signature import Style
+from ..backends.fol.signature import EncodingOptions
 from ..induction.conditions import conditions_of
 from ..induction.queries import QueryEncoder, is_trivially_preserved
 
@@ -22,7 +22,9 @@ def smt2(proof: Proof) -> str:
     conditions = conditions_of(proof)
     if not conditions.invariants and not conditions.steps:
         raise UsageError(f"{proof.of.__name__} has no invariant to ask about; add an @invariant")
-    lowering = QueryEncoder(conditions, Style(order=proof.order, tags=False, integers="untagged"))
+    lowering = QueryEncoder(
+        conditions, EncodingOptions(order=proof.order, tags=False, integers="untagged")
+    )
     lines = [
         f"; The invariants of {proof.protocol.__name__} are inductive if every answer is unsat.",
         "(set-info :smt-lib-version 2.6)",
@@ -33,6 +35,6 @@ def smt2(proof: Proof) -> str:
         if not questions:
             lines.append(f"; {cell.name} needs no solver")
         for question in questions:
-            text = lowering.signature.text(lowering.named_assertions(question))
+            text = lowering.signature.to_smtlib(lowering.named_assertions(question))
             lines.append(f'\n(echo "{question.name}")\n(push 1)\n{text}(check-sat)\n(pop 1)')
     return "\n".join([*lines, ""])

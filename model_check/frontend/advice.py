@@ -23,13 +23,21 @@ from ...spec.lang.source import annotated_names, import_of, show_type, text_of
 from ...spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ..ir import sorts as ir
 
-__all__ = ["first_value", "for_decorator", "for_loading", "for_mistake", "for_type"]
+__all__ = [
+    "advise_on_decorator",
+    "advise_on_diagnostic",
+    "advise_on_import_error",
+    "advise_on_type",
+    "suggest_initial_value",
+]
 
 Values = dict[str, Any]
 Ask = Callable[[str], Any]
 
 
-def for_mistake(diagnostic: Diagnostic, node: ast.AST, values: Values, ask: Ask) -> str | None:
+def advise_on_diagnostic(
+    diagnostic: Diagnostic, node: ast.AST, values: Values, ask: Ask
+) -> str | None:
     """Return specific advice for a diagnostic at ``node``, or None.
 
     ``values`` fill the placeholders of its message, and ``ask`` resolves a global name.
@@ -45,7 +53,7 @@ BY_NAME = {
 }
 
 
-def for_loading(error: BaseException, span: Span | None) -> str | None:
+def advise_on_import_error(error: BaseException, span: Span | None) -> str | None:
     """Return advice for an exception that Python raised at ``span`` while importing a file."""
     if isinstance(error, NameError):
         return import_of(error.name or "")
@@ -63,7 +71,7 @@ def for_loading(error: BaseException, span: Span | None) -> str | None:
 
 
 # --------------------------------------------------------------------------------------- types
-def for_type(annotation: Any, *, whole: bool) -> str | None:
+def advise_on_type(annotation: Any, *, whole: bool) -> str | None:
     """Suggest a replacement for an unsupported type. ``whole`` is set for a state field's type."""
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
@@ -74,7 +82,7 @@ def for_type(annotation: Any, *, whole: bool) -> str | None:
     if origin is Const:
         return f"a constant is assigned, not annotated: write `name = {show_type(annotation)}()`"
     if origin is not None:
-        return _collection(annotation, whole=whole)
+        return _advise_on_collection_type(annotation, whole=whole)
     if not isinstance(annotation, type):
         return None
     if annotation in NAMED:
@@ -107,9 +115,9 @@ BARE = {
 }  # fmt: skip
 
 
-def _collection(annotation: Any, *, whole: bool) -> str | None:
+def _advise_on_collection_type(annotation: Any, *, whole: bool) -> str | None:
     declared: dict[str, None] = {}
-    written = _instead(annotation, declared, whole=whole)
+    written = _rewrite_collection_type(annotation, declared, whole=whole)
     if written == show_type(annotation):
         return None
     if written.startswith("Map[") and not whole:
@@ -117,34 +125,38 @@ def _collection(annotation: Any, *, whole: bool) -> str | None:
     return f"write `{written}`" + "".join(f", with {text}" for text in declared)
 
 
-def _instead(annotation: Any, declared: dict[str, None], *, whole: bool) -> str:
+def _rewrite_collection_type(annotation: Any, declared: dict[str, None], *, whole: bool) -> str:
     """Rewrite a Python collection type in the specification language. The classes that the user
     must declare for it are added to ``declared``."""
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
 
-    def named(part: Any) -> str:
+    def suggest_class_name(part: Any) -> str:
         name, text = NAMED[part]
         declared[text] = None
         return name
 
-    def inner(part: Any) -> str:
-        return named(part) if part in (str, bytes) else _instead(part, declared, whole=False)
+    def rewrite_argument(part: Any) -> str:
+        return (
+            suggest_class_name(part)
+            if part in (str, bytes)
+            else _rewrite_collection_type(part, declared, whole=False)
+        )
 
     if origin in (typing.Union, UnionType) or not arguments:
         return show_type(annotation)
     match getattr(origin, "__name__", ""):
         case "list" | "Sequence" | "deque" | "Iterable" | "Collection":
-            return f"tuple[{inner(arguments[0])}, ...]"
+            return f"tuple[{rewrite_argument(arguments[0])}, ...]"
         case "set":
-            return f"{'Set' if whole else 'frozenset'}[{inner(arguments[0])}]"
+            return f"{'Set' if whole else 'frozenset'}[{rewrite_argument(arguments[0])}]"
         case "dict" | "defaultdict" | "Mapping" | "Counter":
-            key = named(int) if arguments[0] is int else inner(arguments[0])
-            return f"Map[{key}, {inner(arguments[1]) if arguments[1:] else 'int'}]"
+            key = suggest_class_name(int) if arguments[0] is int else rewrite_argument(arguments[0])
+            return f"Map[{key}, {rewrite_argument(arguments[1]) if arguments[1:] else 'int'}]"
         case _:
             return show_type(annotation)
 
 
-def first_value(sort: ir.Sort, changing: str | None) -> str:
+def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
     """Suggest an initial value for a field. ``changing`` is Map, Set, Bag, Network or None."""
     match sort:
         case _ if changing in ("Set", "Bag", "Network"):
@@ -152,9 +164,8 @@ def first_value(sort: ir.Sort, changing: str | None) -> str:
         case ir.MapSort(key=key, value=value):
             keys = key.items if isinstance(key, ir.TupleSort) else (key,)
             written = ", ".join(map(str, keys))
-            return (
-                f"fill({f'({written})' if len(keys) > 1 else written}, {first_value(value, None)})"
-            )
+            entry = suggest_initial_value(value, None)
+            return f"fill({f'({written})' if len(keys) > 1 else written}, {entry})"
         case ir.IntSort():
             return "0"
         case ir.BoolSort():
@@ -206,7 +217,7 @@ CALLS = {
 }
 
 
-def _call(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_call(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["name"]
     value = ask(name)
     if isinstance(value, type):
@@ -227,7 +238,7 @@ def _call(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return CALLS.get(name)
 
 
-def _object(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_python_object(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match values["kind"], values["name"]:
         case "a module", "random" | "secrets":
             return (
@@ -261,11 +272,11 @@ STATEMENTS = {
 }
 
 
-def _statement(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_statement(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return STATEMENTS.get(values["statement"])
 
 
-def _no_effect(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_unused_expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.Expr(value=ast.Compare(left=left, ops=[ast.Eq()], comparators=[right]) as test):
             written, value = ast.unparse(left), ast.unparse(right)
@@ -277,13 +288,13 @@ def _no_effect(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _target(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_assignment_target(node: ast.AST, values: Values, ask: Ask) -> str | None:
     if isinstance(node, ast.Tuple):
         return "write one assignment for each target"
     return None
 
 
-def _arguments(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_argument_count(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.Call(func=ast.Name("require"), args=[test, ast.Constant(value=str() as said)]):
             return f"write `require({ast.unparse(test)})  # {said}`"
@@ -292,13 +303,13 @@ def _arguments(node: ast.AST, values: Values, ask: Ask) -> str | None:
 
 
 # ---------------------------------------------------------------------------------- collections
-def _operation(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_collection_method(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.Call(func=ast.Attribute(value=of, attr=name), args=args):
             collection, given = ast.unparse(of), ", ".join(map(ast.unparse, args))
         case _:
             return None
-    kind, key = values["type"].partition("[")[0], _key_of(values["type"])
+    kind, key = values["type"].partition("[")[0], _parse_map_key_type(values["type"])
     match kind, name:
         case "tuple", "append":
             return f"write `{collection} = {collection} + ({given},)`"
@@ -326,18 +337,18 @@ def _operation(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _key_of(type_: str) -> str | None:
+def _parse_map_key_type(type_: str) -> str | None:
     """Return the key sort named in the text of a map type, or None."""
     found = re.match(r"Map\[(\w+), ", type_)
     return found.group(1) if found else None
 
 
-def _iterate(node: ast.AST, values: Values, ask: Ask) -> str | None:
-    key = _key_of(str(values["type"]))
+def _advise_on_iteration(node: ast.AST, values: Values, ask: Ask) -> str | None:
+    key = _parse_map_key_type(str(values["type"]))
     return f"iterate over its keys: `for k in {key}`" if key is not None else None
 
 
-def _comprehension(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_missing_comprehension(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["name"]
     match node:
         case ast.ListComp(elt=elt, generators=generators):
@@ -348,7 +359,7 @@ def _comprehension(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return f"write `{name}(x for x in {ast.unparse(node)})`"
 
 
-def _list(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.ListComp(elt=elt, generators=generators):
             of = generators[0].iter
@@ -366,12 +377,12 @@ def _list(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return f"write `Map({ast.unparse(node)})`" if isinstance(node, ast.DictComp) else None
 
 
 # ---------------------------------------------------------------------------------------- values
-def _condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
     text, type_ = ast.unparse(node), values["type"]
     if type_ == "int":
         return f"write `{text} != 0`, or another comparison"
@@ -380,7 +391,7 @@ def _condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return f"write `{text} is not None`" if type_.endswith("| None") else None
 
 
-def _expected(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_type_mismatch(node: ast.AST, values: Values, ask: Ask) -> str | None:
     expected, found = values["expected"], values["found"]
     match expected, found:
         case ir.SeqSort(of=of), _ if found == of:
@@ -395,7 +406,7 @@ def _expected(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _order(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_unordered_sort(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["types"]
     if not (isinstance(cls := ask(name), type) and issubclass(cls, Sort)):
         return None
@@ -408,7 +419,7 @@ def _order(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return ordered
 
 
-def _incomparable(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_incomparable_types(node: ast.AST, values: Values, ask: Ask) -> str | None:
     for one, other in (("left", "right"), ("right", "left")):
         cls = ask(values[one])
         if values[other] == "int" and isinstance(cls, type) and issubclass(cls, Sort):
@@ -416,7 +427,7 @@ def _incomparable(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return None
 
 
-def _identity(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_is_operator(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.Compare(left=left, ops=[ast.Is() | ast.IsNot() as op], comparators=[right]):
             sign = "==" if isinstance(op, ast.Is) else "!="
@@ -425,7 +436,7 @@ def _identity(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.UnaryOp(op=ast.Invert(), operand=operand):
             return f"write `not {ast.unparse(operand)}` to negate a bool"
@@ -437,7 +448,7 @@ def _expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _arithmetic(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_arithmetic(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match values["left"]:
         case ir.ElementSort(name=name, ordered=True):
             text = ast.unparse(node.left) if isinstance(node, ast.BinOp) else "x"
@@ -449,7 +460,7 @@ def _arithmetic(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _field(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_missing_field(node: ast.AST, values: Values, ask: Ask) -> str | None:
     if isinstance(sort := values["type"], ir.ElementSort):
         field = f"{values['name']}: Map[{sort}, ...]"
         return f"keep per-element data in a field of the protocol, `{field}`"
@@ -465,7 +476,7 @@ DECORATORS = {
 }
 
 
-def for_decorator(decorator: ast.expr, name: str) -> str | None:
+def advise_on_decorator(decorator: ast.expr, name: str) -> str | None:
     """Suggest what to write instead of a Python decorator on the method ``name``."""
     written = ast.unparse(decorator).partition("(")[0].rpartition(".")[2]
     advice = DECORATORS.get(written)
@@ -473,23 +484,23 @@ def for_decorator(decorator: ast.expr, name: str) -> str | None:
 
 
 ADVICE: dict[Diagnostic, Callable[[ast.AST, Values, Ask], str | None]] = {
-    Diagnostic.ARGUMENT_COUNT: _arguments,
-    Diagnostic.ARITHMETIC: _arithmetic,
-    Diagnostic.ASSIGN_TARGET: _target,
-    Diagnostic.CONDITION_NOT_BOOL: _condition,
-    Diagnostic.DICT_DISPLAY: _dict,
-    Diagnostic.EXPECTED: _expected,
-    Diagnostic.EXPRESSION: _expression,
-    Diagnostic.EXPRESSION_STATEMENT: _no_effect,
-    Diagnostic.FOREIGN_CALL: _call,
-    Diagnostic.FOREIGN_OBJECT: _object,
-    Diagnostic.INCOMPARABLE: _incomparable,
-    Diagnostic.IS_NOT_NONE: _identity,
-    Diagnostic.LIST_DISPLAY: _list,
-    Diagnostic.NOT_ITERABLE: _iterate,
-    Diagnostic.NO_COMPREHENSION: _comprehension,
-    Diagnostic.NO_FIELD: _field,
-    Diagnostic.NO_ORDER: _order,
-    Diagnostic.SET_METHOD: _operation,
-    Diagnostic.STATEMENT: _statement,
+    Diagnostic.ARGUMENT_COUNT: _advise_on_argument_count,
+    Diagnostic.ARITHMETIC: _advise_on_arithmetic,
+    Diagnostic.ASSIGN_TARGET: _advise_on_assignment_target,
+    Diagnostic.CONDITION_NOT_BOOL: _advise_on_condition,
+    Diagnostic.DICT_DISPLAY: _advise_on_dict,
+    Diagnostic.EXPECTED: _advise_on_type_mismatch,
+    Diagnostic.EXPRESSION: _advise_on_expression,
+    Diagnostic.EXPRESSION_STATEMENT: _advise_on_unused_expression,
+    Diagnostic.FOREIGN_CALL: _advise_on_call,
+    Diagnostic.FOREIGN_OBJECT: _advise_on_python_object,
+    Diagnostic.INCOMPARABLE: _advise_on_incomparable_types,
+    Diagnostic.IS_NOT_NONE: _advise_on_is_operator,
+    Diagnostic.LIST_DISPLAY: _advise_on_list,
+    Diagnostic.NOT_ITERABLE: _advise_on_iteration,
+    Diagnostic.NO_COMPREHENSION: _advise_on_missing_comprehension,
+    Diagnostic.NO_FIELD: _advise_on_missing_field,
+    Diagnostic.NO_ORDER: _advise_on_unordered_sort,
+    Diagnostic.SET_METHOD: _advise_on_collection_method,
+    Diagnostic.STATEMENT: _advise_on_statement,
 }

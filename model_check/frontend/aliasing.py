@@ -9,30 +9,30 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterator
 
-from .reading import is_set
+from .dispatch import is_mutable_set
 from .scope import Scope
 
-__all__ = ["live_alias", "note_sets"]
+__all__ = ["find_live_alias", "record_set_locals"]
 
 
-def note_sets(block: ast.stmt, scope: Scope) -> None:
+def record_set_locals(block: ast.stmt, scope: Scope) -> None:
     """Record every local that a statement may bind to a set, in any iteration of a loop."""
-    bindings = list(_bindings(block))
-    while new := {x for x, value in bindings if is_set(value, scope)} - scope.names.sets:
+    bindings = list(_find_bindings(block))
+    while new := {x for x, value in bindings if is_mutable_set(value, scope)} - scope.names.sets:
         scope.names.sets |= new
 
 
-def live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | None:
+def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | None:
     """Find another local that may refer to the set which ``update`` mutates and that may be read
     afterwards. Return None if there is none."""
-    if not isinstance(update.target, ast.Name) or not is_set(update.target, scope):
+    if not isinstance(update.target, ast.Name) or not is_mutable_set(update.target, scope):
         return None
     loops = [x for x in ast.walk(function) if isinstance(x, ast.For) and update in ast.walk(x)]
     region: ast.stmt = loops[0] if loops else update  # the outermost loop
     copies = [
         {name, value.id}
-        for name, value in _bindings(function)
-        if isinstance(value, ast.Name) and _start(value) < _end(region)
+        for name, value in _find_bindings(function)
+        if isinstance(value, ast.Name) and _start_position(value) < _end_position(region)
     ]
     group = {update.target.id}
     while more := {name for pair in copies if pair & group for name in pair} - group:
@@ -40,14 +40,14 @@ def live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | 
     others = (group - {update.target.id}) & scope.names.sets
     read = [x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id in others]
     updated = [x.target for x in ast.walk(function) if isinstance(x, ast.AugAssign)]
-    after = _start(region) if loops else _end(region)
+    after = _start_position(region) if loops else _end_position(region)
     for x in read:
-        if _start(x) >= after and (isinstance(x.ctx, ast.Load) or x in updated):
+        if _start_position(x) >= after and (isinstance(x.ctx, ast.Load) or x in updated):
             return x.id
     return None
 
 
-def _bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
+def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
     """Yield each local that an assignment or capture pattern binds to a whole expression."""
     for node in ast.walk(root):
         match node:
@@ -66,9 +66,9 @@ def _bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
                 pass
 
 
-def _start(node: ast.expr | ast.stmt) -> tuple[int, int]:
+def _start_position(node: ast.expr | ast.stmt) -> tuple[int, int]:
     return node.lineno, node.col_offset
 
 
-def _end(node: ast.stmt) -> tuple[int, int]:
+def _end_position(node: ast.stmt) -> tuple[int, int]:
     return node.end_lineno or node.lineno, node.end_col_offset or 0

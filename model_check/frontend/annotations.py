@@ -25,13 +25,13 @@ from ...spec.lang.source import (
 )
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
-from .advice import for_type
+from .advice import advise_on_type
+from .duplicates import check_class_duplicates
 from .special_methods import RECORD_BASE_ADVICE, check_value_class
-from .twice import note_twice
 
 __all__ = [
-    "Annotations",
-    "failing_in",
+    "AnnotationTranslator",
+    "error_factory",
 ]
 
 
@@ -39,7 +39,7 @@ Fail = Callable[..., SpecError]
 
 
 @dataclass
-class Annotations:
+class AnnotationTranslator:
     """Translates annotations to sorts, and registers every sort and record in order of first
     use."""
 
@@ -49,7 +49,7 @@ class Annotations:
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
 
-    def value(self, annotation: Any, fail: Fail, *, whole: bool = False) -> ir.Sort:
+    def value_sort(self, annotation: Any, fail: Fail, *, whole: bool = False) -> ir.Sort:
         """Translate the type of a value: a local, parameter, record field or collection element, or
         with ``whole`` a state field.
 
@@ -63,51 +63,53 @@ class Annotations:
         if annotation is int:
             return ir.INT
         if origin is tuple and len(arguments) == 2 and arguments[1] is Ellipsis:
-            return ir.SeqSort(self.value(arguments[0], fail))
+            return ir.SeqSort(self.value_sort(arguments[0], fail))
         if origin is tuple and arguments:
-            return ir.TupleSort(tuple(self.value(a, fail) for a in arguments))
+            return ir.TupleSort(tuple(self.value_sort(a, fail) for a in arguments))
         if origin is frozenset:
-            return ir.SetSort(self.value(arguments[0], fail))
+            return ir.SetSort(self.value_sort(arguments[0], fail))
         if origin in (typing.Union, UnionType):
             rest = [a for a in arguments if a is not type(None)]
-            inner = self._union(rest, annotation, fail)
+            inner = self._union_sort(rest, annotation, fail)
             return ir.OptionSort(inner) if len(rest) < len(arguments) else inner
         if isinstance(annotation, type) and annotation not in (Sort, TotalOrder, Enum):
             if issubclass(annotation, Sort):
-                return self.element(annotation)
+                return self.element_sort(annotation)
             if issubclass(annotation, Enum):
-                return self.enum(annotation)
+                return self.enum_sort(annotation)
             if getattr(annotation, "__record__", False):
-                return self.record(annotation, fail)
+                return self.record_sort(annotation, fail)
         raise fail(Diagnostic.FIELD_TYPE, type=show_type(annotation)).advised(
-            for_type(annotation, whole=whole)
+            advise_on_type(annotation, whole=whole)
         )
 
-    def _union(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
+    def _union_sort(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
         if len(parts) == 1:
-            return self.value(parts[0], fail)
-        records = [self.value(p, fail) for p in parts]
+            return self.value_sort(parts[0], fail)
+        records = [self.value_sort(p, fail) for p in parts]
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
-            raise error.advised(for_type(annotation, whole=False))
+            raise error.advised(advise_on_type(annotation, whole=False))
         return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
 
-    def state(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def field_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a state field. For a Network, return the sort of its messages."""
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
         if origin is Map:
-            return ir.MapSort(self.key(arguments[0], fail), self.value(arguments[1], fail))
+            return ir.MapSort(
+                self.key_sort(arguments[0], fail), self.value_sort(arguments[1], fail)
+            )
         if origin is Set:
-            return ir.SetSort(self.value(arguments[0], fail))
+            return ir.SetSort(self.value_sort(arguments[0], fail))
         if origin is Bag:
-            return ir.BagSort(self.value(arguments[0], fail))
+            return ir.BagSort(self.value_sort(arguments[0], fail))
         if origin is Network:
-            return self.value(arguments[0], fail)
-        return self.value(annotation, fail, whole=True)
+            return self.value_sort(arguments[0], fail)
+        return self.value_sort(annotation, fail, whole=True)
 
-    def key(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the key type of a map."""
-        sort = self.value(annotation, fail)
+        sort = self.value_sort(annotation, fail)
         parts = sort.items if isinstance(sort, ir.TupleSort) else (sort,)
         if not all(isinstance(p, ir.ElementSort | ir.SubsetSort | ir.EnumSort) for p in parts):
             error = fail(Diagnostic.MAP_KEY, type=sort)
@@ -115,49 +117,49 @@ class Annotations:
             raise error.advised(numbers if sort == ir.INT else None)
         return sort
 
-    def element(self, cls: type[Any]) -> ir.ElementSort | ir.SubsetSort:
+    def element_sort(self, cls: type[Any]) -> ir.ElementSort | ir.SubsetSort:
         if cls not in self.elements:
-            self._admit(cls, own_sorts=True)
+            self._register_class(cls, own_sorts=True)
             if issubclass(cls, SubsetOf):
-                base = self.element(cls.base())
+                base = self.element_sort(cls.base())
                 assert isinstance(base, ir.ElementSort)
                 self.elements[cls] = ir.SubsetSort(cls.__name__, base, issubclass(cls, QuorumOf))
             else:
                 self.elements[cls] = ir.ElementSort(cls.__name__, issubclass(cls, TotalOrder))
         return self.elements[cls]
 
-    def universe(self, cls: type[Any]) -> ir.Sort:
+    def iterable_sort(self, cls: type[Any]) -> ir.Sort:
         """Translate a sort or enumeration class, that is, a class that can be iterated over."""
-        return self.enum(cls) if issubclass(cls, Enum) else self.element(cls)
+        return self.enum_sort(cls) if issubclass(cls, Enum) else self.element_sort(cls)
 
-    def enum(self, cls: type[Enum]) -> ir.EnumSort:
+    def enum_sort(self, cls: type[Enum]) -> ir.EnumSort:
         if cls not in self.enums:
-            self._admit(cls)
+            self._register_class(cls)
             self.enums[cls] = ir.EnumSort(cls.__name__, tuple(m.name for m in cls))
         return self.enums[cls]
 
-    def record(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
+    def record_sort(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
         """Translate a record class. **Errors** at the first field whose type is not a value
         type."""
         if cls not in self.records:
             if cls in self._open:
                 raise fail(Diagnostic.RECURSIVE_RECORD, record=cls.__name__)
-            self._admit(cls)
+            self._register_class(cls)
             hints = hints_of(cls)
             self._open.append(cls)
             try:
                 parts = []
                 for f in fields(cls):
                     at = member_span(cls, f.name)
-                    parts.append((f.name, self.value(hints[f.name], failing_in(at))))
+                    parts.append((f.name, self.value_sort(hints[f.name], error_factory(at))))
             finally:
                 self._open.pop()
             self.records[cls] = ir.RecordSort(cls.__name__, tuple(parts))
         return self.records[cls]
 
-    def _admit(self, cls: type[Any], *, own_sorts: bool = False) -> None:
+    def _register_class(self, cls: type[Any], *, own_sorts: bool = False) -> None:
         """Validate a class and register it under its name. **Errors** BP134, BP136."""
-        _plain(cls, own_sorts=own_sorts)
+        _check_class_body(cls, own_sorts=own_sorts)
         check_value_class(cls, (*self.records, *self._open))
         other = self._named.setdefault(cls.__name__, cls)
         if other is not cls:
@@ -166,13 +168,13 @@ class Annotations:
             )
 
 
-def _plain(cls: type[Any], *, own_sorts: bool = False) -> None:
+def _check_class_body(cls: type[Any], *, own_sorts: bool = False) -> None:
     """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
     engine would run it. **Errors** BP134, BP137, BP140."""
     file, node = class_ast(cls)
     twice = Mistakes()
-    note_twice(file, node.body, twice)
-    _note_members(cls, twice)
+    check_class_duplicates(file, node.body, twice)
+    _check_enum_aliases(cls, twice)
     twice.report()
     for statement in node.body:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef):
@@ -193,7 +195,7 @@ def _plain(cls: type[Any], *, own_sorts: bool = False) -> None:
                 )
 
 
-def _note_members(cls: type[Any], mistakes: Mistakes) -> None:
+def _check_enum_aliases(cls: type[Any], mistakes: Mistakes) -> None:
     """Record an error for each enumeration member that is an alias of an earlier one."""
     for name, member in cls.__members__.items() if issubclass(cls, Enum) else ():
         if name != member.name:
@@ -203,7 +205,7 @@ def _note_members(cls: type[Any], mistakes: Mistakes) -> None:
             )
 
 
-def failing_in(span: Span | None) -> Fail:
+def error_factory(span: Span | None) -> Fail:
     """Return a function that builds errors located at an annotation, or at the part of it that an
     error names as its ``type``."""
 

@@ -10,12 +10,28 @@ from collections.abc import Callable
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.sorts import NEVER, NeverSort, ordered, subsort
+from ..ir.sorts import NEVER, NeverSort, is_ordered, is_subsort
 
 __all__ = [
-    "COLLECTIONS", "NOTHING", "Facts", "coerced", "element_of", "in_order", "is_open", "join",
-    "joined", "narrow", "not_empty", "number", "only_of", "present", "show_sort",
-    "some", "taken_for", "union_of", "widened",
+    "COLLECTIONS",
+    "NOTHING",
+    "Facts",
+    "element_sort_of",
+    "filter_by_sort",
+    "guarded_cast",
+    "has_unknown_element_sort",
+    "int_literal",
+    "is_ordered_domain",
+    "join_sorts",
+    "merge_narrowings",
+    "narrow",
+    "nonempty_test",
+    "show_sort",
+    "strip_narrowing",
+    "strip_optional",
+    "try_coerce",
+    "union_of_records",
+    "unwrap_optional",
 ]  # fmt: skip
 
 COLLECTIONS = (ir.SetSort, ir.BagSort, ir.SeqSort)
@@ -29,23 +45,23 @@ Items = tuple[n.Expr, ...]
 
 
 # ------------------------------------------------------------------------------------- sorts
-def join(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
+def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
     """Return the least upper bound of two sorts, or None if there is none."""
-    if subsort(a, b):
+    if is_subsort(a, b):
         return b
-    if subsort(b, a):
+    if is_subsort(b, a):
         return a
     if isinstance(a, ir.OptionSort) or isinstance(b, ir.OptionSort):
-        inner = join(some(a), some(b))
+        inner = join_sorts(strip_optional(a), strip_optional(b))
         return ir.OptionSort(inner) if inner is not None else None
     for kind in COLLECTIONS:
         if isinstance(a, kind) and isinstance(b, kind):
-            inner = join(a.of, b.of)
+            inner = join_sorts(a.of, b.of)
             return kind(inner) if inner is not None else None
     if isinstance(a, ir.TupleSort) and isinstance(b, ir.TupleSort):
         if len(a.items) != len(b.items):
             return None
-        sorts = [join(x, y) for x, y in zip(a.items, b.items, strict=True)]
+        sorts = [join_sorts(x, y) for x, y in zip(a.items, b.items, strict=True)]
         return None if None in sorts else ir.TupleSort(tuple(s for s in sorts if s is not None))
     records = [r for s in (a, b) for r in ir.records_of(s)]
     if len(records) > 1 and all(ir.records_of(s) for s in (a, b)):
@@ -53,37 +69,37 @@ def join(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
     return None
 
 
-def joined(ways: list[Facts]) -> Facts:
+def merge_narrowings(ways: list[Facts]) -> Facts:
     """Merge the narrowed sorts of alternative paths, of which there is at least one."""
     found: dict[str, ir.Sort | None] = dict(ways[0])
     for facts in ways[1:]:
         found = {
-            path: join(sort, facts[path])
+            path: join_sorts(sort, facts[path])
             for path, sort in found.items()
             if sort is not None and path in facts
         }
     return {path: sort for path, sort in found.items() if sort is not None}
 
 
-def some(sort: ir.Sort) -> ir.Sort:
+def strip_optional(sort: ir.Sort) -> ir.Sort:
     """Return the sort without None."""
     return sort.of if isinstance(sort, ir.OptionSort) else sort
 
 
-def union_of(records: tuple[ir.RecordSort, ...]) -> ir.Sort:
+def union_of_records(records: tuple[ir.RecordSort, ...]) -> ir.Sort:
     """Return the union sort of one or more record classes."""
     return records[0] if len(records) == 1 else ir.UnionSort(records)
 
 
-def is_open(sort: ir.Sort) -> bool:
+def has_unknown_element_sort(sort: ir.Sort) -> bool:
     """Return whether the element sort of an empty collection, or of None, is still unknown."""
     match sort:
         case NeverSort():
             return True
         case ir.OptionSort() | ir.SetSort() | ir.SeqSort():
-            return is_open(sort.of)
+            return has_unknown_element_sort(sort.of)
         case ir.TupleSort():
-            return any(is_open(s) for s in sort.items)
+            return any(has_unknown_element_sort(s) for s in sort.items)
         case _:
             return False
 
@@ -102,11 +118,11 @@ def show_sort(sort: ir.Sort) -> str:
 
 
 # ------------------------------------------------------------------------------- expressions
-def coerced(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
+def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
     """Convert ``e`` to ``sort``. Return None if it can never have that sort."""
     match e:
         case n.If():
-            then, orelse = coerced(e.then, sort), coerced(e.orelse, sort)
+            then, orelse = try_coerce(e.then, sort), try_coerce(e.orelse, sort)
             if then is None or orelse is None:
                 return None
             return n.If(e.test, then, orelse, sort, span=e.span)
@@ -114,49 +130,51 @@ def coerced(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             optional = isinstance(sort, ir.OptionSort)
             return n.Literal(None, sort, span=e.span) if optional else None
         case n.Seq() | n.Tuple() if isinstance(sort, ir.SeqSort):
-            return _items(e.items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
+            return _coerce_items(e.items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
         case n.Tuple() if isinstance(sort, ir.TupleSort) and len(sort.items) == len(e.items):
-            parts = [coerced(x, s) for x, s in zip(e.items, sort.items, strict=True)]
+            parts = [try_coerce(x, s) for x, s in zip(e.items, sort.items, strict=True)]
             whole = tuple(p for p in parts if p is not None)
             return n.Tuple(whole, sort, span=e.span) if len(whole) == len(parts) else None
         case n.SetOf() if isinstance(sort, ir.SetSort | ir.BagSort):
-            return _items(e.items, sort.of, lambda xs: n.SetOf(xs, sort, span=e.span))
+            return _coerce_items(e.items, sort.of, lambda xs: n.SetOf(xs, sort, span=e.span))
         case n.Fold(op=n.Op.SET | n.Op.SEQ) if isinstance(sort, ir.SetSort | ir.SeqSort):
-            body = coerced(e.body, sort.of)
+            body = try_coerce(e.body, sort.of)
             if body is not None and type(e.sort) is type(sort):
                 return n.Fold(e.op, body, e.generators, sort, span=e.span)
-        case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() if is_open(e.sort):
-            left, right = coerced(e.left, sort), coerced(e.right, sort)
+        case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() if has_unknown_element_sort(
+            e.sort
+        ):
+            left, right = try_coerce(e.left, sort), try_coerce(e.right, sort)
             if left is not None and right is not None:
                 return type(e)(left, right, sort, span=e.span)
-        case n.Some() if not subsort(e.sort, sort) or is_open(e.sort):
-            return coerced(e.of, sort)
-        case n.Slice() if is_open(e.sort):
-            of = coerced(e.of, sort)
+        case n.Some() if not is_subsort(e.sort, sort) or has_unknown_element_sort(e.sort):
+            return try_coerce(e.of, sort)
+        case n.Slice() if has_unknown_element_sort(e.sort):
+            of = try_coerce(e.of, sort)
             return None if of is None else n.Slice(of, e.low, e.high, sort, span=e.span)
-    if subsort(e.sort, sort):
+    if is_subsort(e.sort, sort):
         return e
     if isinstance(e.sort, ir.TupleSort) and isinstance(sort, ir.SeqSort | ir.TupleSort):
-        apart = n.Tuple(_parts(e), e.sort, span=e.span)
-        return None if isinstance(e, n.Tuple) else coerced(apart, sort)
+        apart = n.Tuple(_tuple_components(e), e.sort, span=e.span)
+        return None if isinstance(e, n.Tuple) else try_coerce(apart, sort)
     if isinstance(sort, ir.OptionSort) and not isinstance(e.sort, ir.OptionSort):
-        inner = coerced(e, sort.of)
+        inner = try_coerce(e, sort.of)
         return n.Some(inner, sort, span=e.span) if inner is not None else None
     if isinstance(e.sort, ir.OptionSort) and not isinstance(sort, ir.OptionSort):
-        return coerced(present(e, passed_on=True), sort)
+        return try_coerce(unwrap_optional(e, passed_on=True), sort)
     if isinstance(e.sort, ir.OptionSort):
         absent, nothing = n.IsNone(e, span=e.span), n.Literal(None, e.sort, span=e.span)
-        return coerced(n.If(absent, nothing, present(e), e.sort, span=e.span), sort)
+        return try_coerce(n.If(absent, nothing, unwrap_optional(e), e.sort, span=e.span), sort)
     if isinstance(sort, ir.SetSort | ir.SeqSort) and type(e.sort) is type(sort):
-        return _one_by_one(e, sort)
+        return _coerce_elementwise(e, sort)
     return None
 
 
-def _one_by_one(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
+def _coerce_elementwise(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     """Convert a collection to ``sort`` by converting each element."""
-    of = element_of(e)
+    of = element_sort_of(e)
     name = f"each {of}"  # cannot clash with a user's name or with a nested conversion
-    body = coerced(n.Var(name, of, span=e.span), sort.of)
+    body = try_coerce(n.Var(name, of, span=e.span), sort.of)
     if body is None:
         return None
     generator = n.Generator(name, of, e, None, span=e.span)
@@ -164,7 +182,7 @@ def _one_by_one(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     return n.Fold(op, body, (generator,), sort, span=e.span)
 
 
-def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
+def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
     """Cast ``e`` to ``sort`` for a lookup in a collection, where a value of another sort is not an
     error: None is simply not in a set of nodes.
 
@@ -173,11 +191,11 @@ def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
     """
     span = e.span
     tests: list[n.Expr | None]
-    if join(e.sort, sort) in (sort, None):
-        made = coerced(e, sort)
+    if join_sorts(e.sort, sort) in (sort, None):
+        made = try_coerce(e, sort)
         return None if made is None else (None, made)
     if isinstance(e.sort, ir.OptionSort):
-        absent, inner = n.IsNone(e, span=span), taken_for(present(e), sort)
+        absent, inner = n.IsNone(e, span=span), guarded_cast(unwrap_optional(e), sort)
         if inner is None or e.sort == NOTHING:
             return None
         test, made = inner
@@ -186,10 +204,10 @@ def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
             return (test and n.Or((absent, test), span=span)), made
         tests = [n.Not(absent, span=span), test]
     elif isinstance(sort, ir.OptionSort):
-        inner = taken_for(e, sort.of)
+        inner = guarded_cast(e, sort.of)
         return inner and (inner[0], n.Some(inner[1], sort, span=span))
     elif isinstance(sort, ir.TupleSort):
-        parts = [p for p in map(taken_for, _parts(e), sort.items) if p is not None]
+        parts = [p for p in map(guarded_cast, _tuple_components(e), sort.items) if p is not None]
         if len(parts) < len(sort.items):
             return None
         tests, made = (
@@ -197,24 +215,24 @@ def taken_for(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
             n.Tuple(tuple(x for _, x in parts), sort, span=span),
         )
     elif isinstance(sort, ir.SetSort | ir.SeqSort):
-        kept = only_of(e, sort)
+        kept = filter_by_sort(e, sort)
         if kept is None:
             return None
         return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
     elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
-        made = narrow(e, union_of(common))
+        made = narrow(e, union_of_records(common))
     else:
         return None
     asked = tuple(test for test in tests if test is not None)
     return (n.And(asked, span=span) if len(asked) > 1 else next(iter(asked), None)), made
 
 
-def only_of(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
+def filter_by_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     """Filter a collection to the elements that a collection of ``sort`` can hold."""
-    of = element_of(e)
+    of = element_sort_of(e)
     each = n.Var(f"each {of}", of, span=e.span)
-    taken = taken_for(each, sort.of)
+    taken = guarded_cast(each, sort.of)
     if taken is None:
         return None
     generator = n.Generator(each.name, of, e, taken[0], span=e.span)
@@ -222,19 +240,19 @@ def only_of(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     return n.Fold(op, taken[1], (generator,), sort, span=e.span)
 
 
-def _parts(e: n.Expr) -> Items:
+def _tuple_components(e: n.Expr) -> Items:
     assert isinstance(e.sort, ir.TupleSort)
     if isinstance(e, n.Tuple):
         return e.items
     return tuple(n.Item(e, i, s, span=e.span) for i, s in enumerate(e.sort.items))
 
 
-def _items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Expr | None:
-    parts = [coerced(x, sort) for x in items]
+def _coerce_items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Expr | None:
+    parts = [try_coerce(x, sort) for x in items]
     return None if None in parts else make(tuple(p for p in parts if p is not None))
 
 
-def present(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
+def unwrap_optional(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
     """Unwrap ``e`` if it is optional."""
     if isinstance(e.sort, ir.OptionSort):
         return n.Unwrap(e, e.sort.of, passed_on, span=e.span)
@@ -244,42 +262,42 @@ def present(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
 def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Narrow ``e`` to a sort that earlier tests have established."""
     if isinstance(e.sort, ir.OptionSort) and isinstance(sort, ir.OptionSort):
-        if sort in (e.sort, NOTHING) or not subsort(sort, e.sort):
+        if sort in (e.sort, NOTHING) or not is_subsort(sort, e.sort):
             return e
-        inner = n.Some(narrow(present(e), sort.of), sort, span=e.span)
+        inner = n.Some(narrow(unwrap_optional(e), sort.of), sort, span=e.span)
         nothing = n.Literal(None, sort, span=e.span)
         return n.If(n.IsNone(e, span=e.span), nothing, inner, sort, span=e.span)
     if not isinstance(sort, ir.OptionSort):
-        e = present(e)
-    if isinstance(e.sort, ir.UnionSort) and sort != e.sort and subsort(sort, e.sort):
+        e = unwrap_optional(e)
+    if isinstance(e.sort, ir.UnionSort) and sort != e.sort and is_subsort(sort, e.sort):
         e = n.As(e, sort, span=e.span)
     return e
 
 
-def widened(e: n.Expr) -> n.Expr:
+def strip_narrowing(e: n.Expr) -> n.Expr:
     """Remove narrowing casts, so that a record has its declared sort again."""
     while isinstance(e, n.As):
         e = e.of
     return e
 
 
-def number(value: int, e: n.Expr | n.Stmt) -> n.Literal:
+def int_literal(value: int, e: n.Expr | n.Stmt) -> n.Literal:
     """Build an int literal that is not in the source, with the span of ``e``."""
     return n.Literal(value, ir.INT, span=e.span)
 
 
-def not_empty(e: n.Expr) -> n.Expr:
-    return n.Lt(number(0, e), n.Size(e, span=e.span), span=e.span)
+def nonempty_test(e: n.Expr) -> n.Expr:
+    return n.Lt(int_literal(0, e), n.Size(e, span=e.span), span=e.span)
 
 
-def element_of(collection: n.Expr) -> ir.Sort:
+def element_sort_of(collection: n.Expr) -> ir.Sort:
     """Return the sort of the elements of a collection."""
     assert isinstance(collection.sort, COLLECTIONS)
     return collection.sort.of
 
 
-def in_order(domain: n.Expr) -> bool:
+def is_ordered_domain(domain: n.Expr) -> bool:
     """Return whether a domain is ordered: a sequence, range, total order or enumeration."""
     if isinstance(domain, n.All):
-        return isinstance(domain.of, ir.EnumSort) or ordered(domain.of)
+        return isinstance(domain.of, ir.EnumSort) or is_ordered(domain.of)
     return isinstance(domain.sort, ir.SeqSort)

@@ -28,12 +28,12 @@ from ...spec.lang.source import (
 from ...spec.lang.values import Bag, Map, Set
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .advice import for_decorator
-from .annotations import failing_in
-from .method import Declared
-from .twice import check_names
+from .advice import advise_on_decorator
+from .annotations import error_factory
+from .context import ProtocolContext
+from .duplicates import check_duplicate_definitions
 
-__all__ = ["check_methods", "is_mark", "read_constants", "read_fields"]
+__all__ = ["check_methods", "is_language_decorator", "read_constants", "read_fields"]
 
 DECORATORS = (
     action, claims.invariant, claims.step_invariant, claims.reachable, claims.eventually,
@@ -43,17 +43,17 @@ DECORATORS = (
 
 
 # ------------------------------------------------------------------------------------ fields
-def read_constants(d: Declared) -> None:
+def read_constants(d: ProtocolContext) -> None:
     for name, const in constants_of(d.protocol).items():
-        fail = failing_in(member_span(d.protocol, name))
+        fail = error_factory(member_span(d.protocol, name))
         try:
-            d.constants[name] = d.annotations.value(const.annotation(), fail)
+            d.constants[name] = d.annotations.value_sort(const.annotation(), fail)
         except SpecError as error:
             d.mistakes.add(error)
             d.unclear.add(name)
 
 
-def read_fields(d: Declared) -> None:
+def read_fields(d: ProtocolContext) -> None:
     hints, wrong = sound_hints(d.protocol)
     wrong.into(d.mistakes)
     for name in field_names(d.protocol):
@@ -66,13 +66,13 @@ def read_fields(d: Declared) -> None:
             d.unclear.add(name)
 
 
-def _read_field(d: Declared, name: str, annotation: Any) -> None:
+def _read_field(d: ProtocolContext, name: str, annotation: Any) -> None:
     inner, persists = persistence(annotation)
     span = member_span(d.protocol, name)
-    sort = d.annotations.state(inner, failing_in(span))
+    sort = d.annotations.field_sort(inner, error_factory(span))
     kind = get_origin(inner)
     if kind is NetworkField:
-        messages, (network, sort) = sort, _network(d, name, sort)
+        messages, (network, sort) = sort, _network_representation(d, name, sort)
         d.messages[name], d.network_of[name] = messages, network
     if kind in (Map, Set, Bag, NetworkField):
         d.changing[name] = kind.__name__
@@ -82,18 +82,22 @@ def _read_field(d: Declared, name: str, annotation: Any) -> None:
     d.declarations.append(declared)
 
 
-def _network(d: Declared, name: str, messages: ir.Sort) -> tuple[n.Network, ir.Sort]:
+def _network_representation(
+    d: ProtocolContext, name: str, messages: ir.Sort
+) -> tuple[n.Network, ir.Sort]:
     """Return how a Network field is represented under the instance's network model."""
     match d.model.network:
         case BagNetwork():
             return n.Network.BAG, ir.BagSort(messages)
         case FifoNetwork():
-            return n.Network.FIFO, ir.MapSort(_channels(d, name, messages), ir.SeqSort(messages))
+            return n.Network.FIFO, ir.MapSort(
+                _channel_key_sort(d, name, messages), ir.SeqSort(messages)
+            )
         case _:
             return n.Network.SET, ir.SetSort(messages)
 
 
-def _channels(d: Declared, name: str, messages: ir.Sort) -> ir.TupleSort:
+def _channel_key_sort(d: ProtocolContext, name: str, messages: ir.Sort) -> ir.TupleSort:
     """Return the sort of (source, destination) pairs, which all messages must share."""
 
     def fail(record: ir.Sort) -> SpecError:
@@ -112,10 +116,10 @@ def _channels(d: Declared, name: str, messages: ir.Sort) -> ir.TupleSort:
 
 
 # ----------------------------------------------------------------------------------- methods
-def check_methods(d: Declared) -> None:
+def check_methods(d: ProtocolContext) -> None:
     """Check that methods are plain functions with the language's decorators, and that each override
     keeps the role (action or property) of the method it overrides."""
-    check_names(d.protocol, d.mistakes)
+    check_duplicate_definitions(d.protocol, d.mistakes)
     kinds: dict[str, tuple[str, type[Any]]] = {}
     for cls in reversed(d.protocol.__mro__):
         if cls in (Protocol, object):
@@ -129,15 +133,18 @@ def check_methods(d: Declared) -> None:
                     d.mistakes.add(error)
                     d.refused[vars(cls)[node.name]] = error
                     d.unclear.add(node.name)
-        for node in _in_blocks(tree):
+        for node in _conditionally_defined_methods(tree):
             with d.mistakes.noted():
-                if any(is_mark(x, sys.modules[cls.__module__]) for x in node.decorator_list):
+                if any(
+                    is_language_decorator(x, sys.modules[cls.__module__])
+                    for x in node.decorator_list
+                ):
                     _check_decorators(file, node, sys.modules[cls.__module__])
     if not d.mistakes:
-        _check_members(d)
+        _check_shadowed_methods(d)
 
 
-def _in_blocks(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
+def _conditionally_defined_methods(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
     """Yield the methods that a class defines under an ``if`` or another compound statement."""
     waiting: list[ast.AST] = [x for x in tree.body if not isinstance(x, ast.FunctionDef)]
     for node in waiting:  # the list grows during iteration
@@ -147,7 +154,7 @@ def _in_blocks(tree: ast.ClassDef) -> Iterator[ast.FunctionDef]:
             waiting += ast.iter_child_nodes(node)
 
 
-def _check_members(d: Declared) -> None:
+def _check_shadowed_methods(d: ProtocolContext) -> None:
     """Check that no action or property is lost by being wrapped or shadowed. A variant removes one
     on purpose with ``name = None``."""
     members: dict[str, list[tuple[type[Any], Any]]] = {}
@@ -156,27 +163,30 @@ def _check_members(d: Declared) -> None:
             members.setdefault(name, []).append((cls, value))
     for name, ((cls, value), *hidden) in members.items():
         inner = getattr(value, "fget", None) or getattr(value, "__func__", value)
-        if _role(value) or _role(inner):
+        if _method_kind(value) or _method_kind(inner):
             if not inspect.isfunction(value):
-                error = Diagnostic.DECORATOR.error(_place(cls, name), name=name)
+                error = Diagnostic.DECORATOR.error(_member_or_class_span(cls, name), name=name)
                 d.mistakes.add(
                     error.advised(f"define {name}() with a plain `def` under its decorator")
                 )
         elif value is not None and name != "init":
-            for base, old in [x for x in hidden if _role(x[1])][:1]:
+            for base, old in [x for x in hidden if _method_kind(x[1])][:1]:
                 error = Diagnostic.OVERRIDE_NOT_MARKED.error(
-                    _place(cls, name), name=name, kind=_role(old), base=base.__name__
+                    _member_or_class_span(cls, name),
+                    name=name,
+                    kind=_method_kind(old),
+                    base=base.__name__,
                 )
                 advice = f"mark it, rename it, or write `{name} = None` to remove that method"
                 d.mistakes.add(error.advised(advice))
 
 
-def _role(member: object) -> str | None:
+def _method_kind(member: object) -> str | None:
     kind = inspect.getattr_static(member, "__kind__", None)
     return kind if isinstance(kind, str) else None
 
 
-def _place(cls: type[Any], name: str) -> Span | None:
+def _member_or_class_span(cls: type[Any], name: str) -> Span | None:
     return member_span(cls, name) or class_span(cls)
 
 
@@ -208,12 +218,12 @@ def _check_decorators(file: str, node: ast.FunctionDef, module: ModuleType) -> N
     """Allow at most one decorator of the language, plus ``@override``, which has no effect."""
     others = [x for x in node.decorator_list if ast.unparse(x).split(".")[-1] != "override"]
     for i, decorator in enumerate(others):
-        if i > 0 or not is_mark(decorator, module):
+        if i > 0 or not is_language_decorator(decorator, module):
             error = Diagnostic.DECORATOR.error(span_in(file, decorator), name=node.name)
-            raise error.advised(for_decorator(decorator, node.name))
+            raise error.advised(advise_on_decorator(decorator, node.name))
 
 
-def is_mark(decorator: ast.expr, module: ModuleType) -> bool:
+def is_language_decorator(decorator: ast.expr, module: ModuleType) -> bool:
     """Return whether a decorator belongs to the specification language."""
     named = decorator.func if isinstance(decorator, ast.Call) else decorator
     match named:

@@ -616,9 +616,9 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
         raise
     except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
         file = getattr(error, "filename", None) or str(path)
-        from .encoding import wrongly_encoded  # noqa: PLC0415  # only for an error
+        from .source_encoding import find_encoding_error  # noqa: PLC0415  # only for an error
 
-        if (wrong := wrongly_encoded(file)) is not None:
+        if (wrong := find_encoding_error(file)) is not None:
             raise wrong from None
         if not isinstance(error, SyntaxError):
             raise _loading_fails(error) from None
@@ -634,9 +634,11 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
 def _loading_fails(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _author_span(error)
-    from .advice import for_loading  # noqa: PLC0415  # only for an error
+    from .advice import advise_on_import_error  # noqa: PLC0415  # only for an error
 
-    return Diagnostic.LOADING_FAILS.error(span, error=said).advised(for_loading(error, span))
+    return Diagnostic.LOADING_FAILS.error(span, error=said).advised(
+        advise_on_import_error(error, span)
+    )
 
 
 def _author_span(error: BaseException) -> Span | None:

@@ -16,38 +16,40 @@ from ...spec.lang.source import class_span, member_span, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import (
-    everything_in,
+    bound_names,
     fields_read,
     fields_written,
-    names_bound,
-    renamed,
+    rename_variables,
     statements_in,
-    variables,
+    subexpressions,
+    variable_names,
 )
-from .constructs.networks import deliverable, send, take
-from .method import Declared, Method
-from .scope import Names, Scope
+from .constructs.networks import deliverable_messages, remove_message, translate_send
+from .context import MethodContext, ProtocolContext
+from .scope import NameAllocator, Scope
 
-__all__ = ["network_faults", "restart"]
+__all__ = ["make_network_fault_actions", "make_restart_action"]
 
 
 # ----------------------------------------------------------------------------------- networks
-def network_faults(d: Declared, actions: list[n.Action]) -> list[n.Action]:
+def make_network_fault_actions(d: ProtocolContext, actions: list[n.Action]) -> list[n.Action]:
     """Generate the actions ``lose`` and ``duplicate``, if the network model has these faults."""
     model = d.model.network
     made: list[n.Action] = []
     for network in d.network_of:
-        m = Method(d, d.protocol.init)
+        m = MethodContext(d, d.protocol.init)
         span = span_of(d.protocol.init)
         message = n.Var("m", d.messages[network], span=span)
         parameter = n.Parameter("m", message.sort, drawn=True, span=span)
-        choose = n.Choose("m", message.sort, deliverable(m, network, m.node), span=span)
+        choose = n.Choose("m", message.sort, deliverable_messages(m, network, m.node), span=span)
         of = f"_{network}" if len(d.network_of) > 1 else ""
         wanted: dict[str, list[n.Stmt]] = {}
         if isinstance(model, BagNetwork | FifoNetwork) and model.loses:
-            wanted["lose"] = take(m, network, message, m.node)
+            wanted["lose"] = remove_message(m, network, message, m.node)
         if isinstance(model, BagNetwork) and model.duplicates:
-            wanted["duplicate"] = send(m, network, message, Scope({}, Names({"m"})), m.node)
+            wanted["duplicate"] = translate_send(
+                m, network, message, Scope({}, NameAllocator({"m"})), m.node
+            )
         for fault, statements in wanted.items():
             name, body = f"{fault}{of}", (choose, *statements)
             if any(a.name == name for a in actions):
@@ -62,7 +64,9 @@ def network_faults(d: Declared, actions: list[n.Action]) -> list[n.Action]:
 
 
 # ----------------------------------------------------------------------------------- restarts
-def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Action, n.Action]:
+def make_restart_action(
+    d: ProtocolContext, init: n.Action, actions: list[n.Action]
+) -> tuple[n.Action, n.Action]:
     """Add a restart counter to the fields. Return ``init`` extended to set it, and the action
     ``restart``, which resets one node's volatile state."""
     span, name = init.span, d.protocol.__name__
@@ -79,22 +83,22 @@ def restart(d: Declared, init: n.Action, actions: list[n.Action]) -> tuple[n.Act
     volatile = [f for f in d.declarations if f.persistence is n.Persistence.VOLATILE]
     if not volatile:
         raise Diagnostic.NOTHING_VOLATILE.error(class_span(d.protocol), protocol=name)
-    sort = d.annotations.element(node_sort(d.protocol))
+    sort = d.annotations.element_sort(node_sort(d.protocol))
     counter, node = n.Field("restarts", ir.INT, span=span), n.Var("node", sort, span=span)
     zero, one, limit = (n.Literal(i, ir.INT, span=span) for i in (0, 1, d.model.restarts))
     body: tuple[n.Stmt, ...] = (
         n.Require(n.Lt(counter, limit, span=span), span=span),
-        *(n.Assign(f.name, _reset(d, f, node, init), span=f.span) for f in volatile),
+        *(n.Assign(f.name, _reset_node_entries(d, f, node, init), span=f.span) for f in volatile),
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
-    start = replace(init, body=_with_statement(init.body, n.Assign("restarts", zero, span=span)))
+    start = replace(init, body=_add_on_every_path(init.body, n.Assign("restarts", zero, span=span)))
     doc = "A node crashes, loses what is volatile, and starts again."
     parameters = (n.Parameter("node", sort, span=span),)
     return start, n.Action("restart", parameters, body, doc=doc, added="restarts", span=span)
 
 
-def _with_statement(body: tuple[n.Stmt, ...], s: n.Stmt) -> tuple[n.Stmt, ...]:
+def _add_on_every_path(body: tuple[n.Stmt, ...], s: n.Stmt) -> tuple[n.Stmt, ...]:
     """Add an independent statement to a body so that it is executed on every path."""
     return (s, *body) if _may_return(body) else (*body, s)
 
@@ -103,20 +107,24 @@ def _may_return(body: tuple[n.Stmt, ...]) -> bool:
     return any(isinstance(s, n.Return) for s in statements_in(body))
 
 
-def _apart_from(node: n.Var, e: n.Expr) -> n.Expr:
+def _avoid_capture(node: n.Var, e: n.Expr) -> n.Expr:
     """Rename the bound variable of ``e`` that has the name of ``node``, to avoid capturing it."""
-    return renamed(e, {node.name: Names({node.name, *names_bound(e)}).fresh(node.name)})
+    return rename_variables(
+        e, {node.name: NameAllocator({node.name, *bound_names(e)}).fresh(node.name)}
+    )
 
 
-def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -> n.Expr:
+def _reset_node_entries(
+    d: ProtocolContext, declaration: n.FieldDecl, node: n.Var, init: n.Action
+) -> n.Expr:
     """Build the value of a field with the entries of ``node`` reset to their initial values."""
     sort, span = declaration.sort, declaration.span
     assert isinstance(sort, ir.MapSort)
     field = n.Field(declaration.name, sort, span=span)
-    initial = _initial(d, declaration.name, init.body)
+    initial = _find_initial_value(d, declaration.name, init.body)
     # A value that depends on locals or parameters of init() is not known at a restart.
-    alone = initial is not None and not (variables(initial).difference(names_bound(initial)))
-    match _apart_from(node, initial) if initial is not None and alone else None:
+    alone = initial is not None and not (variable_names(initial).difference(bound_names(initial)))
+    match _avoid_capture(node, initial) if initial is not None and alone else None:
         case n.Fill(value=value):
             names: tuple[str, ...] = ()
         case n.MapOf(names=names, value=value):
@@ -128,7 +136,7 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
         bound = n.Bind(names[0], node, value, value.sort) if names else value
         return n.Put(field, node, bound, sort, span=span)
     names = names or tuple(
-        map(Names(set(names_bound(value))).fresh, (f"k{i}" for i in range(len(keys))))
+        map(NameAllocator(set(bound_names(value))).fresh, (f"k{i}" for i in range(len(keys))))
     )
     own_key = tuple(n.Var(x, k) for x, k in zip(names, keys, strict=True))
     old = n.Get(field, n.Tuple(own_key, sort.key), sort.value, span=span)
@@ -136,27 +144,27 @@ def _reset(d: Declared, declaration: n.FieldDecl, node: n.Var, init: n.Action) -
     return n.MapOf(names, n.If(own, value, old, sort.value), sort, span=span)
 
 
-def _initial(d: Declared, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None:
+def _find_initial_value(d: ProtocolContext, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None:
     """Return the last value that ``init`` or a helper of it assigns to a field, or None if that
     depends on a branch, a loop or the state."""
     for i, s in reversed(list(enumerate(body))):
-        if field in _written(d, s) and _may_return(body[:i]):
+        if field in _fields_assigned(d, s) and _may_return(body[:i]):
             return None
         match s:
             case n.Assign() if s.field == field:
-                asked = [x for x in everything_in(s.value) if isinstance(x, n.Call)]
+                asked = [x for x in subexpressions(s.value) if isinstance(x, n.Call)]
                 on_state = fields_read(s.value) or any(d.functions[c.function].reads for c in asked)
                 return None if on_state else s.value
             case n.Perform() if field in d.functions[s.function].writes:
-                return _initial(d, field, d.functions[s.function].body)
-            case n.Branch() | n.Loop() if field in _written(d, s):
+                return _find_initial_value(d, field, d.functions[s.function].body)
+            case n.Branch() | n.Loop() if field in _fields_assigned(d, s):
                 return None
             case _:
                 pass
     return None
 
 
-def _written(d: Declared, s: n.Stmt) -> set[str]:
+def _fields_assigned(d: ProtocolContext, s: n.Stmt) -> set[str]:
     """Return the fields that a statement may assign, also through helpers."""
     performed = [x for x in statements_in((s,)) if isinstance(x, n.Perform)]
     return fields_written((s,)).union(*(d.functions[p.function].writes for p in performed))

@@ -13,55 +13,59 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
-from ..ir.walk import everything_in, expressions_of
-from .method import Declared
+from ..ir.walk import expressions_of, subexpressions
+from .context import ProtocolContext
 
-__all__ = ["check_reads", "definitely_assigned"]
+__all__ = ["check_field_reads", "definitely_assigned_fields"]
 
 Unreadable = frozenset[tuple[str, SpecError | None]]
 """The fields that must not be read at some point: each with the error of the assignment that gave
 it the wrong kind of collection, or with None if it may have no value."""
 
 
-def definitely_assigned(d: Declared, init: n.Action) -> set[str]:
+def definitely_assigned_fields(d: ProtocolContext, init: n.Action) -> set[str]:
     """Return the fields that have a value on every path through ``init``. Records BP142 and
     BP404."""
-    left = _Flow(d).function(init.body, frozenset((name, None) for name in d.fields))
+    left = _FieldFlowAnalysis(d).analyse_function(
+        init.body, frozenset((name, None) for name in d.fields)
+    )
     return set(d.fields) - {name for name, error in left if error is None}
 
 
-def check_reads(d: Declared, action: n.Action) -> None:
+def check_field_reads(d: ProtocolContext, action: n.Action) -> None:
     """Record BP404 for each collection of the wrong kind that the same step goes on to use."""
     if d.wrong_kind:
-        _Flow(d).function(action.body, frozenset())
+        _FieldFlowAnalysis(d).analyse_function(action.body, frozenset())
 
 
 @dataclass
-class _Flow:
-    d: Declared
+class _FieldFlowAnalysis:
+    d: ProtocolContext
 
-    def function(self, body: tuple[n.Stmt, ...], before: Unreadable) -> Unreadable:
+    def analyse_function(self, body: tuple[n.Stmt, ...], before: Unreadable) -> Unreadable:
         returned: list[Unreadable] = []
-        end = self.block(body, before, returned)
+        end = self.analyse_block(body, before, returned)
         return end.union(*returned)
 
-    def block(
+    def analyse_block(
         self, body: tuple[n.Stmt, ...], now: Unreadable, returned: list[Unreadable]
     ) -> Unreadable:
         for s in body:
-            self.note_reads(s, now)
+            self.report_invalid_reads(s, now)
             match s:
                 case n.Assign():
                     now = frozenset(x for x in now if x[0] != s.field)
                     if s.span in self.d.wrong_kind:
                         now |= {(s.field, self.d.wrong_kind[s.span])}
                 case n.Branch():
-                    now = self.block(s.then, now, returned) | self.block(s.orelse, now, returned)
+                    now = self.analyse_block(s.then, now, returned) | self.analyse_block(
+                        s.orelse, now, returned
+                    )
                 case n.Loop():
-                    once = self.block(s.body, now, returned)
-                    now = self.block(s.body, now | once, returned) | now
+                    once = self.analyse_block(s.body, now, returned)
+                    now = self.analyse_block(s.body, now | once, returned) | now
                 case n.Perform():
-                    now = self.function(self.d.functions[s.function].body, now)
+                    now = self.analyse_function(self.d.functions[s.function].body, now)
                 case n.Return():
                     returned.append(now)
                     return frozenset()
@@ -69,15 +73,15 @@ class _Flow:
                     pass
         return now
 
-    def note_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
+    def report_invalid_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
         if self.d.mistakes:  # the statement may be a placeholder for one with an error
             return
-        for name, e in self.reads(s) if unreadable else ():
+        for name, e in self.field_reads(s) if unreadable else ():
             for error in (error for field, error in unreadable if field == name):
                 self.d.mistakes.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
 
-    def reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
-        for e in (e for root in expressions_of(s) for e in everything_in(root)):
+    def field_reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
+        for e in (e for root in expressions_of(s) for e in subexpressions(root)):
             if isinstance(e, n.Field):
                 yield e.name, e
             elif isinstance(e, n.Call):

@@ -21,7 +21,7 @@ from ...spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwo
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Sort, SubsetOf
 
-__all__ = ["Overrides", "apply", "network_text", "read_network", "read_quorum"]
+__all__ = ["Overrides", "apply_overrides", "format_network", "parse_network", "parse_quorum"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,14 +38,14 @@ class Overrides:
         given = bool(self.sizes or self.quorums or self.constants or self.network)
         return given or self.restarts is not None
 
-    def text(self) -> str:
+    def describe(self) -> str:
         said = [*self.sizes, *self.quorums, *self.constants]
         said += [f"network {self.network}"] if self.network else []
         said += [f"restarts {self.restarts}"] if self.restarts is not None else []
         return ", ".join(said)
 
 
-def apply(model: Model, overrides: Overrides) -> Model:
+def apply_overrides(model: Model, overrides: Overrides) -> Model:
     """Return the model with the overrides applied. **Errors** UsageError for an invalid one."""
     if not overrides:
         return model
@@ -61,41 +61,41 @@ def apply(model: Model, overrides: Overrides) -> Model:
     subsets = {n: s for n, s in sorts.items() if issubclass(s, SubsetOf)}
     sizes: dict[type[Sort], int] = dict(model.sizes)
     for said in overrides.sizes:
-        name, value = _split(said, "--size Acceptor=3")
+        name, value = _split_assignment(said, "--size Acceptor=3")
         if not value.isascii() or not value.isdigit() or int(value) < 1:
             raise UsageError(f"--size {said}: {value!r} is not a positive integer")
-        sizes[_named(name, plain, "sort", model)] = int(value)
+        sizes[_lookup_or_suggest(name, plain, "sort", model)] = int(value)
     quorums: dict[type[SubsetOf[Any]], QuorumSystem] = dict(model.quorums)
     for said in overrides.quorums:
-        name, value = _split(said, "--quorum Quorum=at_least:2")
-        sort = _named(name, subsets, "sort of quorums", model)
-        quorums[sort] = read_quorum(value)
+        name, value = _split_assignment(said, "--quorum Quorum=at_least:2")
+        sort = _lookup_or_suggest(name, subsets, "sort of quorums", model)
+        quorums[sort] = parse_quorum(value)
     constants = dict(model.constants)
     declared = constants_of(model.protocol)
     for said in overrides.constants:
-        name, value = _split(said, "--const max_requests=2")
-        _named(name, declared, "constant", model)
-        constants[name] = read_constant(value, declared[name].annotation(), said)
+        name, value = _split_assignment(said, "--const max_requests=2")
+        _lookup_or_suggest(name, declared, "constant", model)
+        constants[name] = parse_constant(value, declared[name].annotation(), said)
     return replace(
         model,
-        name=f"{model.name} with {overrides.text()}",
+        name=f"{model.name} with {overrides.describe()}",
         sizes=sizes,
         quorums=quorums,
         constants=constants,
-        network=model.network if overrides.network is None else read_network(overrides.network),
+        network=model.network if overrides.network is None else parse_network(overrides.network),
         restarts=model.restarts if overrides.restarts is None else overrides.restarts,
         expect=None,
     )
 
 
-def _split(said: str, example: str) -> tuple[str, str]:
+def _split_assignment(said: str, example: str) -> tuple[str, str]:
     name, separator, value = said.partition("=")
     if not separator or not name or not value:
         raise UsageError(f"{said!r} has no value; write it as in `{example}`")
     return name, value
 
 
-def _named(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
+def _lookup_or_suggest(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
     if name in known:
         return known[name]
     by_lower = {n.lower(): n for n in known}
@@ -109,12 +109,12 @@ def _named(name: str, known: Mapping[str, Any], what: str, model: Model) -> Any:
 
 # -------------------------------------------------------------------------------------- values
 @cache  # one function for each text, so that models which use it compare equal
-def read_quorum(text: str) -> QuorumSystem:
+def parse_quorum(text: str) -> QuorumSystem:
     """Parse a quorum system: ``majority``, ``at_least:2``, ``explicit:1,2/2,3``, ``weighted:2,1,1``
     (``/3`` for another threshold), ``rows:2x3``, ``columns:2x3``, ``grid:2x3`` or ``any_set``.
     **Errors** UsageError.
 
-    >>> [sorted(q) for q in read_quorum("explicit:1,2/3")(3)]
+    >>> [sorted(q) for q in parse_quorum("explicit:1,2/3")(3)]
     [[0, 1], [2]]
     """
     kind, _, rest = text.partition(":")
@@ -147,11 +147,11 @@ def read_quorum(text: str) -> QuorumSystem:
     )
 
 
-def read_network(text: str) -> NetworkModel:
+def parse_network(text: str) -> NetworkModel:
     """Parse a network model: ``set``, ``bag`` or ``fifo``, then its capacity and faults. For
     example, ``bag:2:lossy:duplicating`` holds at most two messages. **Errors** UsageError.
 
-    >>> read_network("bag:2:lossy")
+    >>> parse_network("bag:2:lossy")
     BagNetwork(capacity=2, loses=True, duplicates=False)
     """
     kind, *words = text.split(":")
@@ -171,10 +171,10 @@ def read_network(text: str) -> NetworkModel:
             )
 
 
-def network_text(network: NetworkModel | None) -> str:
+def format_network(network: NetworkModel | None) -> str:
     """Format a network model as :func:`parse_network` reads it; the default is the empty string.
 
-    >>> network_text(read_network("bag:2:lossy"))
+    >>> format_network(parse_network("bag:2:lossy"))
     'bag:2:lossy'
     """
     match network:
@@ -183,29 +183,33 @@ def network_text(network: NetworkModel | None) -> str:
         case SetNetwork():
             return "set"
         case BagNetwork(capacity, loses, duplicates):
-            words = ["bag", *_words(capacity, loses), *["duplicating"] * duplicates]
+            words = [
+                "bag",
+                *_format_network_options(capacity, loses),
+                *["duplicating"] * duplicates,
+            ]
         case FifoNetwork(capacity, loses):
-            words = ["fifo", *_words(capacity, loses)]
+            words = ["fifo", *_format_network_options(capacity, loses)]
         case _:
             assert_never(network)
     return ":".join(words)
 
 
-def _words(capacity: int | None, loses: bool) -> list[str]:
+def _format_network_options(capacity: int | None, loses: bool) -> list[str]:
     return ([] if capacity is None else [str(capacity)]) + ["lossy"] * loses
 
 
-def read_constant(text: str, annotation: Any, said: str) -> Any:
+def parse_constant(text: str, annotation: Any, said: str) -> Any:
     """Parse a constant of the declared type. Sort elements are given by number, collections with
     commas, and the components of a pair with a colon.
 
     **Errors** UsageError.
 
-    >>> read_constant("1:2,3:4", frozenset[tuple[int, int]], "") == {(1, 2), (3, 4)}
+    >>> parse_constant("1:2,3:4", frozenset[tuple[int, int]], "") == {(1, 2), (3, 4)}
     True
     """
 
-    def wrong() -> UsageError:
+    def invalid_value_error() -> UsageError:
         shown = getattr(annotation, "__name__", str(annotation))
         return UsageError(f"--const {said}: {text!r} is not a valid {shown}")
 
@@ -213,22 +217,22 @@ def read_constant(text: str, annotation: Any, said: str) -> Any:
     if get_origin(annotation) in (Union, UnionType):
         if text == "none":
             return None
-        return read_constant(text, next(a for a in arguments if a is not NoneType), said)
+        return parse_constant(text, next(a for a in arguments if a is not NoneType), said)
     if get_origin(annotation) is tuple and arguments[1:] != (Ellipsis,):
         halves = text.split(":")
         if len(halves) != len(arguments):
-            raise wrong()
-        return tuple(read_constant(h, a, said) for h, a in zip(halves, arguments, strict=True))
+            raise invalid_value_error()
+        return tuple(parse_constant(h, a, said) for h, a in zip(halves, arguments, strict=True))
     if get_origin(annotation) in (tuple, frozenset):
-        parts = [read_constant(t, arguments[0], said) for t in text.split(",") if t]
+        parts = [parse_constant(t, arguments[0], said) for t in text.split(",") if t]
         return get_origin(annotation)(parts)
     if annotation is bool:
         if text not in ("true", "false"):
-            raise wrong()
+            raise invalid_value_error()
         return text == "true"
     if isinstance(annotation, type) and issubclass(annotation, Enum):
         if text not in annotation.__members__:
-            raise wrong()
+            raise invalid_value_error()
         return annotation[text]
     if isinstance(annotation, type) and issubclass(annotation, Sort):
         letter = annotation.__name__[0].lower()
@@ -238,4 +242,4 @@ def read_constant(text: str, annotation: Any, said: str) -> Any:
     try:
         return int(number)
     except ValueError:
-        raise wrong() from None
+        raise invalid_value_error() from None

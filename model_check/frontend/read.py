@@ -19,13 +19,13 @@ from ...spec.lang.model import Model, is_class
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..ir import nodes as n
-from .advice import first_value
-from .claims import property_, refinement
+from .advice import suggest_initial_value
+from .context import ProtocolContext
 from .declarations import check_methods, read_constants, read_fields
-from .faults import network_faults, restart
-from .field_flow import check_reads, definitely_assigned
-from .helpers import action
-from .method import Declared
+from .faults import make_network_fault_actions, make_restart_action
+from .field_flow import check_field_reads, definitely_assigned_fields
+from .functions import translate_action
+from .properties import translate_property, translate_refinement
 from .special_methods import check_protocol_class
 
 __all__ = ["read"]
@@ -45,7 +45,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
         shown = getattr(protocol, "__name__", repr(protocol))
         raise Diagnostic.NOT_A_PROTOCOL.error(model.at("protocol"), name=shown)
     try:
-        return _once(protocol, model)
+        return _translate_cached(protocol, model)
     except RecursionError:
         if sys.getrecursionlimit() < FRAMES:
             sys.setrecursionlimit(FRAMES)  # not restored: the passes recurse as deeply
@@ -57,40 +57,44 @@ _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")
 _read: dict[tuple[type[Protocol], str], tuple[list[object], n.Spec]] = {}
 
 
-def _once(protocol: type[Protocol], model: Model) -> n.Spec:
+def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
     """Translate a protocol, caching shipped ones by network and number of restarts, the only parts
     of a model that affect the IR. A user's protocol is not cached: its globals may have changed."""
     if not protocol.__module__.startswith(_SHIPPED):
-        return _spec(Declared(protocol, model))
+        return _translate_protocol(ProtocolContext(protocol, model))
     key = protocol, repr((model.network, model.restarts))
     members = [x for cls in protocol.__mro__ for x in vars(cls).values()]
     if key not in _read or _read[key][0] != members:
-        _read[key] = members, _spec(Declared(protocol, model))
+        _read[key] = members, _translate_protocol(ProtocolContext(protocol, model))
     return _read[key][1]
 
 
-def _spec(d: Declared) -> n.Spec:
+def _translate_protocol(d: ProtocolContext) -> n.Spec:
     protocol, at = d.protocol, class_span(d.protocol)
     check_methods(d)
     if not d.mistakes:
         check_protocol_class(protocol)
     read_constants(d)
     read_fields(d)
-    init = _init(d)
-    actions = _each(d, "action", action)
+    init = _translate_init(d)
+    actions = _translate_methods(d, "action", translate_action)
     for step in actions:
-        check_reads(d, step)
+        check_field_reads(d, step)
     properties = tuple(
-        p for kind in n.PropertyKind for p in _each(d, kind.value, partial(property_, kind=kind))
+        p
+        for kind in n.PropertyKind
+        for p in _translate_methods(d, kind.value, partial(translate_property, kind=kind))
     )
-    refinements = tuple(_each(d, "refines", partial(refinement, read=_spec)))
+    refinements = tuple(
+        _translate_methods(d, "refines", partial(translate_refinement, read=_translate_protocol))
+    )
     if not actions and not d.mistakes:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
     d.mistakes.report()
     assert init is not None
-    actions += network_faults(d, actions)
+    actions += make_network_fault_actions(d, actions)
     if d.model.restarts:
-        init, crash = restart(d, init, actions)
+        init, crash = make_restart_action(d, init, actions)
         actions.append(crash)
     return n.Spec(
         protocol.__name__,
@@ -108,7 +112,7 @@ def _spec(d: Declared) -> n.Spec:
     )
 
 
-def _init(d: Declared) -> n.Action | None:
+def _translate_init(d: ProtocolContext) -> n.Action | None:
     """Translate ``init`` and check that it assigns every field. Return None after an error."""
     method = d.protocol.init
     if method is Protocol.init:
@@ -118,19 +122,19 @@ def _init(d: Declared) -> n.Action | None:
         d.mistakes.add(missing.advised("rename `__init__` to `init`" if misnamed else None))
         return None
     try:
-        init = action(d, "init", method)
+        init = translate_action(d, "init", method)
     except SpecError as error:
         d.mistakes.add(error)
         return None
-    written = definitely_assigned(d, init)
+    written = definitely_assigned_fields(d, init)
     for field in (f for f in d.declarations if f.name not in written):
-        value = first_value(d.fields[field.name], d.changing.get(field.name))
+        value = suggest_initial_value(d.fields[field.name], d.changing.get(field.name))
         missing = Diagnostic.FIELD_NOT_INITIALISED.error(init.span, name=field.name)
         d.mistakes.add(missing.advised(f"write `self.{field.name} = {value}` in init()"))
     return init
 
 
-def _each(d: Declared, kind: str, read: Callable[..., T]) -> list[T]:
+def _translate_methods(d: ProtocolContext, kind: str, read: Callable[..., T]) -> list[T]:
     """Translate each method of the given ``kind`` with ``read``, and record its errors."""
     made = []
     for name, method in methods_of(d.protocol, kind).items():

@@ -9,11 +9,11 @@ from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir.sorts import Sort
 
-__all__ = ["Local", "Names", "Scope"]
+__all__ = ["LocalBinding", "NameAllocator", "Scope"]
 
 
 @dataclass(frozen=True)
-class Local:
+class LocalBinding:
     """The meaning of a Python name: an expression, or with ``variable`` an assignable IR local.
 
     ``undecided`` marks a drawn parameter whose ``require(x in ...)`` has not been reached yet.
@@ -25,7 +25,7 @@ class Local:
 
 
 @dataclass
-class Names:
+class NameAllocator:
     """Allocates the IR names of one method, so that each is bound once."""
 
     used: set[str] = field(default_factory=set)
@@ -40,10 +40,10 @@ class Names:
         self.used.add(made)
         return made
 
-    def copy(self) -> Names:
-        return Names(set(self.used), dict(self.variables), set(self.sets))
+    def copy(self) -> NameAllocator:
+        return NameAllocator(set(self.used), dict(self.variables), set(self.sets))
 
-    def restore(self, before: Names) -> None:
+    def restore(self, before: NameAllocator) -> None:
         """Roll back to ``before``, an earlier copy of this allocator."""
         self.used, self.variables, self.sets = before.used, before.variables, before.sets
 
@@ -58,8 +58,8 @@ class Scope:
     ``comprehension`` that Python evaluates it in the implicit function of a comprehension.
     """
 
-    locals: dict[str, Local]
-    names: Names
+    locals: dict[str, LocalBinding]
+    names: NameAllocator
     narrowed: dict[str, Sort] = field(default_factory=dict)
     maybe: set[str] = field(default_factory=set)
     dead: bool = False
@@ -74,21 +74,21 @@ class Scope:
     def bind(self, name: str, expr: n.Expr) -> Scope:
         """Return a child scope in which a comprehension variable refers to ``expr``."""
         inner = self.fork()
-        inner.rebind(name, Local(expr))
+        inner.rebind(name, LocalBinding(expr))
         return inner
 
-    def rebind(self, name: str, local: Local) -> None:
+    def rebind(self, name: str, local: LocalBinding) -> None:
         """Give a name a new meaning, and discard its narrowing."""
         self.locals[name] = local
         self.maybe.discard(name)
-        self.forget(name)
+        self.forget_narrowing(name)
 
-    def forget(self, path: str) -> None:
+    def forget_narrowing(self, path: str) -> None:
         """Discard the narrowing of a name or attribute path, and of the paths below it."""
-        for text in self.known_of(path):
+        for text in self.narrowings_under(path):
             del self.narrowed[text]
 
-    def known_of(self, path: str) -> dict[str, Sort]:
+    def narrowings_under(self, path: str) -> dict[str, Sort]:
         """Return the narrowed sorts of a name or attribute path, and of the paths below it."""
         return {t: s for t, s in self.narrowed.items() if t == path or t.startswith(f"{path}.")}
 
@@ -98,13 +98,13 @@ class Scope:
         return inner
 
 
-def path_of(node: ast.expr) -> str | None:
+def dotted_path(node: ast.expr) -> str | None:
     """Return the dotted path of a name or attribute chain, or None for other expressions."""
     match node:
         case ast.Name(id=name):
             return name
         case ast.Attribute(value=value, attr=attr):
-            inner = path_of(value)
+            inner = dotted_path(value)
             return f"{inner}.{attr}" if inner is not None else None
         case _:
             return None

@@ -67,10 +67,14 @@ def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
     """Refuse a record, sort or enumeration with behaviour of its own; ``others`` are the classes
     of the specification that were accepted before. **Errors** BP134."""
     if issubclass(cls, Enum):
-        problems = _of_enum(cls)
+        problems = _find_enum_problems(cls)
     else:
-        problems = _of_sort(cls) if issubclass(cls, Sort) else _of_record(cls, others)
-    for what in (*problems, *_of_metaclass(cls)):
+        problems = (
+            _find_sort_problems(cls)
+            if issubclass(cls, Sort)
+            else _find_record_problems(cls, others)
+        )
+    for what in (*problems, *_find_metaclass_problems(cls)):
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=what)
         raise error.advised(RECORD_BASE_ADVICE if what.startswith(_RELATED) else None)
 
@@ -79,8 +83,14 @@ def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> N
     """Refuse a protocol that intercepts access to its fields. A refinement mapping calls the
     constructor of its abstract protocol, which is then ``constructed``. **Errors** BP134."""
     allowed = ON_PROTOCOLS - {"__init__"} if constructed else ON_PROTOCOLS
-    problems = [(None, what) for what in (*_special(cls, allowed), *_of_metaclass(cls))]
-    for name, what in (*problems, *_of_members(cls)):
+    problems = [
+        (None, what)
+        for what in (
+            *_find_disallowed_special_methods(cls, allowed),
+            *_find_metaclass_problems(cls),
+        )
+    ]
+    for name, what in (*problems, *_find_member_problems(cls)):
         span = member_span(cls, name) if name is not None else None
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
             span or class_span(cls), cls=cls.__name__, what=what
@@ -91,9 +101,9 @@ def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> N
         )
 
 
-def _of_members(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
+def _find_member_problems(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
     fields = field_names(cls)
-    for name, (_, value) in _attributes(cls).items():
+    for name, (_, value) in _resolve_attributes(cls).items():
         if isinstance(value, Const) and (type(value) is not Const or value.name != name):
             yield name, f"a constant {name} that is not its own `Const[...]()`"
         elif name in fields and (inspect.isdatadescriptor(value) or inspect.isfunction(value)):
@@ -102,16 +112,18 @@ def _of_members(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
             yield name, "an init that is not a plain method"
 
 
-def _of_record(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
+def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
     generated = vars(cls).get("__generated__")
     if generated is None:
         yield "no @record decorator"
         return
-    attributes = _attributes(cls)
+    attributes = _resolve_attributes(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
     if _is_empty_method(attributes.get("__post_init__", (cls, None))[1]):
         intact.add("__post_init__")
-    yield from _special(cls, NEVER_APPLIED | intact | {"__generated__", "__record__"})
+    yield from _find_disallowed_special_methods(
+        cls, NEVER_APPLIED | intact | {"__generated__", "__record__"}
+    )
     for name in sorted(generated.keys() - vars(cls).keys()):
         yield f"no generated {name}"
     for base in cls.__mro__[1:-1]:
@@ -142,22 +154,22 @@ def _is_empty_method(value: object) -> bool:
     return (code.co_argcount, code.co_kwonlyargcount) == (1, 0) and instructions <= _NO_EFFECT
 
 
-def _of_sort(cls: type[Sort]) -> Iterator[str]:
+def _find_sort_problems(cls: type[Sort]) -> Iterator[str]:
     defined = {name for base in cls.__mro__[:-1] if _is_trusted(base) for name in vars(base)}
-    yield from _special(cls, NEVER_APPLIED - defined)
+    yield from _find_disallowed_special_methods(cls, NEVER_APPLIED - defined)
     ours = defined | (vars(object).keys() - NEVER_APPLIED)
     ours -= SORT_OPTIONS | HARMLESS
     # Each element has these attributes itself, and only a data descriptor takes precedence.
     per_element = {"index", "members"} if issubclass(cls, SubsetOf) else {"index"}
-    for name, (owner, value) in _attributes(cls).items():
+    for name, (owner, value) in _resolve_attributes(cls).items():
         intercepted = name in per_element and inspect.isdatadescriptor(value)
         if (name in ours or intercepted) and not _is_trusted(owner):
-            yield _described(cls, owner, name)
+            yield _describe_attribute(cls, owner, name)
 
 
-def _of_enum(cls: type[Enum]) -> Iterator[str]:
-    generated = {name for name, found in _attributes(cls).items() if _is_generated(*found)}
-    yield from _special(cls, NEVER_APPLIED | ON_ENUMS | generated)
+def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
+    generated = {name for name, found in _resolve_attributes(cls).items() if _is_generated(*found)}
+    yield from _find_disallowed_special_methods(cls, NEVER_APPLIED | ON_ENUMS | generated)
     members = list(cls)
     for name, member in cls.__members__.items():
         if not any(member is x for x in members):
@@ -172,25 +184,25 @@ def _is_generated(owner: type[Any], value: object) -> bool:
     return written and "__dataclass_fields__" in vars(owner)
 
 
-def _of_metaclass(cls: type[Any]) -> Iterator[str]:
-    for _ in _special(type(cls), ON_METACLASSES):
+def _find_metaclass_problems(cls: type[Any]) -> Iterator[str]:
+    for _ in _find_disallowed_special_methods(type(cls), ON_METACLASSES):
         yield f"the metaclass {type(cls).__name__}"
 
 
-def _special(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
+def _find_disallowed_special_methods(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
     """Describe the special methods of a class that neither Python nor the language provides."""
     accepted = HARMLESS.union(allowed)
     trusted = [base for base in cls.__mro__ if _is_trusted(base)]
-    for name, (owner, value) in _attributes(cls).items():
+    for name, (owner, value) in _resolve_attributes(cls).items():
         if name[:2] == name[-2:] == "__" and name not in accepted and owner not in trusted:
-            if _is_inert(name, value, trusted):
+            if _is_harmless_attribute(name, value, trusted):
                 continue
             # `enum` copies some methods of the base classes into each enumeration.
             if not any(name in vars(base) and vars(base)[name] is value for base in trusted[:-1]):
-                yield _described(cls, owner, name)
+                yield _describe_attribute(cls, owner, name)
 
 
-def _is_inert(name: str, value: object, trusted: list[type[Any]]) -> bool:
+def _is_harmless_attribute(name: str, value: object, trusted: list[type[Any]]) -> bool:
     """Return whether this is plain data such as ``__author__``, or the hook of a
     ``typing.Protocol``."""
     if name == "__subclasshook__":
@@ -199,7 +211,7 @@ def _is_inert(name: str, value: object, trusted: list[type[Any]]) -> bool:
     return data and not any(name in vars(base) for base in trusted)
 
 
-def _attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
+def _resolve_attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
     """Map each attribute that Python finds on a class to its defining class and its value."""
     return {name: (base, x) for base in reversed(cls.__mro__) for name, x in vars(base).items()}
 
@@ -208,5 +220,5 @@ def _is_trusted(cls: type[Any]) -> bool:
     return cls is Protocol or cls.__module__ in _TRUSTED_MODULES
 
 
-def _described(cls: type[Any], owner: type[Any], name: str) -> str:
+def _describe_attribute(cls: type[Any], owner: type[Any], name: str) -> str:
     return f"its own {name}" if owner is cls else f"{name} from its base class {owner.__name__}"

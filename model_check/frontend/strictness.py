@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import children, everything_in
-from .coercion import is_open, some
+from ..ir.walk import children, subexpressions
+from .coercion import has_unknown_element_sort, strip_optional
 
-__all__ = ["after_evaluating", "may_fail", "strict_test"]
+__all__ = ["force_evaluation", "make_test_strict", "may_fail"]
 
 MAY_FAIL = (n.At, n.Slice, n.Div, n.Mod, n.Unwrap, n.Fold, n.Call)
 STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.Minus)
@@ -15,26 +15,26 @@ STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.M
 
 def may_fail(e: n.Expr) -> bool:
     """Return whether evaluating an expression may be a run-time error."""
-    return any(isinstance(x, MAY_FAIL) for x in everything_in(e))
+    return any(isinstance(x, MAY_FAIL) for x in subexpressions(e))
 
 
-def strict_test(e: n.Expr, test: n.Expr) -> n.Expr:
+def make_test_strict(e: n.Expr, test: n.Expr) -> n.Expr:
     """Make a test on the sort of ``e`` evaluate all of ``e``; for a tuple it could skip parts."""
-    return after_evaluating(e, test) if isinstance(some(e.sort), ir.TupleSort) else test
+    return force_evaluation(e, test) if isinstance(strip_optional(e.sort), ir.TupleSort) else test
 
 
-def after_evaluating(operand: n.Expr, result: n.Expr) -> n.Expr:
+def force_evaluation(operand: n.Expr, result: n.Expr) -> n.Expr:
     """Return ``result``, preceded by the evaluation of ``operand`` for its run-time errors."""
     if not may_fail(operand):
         return result
-    if is_open(operand.sort):  # no variable can have such a sort
+    if has_unknown_element_sort(operand.sort):  # no variable can have such a sort
         if isinstance(operand, STRICT):
             for part in reversed(children(operand)):
-                result = after_evaluating(part, result)
+                result = force_evaluation(part, result)
             return result
         if isinstance(operand, n.If):
             true = n.Literal(True, ir.BOOL, span=operand.span)
-            then, orelse = (after_evaluating(x, true) for x in (operand.then, operand.orelse))
+            then, orelse = (force_evaluation(x, true) for x in (operand.then, operand.orelse))
             operand = n.If(operand.test, then, orelse, ir.BOOL, span=operand.span)
-    inner = sum(isinstance(x, n.Bind) for x in everything_in(result))  # names are bound once
+    inner = sum(isinstance(x, n.Bind) for x in subexpressions(result))  # names are bound once
     return n.Bind(f"unused {inner}", operand, result, result.sort, span=result.span)

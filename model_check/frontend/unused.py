@@ -26,20 +26,25 @@ from ...spec.lang.source import (
     written_methods,
 )
 from ..explore.system import NoEffect
-from .left_out import idle_network, left_out, named_beside, unlisted_models
+from .unchecked import (
+    is_used_in_sibling_file,
+    warn_of_unchecked_methods,
+    warn_of_unlisted_models,
+    warn_of_unused_network,
+)
 
-__all__ = ["unused"]
+__all__ = ["warn_of_unused"]
 
 Function = Callable[..., Any]
 Part = tuple[str, list[ast.Attribute]]
 
 
-def unused(model: Model) -> Iterator[NoEffect]:
+def warn_of_unused(model: Model) -> Iterator[NoEffect]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
-    yield from _of_text(model.protocol)
-    yield from idle_network(model)
+    yield from _protocol_warnings(model.protocol)
+    yield from warn_of_unused_network(model)
     if model.span is not None:
-        yield from unlisted_models(model.span.file)
+        yield from warn_of_unlisted_models(model.span.file)
     sorts = sorts_of(model.protocol)
     for argument, given in (("sizes", model.sizes), ("quorums", model.quorums)):
         for sort in given:
@@ -52,21 +57,21 @@ def unused(model: Model) -> Iterator[NoEffect]:
 _found: dict[type[Protocol], tuple[NoEffect, ...]] = {}
 
 
-def _of_text(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
+def _protocol_warnings(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
     if protocol not in _found:
         files = {class_ast(c)[0] for c in protocol.__mro__ if c not in (Protocol, object)}
-        parts = [p for file in files for p in _parts(tree_of(file))]
+        parts = [p for file in files for p in _attribute_uses(tree_of(file))]
         _found[protocol] = (
-            *(x for file in sorted(files) for x in _outside(protocol, file)),
-            *_uncalled(protocol, parts),
-            *_unread(protocol, parts),
-            *_not_fields(protocol),
-            *left_out(protocol),
+            *(x for file in sorted(files) for x in _warn_of_dedented_methods(protocol, file)),
+            *_warn_of_uncalled_helpers(protocol, parts),
+            *_warn_of_unread_fields(protocol, parts),
+            *_warn_of_missing_self(protocol),
+            *warn_of_unchecked_methods(protocol),
         )
     return _found[protocol]
 
 
-def _outside(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
+def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
     """Warn of methods that are defined outside their class by wrong indentation."""
     tree = tree_of(file)
     for node in tree.body:
@@ -77,7 +82,7 @@ def _outside(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
                 yield NoEffect(said, name_span(file, node), advice)
 
 
-def _not_fields(protocol: type[Protocol]) -> Iterator[NoEffect]:
+def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[NoEffect]:
     """Warn of assignments that lack ``self.``: to an unread local with the name of a field."""
     fields = set(field_names(protocol))
     for cls in [c for c in protocol.__mro__ if c not in (Protocol, object)]:
@@ -94,40 +99,42 @@ def _not_fields(protocol: type[Protocol]) -> Iterator[NoEffect]:
                         yield NoEffect(said, at, f"write `self.{x.id}` for the field")
 
 
-def _unread(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
+def _warn_of_unread_fields(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
     """Warn of fields and constants that are never read."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
     for name in [*field_names(protocol), *constants_of(protocol)]:
         owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
-        if name not in read and not _named_beside(name, Path(class_ast(owner)[0])):
+        if name not in read and not _is_attribute_used_in_sibling(name, Path(class_ast(owner)[0])):
             at = member_span(protocol, name)
             yield NoEffect(
                 f"{name} is never read", at, "use it in a guard or a property, or remove it"
             )
 
 
-def _uncalled(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
+def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
     """Warn of helpers that no property, action or ``init`` reaches, and suggest the base class
     method that each may be meant to override."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     helpers = {
         name for c in classes for name, x in written_methods(c).items() if _is_helper(name, x)
     }
-    named = _reached([(where, {x.attr for x in its}) for where, its in parts], helpers)
+    named = _reachable_attributes([(where, {x.attr for x in its}) for where, its in parts], helpers)
     seen: set[str] = set()
     for i, cls in enumerate(classes):
         for name, method in written_methods(cls).items():
             if not _is_helper(name, method) or name in seen:
                 continue
             seen.add(name)
-            if name in named or _named_beside(name, Path(class_ast(cls)[0])):
+            if name in named or _is_attribute_used_in_sibling(name, Path(class_ast(cls)[0])):
                 continue
-            meant = _meant(
+            meant = _find_similar_method(
                 method, [x for base in classes[i + 1 :] for x in written_methods(base).items()]
             )
             advice = (
-                f"write `def {meant}(...)` to override that method" if meant else _unmarked(method)
+                f"write `def {meant}(...)` to override that method"
+                if meant
+                else _suggest_decorator(method)
             )
             yield NoEffect(f"{name}() is never called", span_of(method), advice)
 
@@ -137,7 +144,7 @@ def _is_helper(name: str, member: object) -> bool:
     return unmarked and name != "init"
 
 
-def _reached(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:
+def _reachable_attributes(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:
     """Return the attributes named outside helpers, and transitively in the helpers so named."""
     reached: set[str] = set()
     waiting = [attributes for where, attributes in parts if where not in helpers]
@@ -148,7 +155,7 @@ def _reached(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:
     return reached
 
 
-def _unmarked(method: Function) -> str:
+def _suggest_decorator(method: Function) -> str:
     """Suggest the decorator that a method may lack: a property returns a bool, and an action
     returns nothing."""
     mine = method_ast(method)
@@ -162,12 +169,12 @@ def _unmarked(method: Function) -> str:
             return "remove it"
 
 
-def _named_beside(name: str, file: Path) -> bool:
+def _is_attribute_used_in_sibling(name: str, file: Path) -> bool:
     """Return whether a sibling file uses an attribute of this name."""
-    return named_beside(rf"\.{name}\b", file)
+    return is_used_in_sibling_file(rf"\.{name}\b", file)
 
 
-def _parts(tree: ast.Module) -> Iterator[Part]:
+def _attribute_uses(tree: ast.Module) -> Iterator[Part]:
     """Yield the attributes that each method, and each other statement of a file, refers to."""
     for statement in tree.body:
         for part in statement.body if isinstance(statement, ast.ClassDef) else [statement]:
@@ -175,7 +182,7 @@ def _parts(tree: ast.Module) -> Iterator[Part]:
             yield getattr(part, "name", ""), attributes
 
 
-def _meant(method: Function, others: list[tuple[str, Any]]) -> str | None:
+def _find_similar_method(method: Function, others: list[tuple[str, Any]]) -> str | None:
     """Return the method most similar to this one by name, parameters and result, or None."""
     mine = method_ast(method)
     likeness: dict[str, float] = {}

@@ -18,7 +18,7 @@ from ...spec.lang.model import Model, laws_of
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.words import count
-from ..backends.z3.solver import Name
+from ..backends.z3.solver import SolverName
 from .conditions import ProofObligation, VerificationConditions
 from .cti import Cti, replay_cti, shrink_counterexample
 from .finite_instance import FiniteInstance, ObligationStatus
@@ -234,7 +234,7 @@ def check_proof_on_instance(
     conditions: VerificationConditions,
     model: Model,
     *,
-    solver: Name = Name.Z3,
+    solver: SolverName = SolverName.Z3,
     resources: int | None = None,
     cells: Sequence[ProofObligation] | None = None,
     ctis: int = 3,

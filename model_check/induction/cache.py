@@ -17,7 +17,7 @@ from typing import Generic, TypeVar, assert_never
 import msgspec
 
 from ...spec.lang.model import Model
-from ..backends.fol.signature import Style
+from ..backends.fol.signature import EncodingOptions
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
 from ..native.machine.cache import Cache, folder, key
@@ -36,7 +36,7 @@ class CachedProof(msgspec.Struct, frozen=True, kw_only=True):
 
     digest: str
     lemmas: tuple[str, ...]
-    style: Style
+    style: EncodingOptions
     split: bool
     strategy: str
     work: int
@@ -101,7 +101,7 @@ def query_digest(
     conditions: VerificationConditions,
     cell: ProofObligation,
     lemmas: Iterable[str],
-    how: tuple[Style, bool],
+    how: tuple[EncodingOptions, bool],
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
     made = [encoder_source_hash(), z3_version(), repr(how), cell.part.value, cell.name]

@@ -35,10 +35,10 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ..frontend.read import read
 from ..ir import nodes as n
-from ..ir.wellformed import Stage, wellformed
+from ..ir.wellformed import Stage, check_wellformed
+from ..passes.abstract_records import RecordAbstraction, find_sealable_records
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
-from ..passes.seal import Seal, sealable
 from .ghosts import check_ghosts
 
 __all__ = [
@@ -232,10 +232,12 @@ class VerificationConditions:
         return ProofObligation(ObligationKind.IMPLIED, None, p)
 
     @cached_property
-    def seal(self) -> Seal:
+    def seal(self) -> RecordAbstraction:
         """The pass that replaces records by opaque elements if no obligation reads their fields."""
         spec, claims = self.spec, (*self.invariants, *self.steps, *self.assumptions)
-        return Seal(sealable(spec.records, (*spec.fields, spec.init, *spec.actions, *claims)))
+        return RecordAbstraction(
+            find_sealable_records(spec.records, (*spec.fields, spec.init, *spec.actions, *claims))
+        )
 
     @cached_property
     def invariants_by_name(self) -> dict[str, n.Property]:
@@ -260,8 +262,8 @@ def conditions_of(proof: Proof) -> VerificationConditions:
     candidates = _candidate_invariants(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
-    invariants = extended.of_kind(n.PropertyKind.INVARIANT)
-    steps = extended.of_kind(n.PropertyKind.STEP_INVARIANT)
+    invariants = extended.properties_of_kind(n.PropertyKind.INVARIANT)
+    steps = extended.properties_of_kind(n.PropertyKind.STEP_INVARIANT)
     goals = _goal_names(proof, original)
     _check_lemma_hints(proof, extended, (*invariants, *candidates), steps)
     return VerificationConditions(
@@ -269,7 +271,7 @@ def conditions_of(proof: Proof) -> VerificationConditions:
         spec=extended,
         invariants=invariants,
         steps=tuple(p for p in steps if p.name in goals or not _is_property_of(p, original)),
-        assumptions=extended.of_kind(n.PropertyKind.ASSUMPTION),
+        assumptions=extended.properties_of_kind(n.PropertyKind.ASSUMPTION),
         goals=goals,
         candidates=candidates,
     )
@@ -302,7 +304,7 @@ def _candidate_invariants(
     proof: Proof, original: n.Spec, extended: n.Spec
 ) -> tuple[n.Property, ...]:
     """Return the invariants that the proof or the command line marks as candidates."""
-    own = extended.of_kind(n.PropertyKind.INVARIANT)
+    own = extended.properties_of_kind(n.PropertyKind.INVARIANT)
     possible = {p.name: p for p in own if not _is_property_of(p, original)}
     for name in proof.candidates:
         if name not in possible:
@@ -373,7 +375,7 @@ def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     spec = inline(inline_effects(read(protocol, model)))
     if proof.restarts:
         spec = _remove_restart_limit(spec)
-    wellformed(spec, Stage.INLINED)
+    check_wellformed(spec, Stage.INLINED)
     return spec
 
 

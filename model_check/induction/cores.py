@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from ...spec.lang.model import Model
-from ..backends.z3.solver import Name, version
+from ..backends.z3.solver import SolverName, solver_version
 from ..native.machine.cache import key
 from .cache import JsonCache, universe_key
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
@@ -95,7 +95,7 @@ class OnDemand:
                 "" if cell.goal is None else repr(replace(cell.goal, doc="")),
                 cell.name,
                 _instance_key(c, c.proof.instances[0]),
-                f"{self.solver.value} {version(self.solver)}",
+                f"{self.solver.value} {solver_version(self.solver)}",
             ]
         )
 
@@ -103,7 +103,7 @@ class OnDemand:
 def cores(
     conditions: VerificationConditions,
     *,
-    solver: Name = Name.Z3,
+    solver: SolverName = SolverName.Z3,
     resources: int | None = None,
     cache: bool = True,
 ) -> Cores:
@@ -131,7 +131,7 @@ def cores(
 def _cached_cores(
     conditions: VerificationConditions,
     model: Model,
-    solver: Name,
+    solver: SolverName,
     resources: int | None,
     *,
     cache: bool,
@@ -144,7 +144,7 @@ def _cached_cores(
             repr([p.name for p in (*conditions.invariants, *conditions.steps)]),
             _instance_key(conditions, model),
             repr(resources),
-            f"{solver.value} {version(solver)}",
+            f"{solver.value} {solver_version(solver)}",
         ]
     )
     if (found := store.get(name)) is not None:

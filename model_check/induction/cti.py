@@ -19,9 +19,9 @@ from ..answers.difference import differences, initial_lines
 from ..answers.explanation import claim_of
 from ..answers.paint import PLAIN, Paint
 from ..backends.codec import State, Value
-from ..backends.run import PlainPython
+from ..backends.plain_python import PlainPythonSystem
 from ..backends.z3.circuit import FALSE, TRUE, Literal
-from ..backends.z3.values import Guarded
+from ..backends.z3.guarded_values import Guarded
 from ..explore.claims import Kind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
@@ -101,7 +101,7 @@ class _Shrinker:
         self.finite = finite
         self.cell = cell
         self.found = found
-        self.here = finite.circuit.input()
+        self.here = finite.circuit.new_input()
         self.simplest = _initial_values(finite)
 
     def run(self) -> SolverCounterexample:
@@ -121,18 +121,18 @@ class _Shrinker:
         return asked is ObligationStatus.FAILS
 
     def _commit_literals(self, literals: Sequence[Literal]) -> None:
-        no = self.finite.circuit.no
-        self.finite.solver.require([[no(self.here), x] for x in literals])
+        no = self.finite.circuit.negate
+        self.finite.solver.add_clauses([[no(self.here), x] for x in literals])
 
     def _is_true_in_model(self, x: Literal) -> bool:
-        return x == TRUE or (x != FALSE and self.finite.solver.true(x))
+        return x == TRUE or (x != FALSE and self.finite.solver.is_true(x))
 
     # Sets: remove the elements that are not needed.
     def _absence_literals(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
         """Yield, for each possible element, the literal that says that it is absent."""
         match sort:
             case SetSort():
-                yield from (self.finite.circuit.no(c) for c in x.values())
+                yield from (self.finite.circuit.negate(c) for c in x.values())
             case BagSort():
                 yield from (cases[0] for cases in x.values())
             case MapSort():
@@ -158,14 +158,14 @@ class _Shrinker:
                 middle = len(part) // 2
                 work += [part[middle:], part[:middle]]
             else:
-                self._commit_literals([self.finite.circuit.no(part[0])])
+                self._commit_literals([self.finite.circuit.negate(part[0])])
 
     def _can_remove_all(self, part: Sequence[Literal]) -> bool:
         """Return whether the literals can all be true, using one new literal that implies them."""
         if len(part) == 1:
             return self._still_fails(part[0])
-        together = self.finite.circuit.input()
-        self.finite.solver.require([[self.finite.circuit.no(together), x] for x in part])
+        together = self.finite.circuit.new_input()
+        self.finite.solver.add_clauses([[self.finite.circuit.negate(together), x] for x in part])
         return self._still_fails(together)
 
     # Scalars: prefer the initial value, and then the first value of the sort.
@@ -178,9 +178,9 @@ class _Shrinker:
                 for entry, value in zip(x, entries, strict=True):
                     self._simplify_values(entry, sort.value, value)
             case BoolSort():
-                want = x if simple else self.finite.circuit.no(x)
+                want = x if simple else self.finite.circuit.negate(x)
                 self._commit_literals(
-                    [want if self._still_fails(want) else self.finite.circuit.no(want)]
+                    [want if self._still_fails(want) else self.finite.circuit.negate(want)]
                 )
             case _:
                 self._choose_simplest_value(x, simple)
@@ -197,7 +197,7 @@ class _Shrinker:
 
 def _initial_values(finite: FiniteInstance) -> dict[str, Value]:
     """Return the fields' values in the first initial state, as far as they are constant."""
-    outcomes = finite.evaluator.initial()
+    outcomes = finite.evaluator.initial_outcomes()
     finite.evaluator.mistakes.clear()
     if not outcomes:
         return {}
@@ -238,7 +238,7 @@ class _CtiReplayer:
     def __init__(self, finite: FiniteInstance) -> None:
         self.finite = finite
         self.model = replace(finite.model, lengths=None, integers=None)
-        self.system = PlainPython(self.model)
+        self.system = PlainPythonSystem(self.model)
         self.system.universe = self.system.execution.universe = finite.codec.universe
 
     def replay(self, found: SolverCounterexample) -> Cti:

@@ -1,10 +1,10 @@
 """Check inductiveness on a finite instance with an incremental SAT solver.
 
 Each proof obligation is a query about one unconstrained pre-state and one step. The pre-state is
-any state that the types allow (:mod:`..backends.z3.free`), reachable or not. Each action is encoded
-once. Each hypothesis is an assumption literal, and so is the negation of each property after each
-action, so one solver serves all obligations. Its unsat core names the lemmas that an obligation
-depends on.
+any state that the types allow (:mod:`..backends.z3.free_states`), reachable or not. Each action is
+encoded once. Each hypothesis is an assumption literal, and so is the negation of each property
+after each action, so one solver serves all obligations. Its unsat core names the lemmas that an
+obligation depends on.
 
 The post-state may exceed the limits of the instance; for example, a sequence may have grown by one
 element. It is not cut off.
@@ -25,11 +25,11 @@ from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
 from ..backends.codec import Codec, State, Value
 from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one
-from ..backends.z3.evaluate import Evaluator
+from ..backends.z3.evaluate import ActionEncoder
 from ..backends.z3.evaluate import State as Guarded
-from ..backends.z3.free import FreeStates, Typable
-from ..backends.z3.orbits import NOT_ALIKE, alike
-from ..backends.z3.solver import Answer, Name, solver_of
+from ..backends.z3.free_states import FreeStateFactory, ValueEnumerator
+from ..backends.z3.orbits import NOT_ALIKE, instance_symmetries
+from ..backends.z3.solver import SatAnswer, SolverName, create_solver
 from ..ir import nodes as n
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 
@@ -120,7 +120,7 @@ class FiniteInstance:
         conditions: VerificationConditions,
         model: Model,
         *,
-        solver: Name = Name.Z3,
+        solver: SolverName = SolverName.Z3,
         resources: int | None = None,
         orbits: bool = True,
     ) -> None:
@@ -129,12 +129,14 @@ class FiniteInstance:
         self.model = proof_instance(conditions.proof, model)
         self.codec = Codec(self.spec, self.model)
         self.circuit = Circuit()
-        self.evaluator = Evaluator(self.spec, self.codec, self.circuit)
-        self.free = FreeStates(self.spec, self.codec, self.circuit, Typable(self.codec, self.model))
-        self.solver = solver_of(self.circuit, solver, resources)
-        self._alike = alike(self.spec, self.codec) if orbits else NOT_ALIKE
-        self.before = self.free.state()
-        self.solver.require(self.free.clauses)
+        self.evaluator = ActionEncoder(self.spec, self.codec, self.circuit)
+        self.free = FreeStateFactory(
+            self.spec, self.codec, self.circuit, ValueEnumerator(self.codec, self.model)
+        )
+        self.solver = create_solver(self.circuit, solver, resources)
+        self._alike = instance_symmetries(self.spec, self.codec) if orbits else NOT_ALIKE
+        self.before = self.free.new_state()
+        self.solver.add_clauses(self.free.clauses)
         self.hypotheses: dict[str, Literal] = {
             p.name: self.encode_property(p, self.before) for p in conditions.invariants
         }
@@ -171,8 +173,8 @@ class FiniteInstance:
         self, p: n.Property, state: Guarded, after: Guarded | None = None
     ) -> Literal:
         """Return the literal that says a property is defined and true in a state or step."""
-        value = self.evaluator.truth(p.value, state, after)
-        return self.circuit.both(value, self.circuit.no(self.evaluator.mistaken()))
+        value = self.evaluator.encode_property(p.value, state, after)
+        return self.circuit.and_(value, self.circuit.negate(self.evaluator.take_error_literal()))
 
     def encoded_action(self, action: n.Action) -> EncodedAction:
         """Return the encoding of an action, building it on first use."""
@@ -183,19 +185,19 @@ class FiniteInstance:
 
     def _encode_action(self, action: n.Action) -> EncodedAction:
         if action.name == self.spec.init.name and all(action is not a for a in self.spec.actions):
-            before, outcomes = None, self.evaluator.initial()
+            before, outcomes = None, self.evaluator.initial_outcomes()
         else:
             before = self.before
-            outcomes = list(self.evaluator.outcomes(action, before, self._alike))
-        mistake = self.evaluator.mistaken()
+            outcomes = list(self.evaluator.action_outcomes(action, before, self._alike))
+        mistake = self.evaluator.take_error_literal()
         only = len(outcomes) == 1
-        chosen = [(o.enabled if only else self.circuit.input(), o) for o in outcomes]
+        chosen = [(o.enabled if only else self.circuit.new_input(), o) for o in outcomes]
         selectors = [s for s, _ in chosen]
-        clauses = [[self.circuit.no(s), o.enabled] for s, o in chosen if not only]
-        self.solver.require([*clauses, *at_most_one(self.circuit, selectors)])
-        after = self.evaluator.one_of(chosen, before)
+        clauses = [[self.circuit.negate(s), o.enabled] for s, o in chosen if not only]
+        self.solver.add_clauses([*clauses, *at_most_one(self.circuit, selectors)])
+        after = self.evaluator.select_next_state(chosen, before)
         choices = tuple(ParameterChoice(o.arguments, s) for s, o in chosen)
-        return EncodedAction(action, choices, self.circuit.any(selectors), after, mistake)
+        return EncodedAction(action, choices, self.circuit.or_all(selectors), after, mistake)
 
     def encoded_initial_states(self) -> EncodedAction:
         """Return the encoding of the initial states."""
@@ -203,7 +205,7 @@ class FiniteInstance:
 
     def violation_literals(self, cell: ProofObligation) -> tuple[Literal, ...]:
         """Return literals that together say: the obligation's step is taken, and it fails."""
-        no = self.circuit.no
+        no = self.circuit.negate
         match cell.part:
             case ObligationKind.INITIATION:
                 start = self.encoded_initial_states()
@@ -217,8 +219,8 @@ class FiniteInstance:
                     return (FALSE,)
                 return made.taken, no(made.mistake), no(self._property_after_step(cell, made))
             case ObligationKind.DEFINED if cell.goal is not None:
-                self.evaluator.truth(cell.goal.value, self.before)
-                return (self.evaluator.mistaken(),)
+                self.evaluator.encode_property(cell.goal.value, self.before)
+                return (self.evaluator.take_error_literal(),)
             case ObligationKind.DEFINED:
                 assert cell.action is not None
                 return (self.encoded_action(cell.action).mistake,)
@@ -275,20 +277,20 @@ class FiniteInstance:
             hypotheses.pop(cell.property_name, None)
         if FALSE in literals:
             return ObligationStatus.HOLDS
-        match self.solver.ask(*literals, *hypotheses.values(), *extra):
-            case Answer.SATISFIABLE:
+        match self.solver.solve(*literals, *hypotheses.values(), *extra):
+            case SatAnswer.SATISFIABLE:
                 return ObligationStatus.FAILS
-            case Answer.UNSATISFIABLE:
+            case SatAnswer.UNSATISFIABLE:
                 return ObligationStatus.HOLDS
-            case Answer.UNKNOWN:
+            case SatAnswer.UNKNOWN:
                 return ObligationStatus.UNKNOWN
 
-    def check_enabled(self, action: n.Action) -> Answer:
+    def check_enabled(self, action: n.Action) -> SatAnswer:
         """Check whether some state that satisfies the invariant enables an action."""
         taken = self.encoded_action(action).taken
         if taken == FALSE:
-            return Answer.UNSATISFIABLE
-        return self.solver.ask(taken, *self.hypotheses.values())
+            return SatAnswer.UNSATISFIABLE
+        return self.solver.solve(taken, *self.hypotheses.values())
 
     def unsat_core(
         self, cell: ProofObligation, names: Iterable[str] | None = None
@@ -297,7 +299,7 @@ class FiniteInstance:
         check."""
         if FALSE in self.violation_literals(cell):
             return frozenset()
-        used = self.solver.core()
+        used = self.solver.unsat_core()
         made: dict[Literal, str] = {}
         for name, literal in self.hypothesis_literals(cell, names).items():
             made.setdefault(literal, name)
@@ -305,10 +307,10 @@ class FiniteInstance:
 
     def read_counterexample(self, cell: ProofObligation) -> SolverCounterexample:
         """Decode the solver's model. Call this directly after the obligation failed."""
-        true = self.solver.true
+        true = self.solver.is_true
         if self.conditions.is_initial(cell):
             return SolverCounterexample(cell, None, ())
-        before = self.free.read(self.before, true)
+        before = self.free.decode_state(self.before, true)
         if cell.action is None or cell.part is ObligationKind.DEFINED:
             return SolverCounterexample(cell, before, ())
         return SolverCounterexample(
@@ -317,18 +319,18 @@ class FiniteInstance:
 
     def _chosen_arguments(self, step: EncodedAction) -> tuple[Value, ...]:
         for choice in step.choices:
-            if choice.selector == TRUE or self.solver.true(choice.selector):
+            if choice.selector == TRUE or self.solver.is_true(choice.selector):
                 return choice.arguments
         raise InternalError("engines disagree: a step is taken, but it has no arguments selected")
 
 
-def fastest_solver() -> Name:
+def fastest_solver() -> SolverName:
     """Return the default solver for finite instances: CaDiCaL if it is installed, else Z3."""
-    return Name.CADICAL if find_spec("pysat") else Name.Z3
+    return SolverName.CADICAL if find_spec("pysat") else SolverName.Z3
 
 
 def try_encode_instance(
-    conditions: VerificationConditions, model: Model, solver: Name
+    conditions: VerificationConditions, model: Model, solver: SolverName
 ) -> FiniteInstance | None:
     """Encode an instance with a resource limit; return None if it is unbounded or too large."""
     try:
@@ -336,7 +338,7 @@ def try_encode_instance(
             conditions,
             model,
             solver=solver,
-            resources=MAX_QUERY_RESOURCES if solver is Name.Z3 else None,
+            resources=MAX_QUERY_RESOURCES if solver is SolverName.Z3 else None,
         )
     except (Unsupported, SpecError):
         return None

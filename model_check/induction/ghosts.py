@@ -91,7 +91,7 @@ def _check_same_properties(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
 def _check_same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:
     needed = _unused_fallible_expressions(old.body)
     body = erase_ghosts(new.body, ghosts, needed)
-    for e in walk.everything_in(body):
+    for e in walk.subexpressions(body):
         if isinstance(e, n.Field) and e.name in ghosts:
             raise Diagnostic.GHOST_READ.error(e.span, name=e.name, action=new.name)
     # Parameters keep their names, which no local may take.
@@ -157,7 +157,7 @@ def _without_ghost_assignments(body: Block, ghosts: frozenset[str], stays: Stays
             case _:
                 return s
 
-    return walk.rewritten(filter_statement, body)
+    return walk.rewrite_statements(filter_statement, body)
 
 
 def _without_redundant_guards(body: Block) -> Block:
@@ -181,7 +181,7 @@ def _without_redundant_guards(body: Block) -> Block:
                 drawn = {
                     x: d
                     for x, d in drawn.items()
-                    if not walk.fields_read(d) & written and not walk.variables(d) & given
+                    if not walk.fields_read(d) & written and not walk.variable_names(d) & given
                 }
         made.append(s)
     return tuple(made)
@@ -189,8 +189,8 @@ def _without_redundant_guards(body: Block) -> Block:
 
 def _without_unused_locals(body: Block, stays: Stays) -> Block:
     """Remove the assignments to locals that are never read."""
-    used = walk.variables(body)
-    return walk.rewritten(
+    used = walk.variable_names(body)
+    return walk.rewrite_statements(
         lambda s: None if isinstance(s, n.Let) and s.name not in used and not stays(s) else s, body
     )
 
@@ -198,7 +198,7 @@ def _without_unused_locals(body: Block, stays: Stays) -> Block:
 def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Block:
     """Rename all bound names of a block canonically, in order of appearance."""
     renaming = dict(names or {})
-    for name in walk.names_bound(body):
+    for name in walk.bound_names(body):
         renaming.setdefault(name, f"local {len(renaming)}")
 
     def canonical_name(name: str) -> str:
@@ -223,6 +223,6 @@ def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Blo
             else s
         )
 
-    return walk.rewritten(
+    return walk.rewrite_statements(
         rename_in_statement, (walk.map_statement(rename_in_expression, s) for s in body)
     )

@@ -129,7 +129,7 @@ class _MonotonicityAnalysis:
                     if self.direction_of(value, scope).rises:
                         yield value
                 case _:  # a property with branches
-                    for e in walk.everything_in((s,)):
+                    for e in walk.subexpressions((s,)):
                         if self.direction_of(e, scope):
                             yield e
                             break

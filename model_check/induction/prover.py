@@ -15,10 +15,16 @@ from pathlib import Path
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
-from ..backends.fol.opaque import closed
-from ..backends.fol.signature import Style
-from ..backends.fol.solver import Answer, Reply, ask_cvc5, ask_z3, cvc5_version
-from ..backends.fol.terms import Term, negate, parts
+from ..backends.fol.opaque import abstract_shared_subformulas
+from ..backends.fol.signature import EncodingOptions
+from ..backends.fol.solver import (
+    SolverAnswer,
+    SolverResult,
+    cvc5_version,
+    solve_with_cvc5,
+    solve_with_z3,
+)
+from ..backends.fol.terms import Term, conjuncts, negate
 from .cache import CachedProof, CachedProofs, query_digest
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 from .cores import NotInductive, OnDemand
@@ -111,11 +117,11 @@ class Prover:
     settings: ProverSettings
     memory: CachedProofs = field(default_factory=dict)
     cores: OnDemand | None = None
-    _lowerings: dict[Style, QueryEncoder] = field(default_factory=dict)
+    _lowerings: dict[EncodingOptions, QueryEncoder] = field(default_factory=dict)
     _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
     _in_haste: bool = False
 
-    def encoder_for(self, style: Style) -> QueryEncoder:
+    def encoder_for(self, style: EncodingOptions) -> QueryEncoder:
         """Return the cached encoder for a style. ``style.closed`` is applied to its formulas
         later."""
         style = replace(style, closed="")
@@ -289,7 +295,7 @@ class Prover:
                 )
             for strategy in self.strategies(cell, among):
                 reply = self.try_strategy(cell, strategy)
-                if reply.answer is Answer.UNSATISFIABLE:
+                if reply.answer is SolverAnswer.UNSATISFIABLE:
                     result = self.finish_proved_obligation(cell, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
                 best = reply.reason or best
@@ -475,21 +481,25 @@ class Prover:
         made = guess_lemma_sets(self.conditions, cell, own)
         return [self.make_hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
 
-    def try_strategy(self, cell: ProofObligation, strategy: Strategy, seed: int = 0) -> Reply:
+    def try_strategy(
+        self, cell: ProofObligation, strategy: Strategy, seed: int = 0
+    ) -> SolverResult:
         """Send all queries of an obligation to Z3. The reply is unsatisfiable if each query is."""
         used: dict[str, None] = {}
         work = 0
         lowering = self.encoder_for(strategy.style)
         problems, special = self.build_problems(lowering, cell, strategy)
         if problems and not special:
-            return Reply(Answer.UNKNOWN)
+            return SolverResult(SolverAnswer.UNKNOWN)
         for problem in problems:
-            reply = ask_z3(lowering.signature, problem, resources=strategy.resources, seed=seed)
+            reply = solve_with_z3(
+                lowering.signature, problem, resources=strategy.resources, seed=seed
+            )
             work += reply.work
-            if reply.answer is not Answer.UNSATISFIABLE:
+            if reply.answer is not SolverAnswer.UNSATISFIABLE:
                 return replace(reply, work=work)
             used.update(dict.fromkeys(reply.used))
-        return Reply(Answer.UNSATISFIABLE, used=tuple(used), work=work)
+        return SolverResult(SolverAnswer.UNSATISFIABLE, used=tuple(used), work=work)
 
     def build_problems(
         self, lowering: QueryEncoder, cell: ProofObligation, strategy: Strategy
@@ -508,7 +518,7 @@ class Prover:
         for q in questions:
             for extra in self.case_splits(q) if strategy.split else [()]:
                 problem = lowering.named_assertions(q, extra)
-                shorter = closed(problem, sorts) if style.closed else None
+                shorter = abstract_shared_subformulas(problem, sorts) if style.closed else None
                 changed = shorter is not None if style.closed else lowering.omits_axioms(problem)
                 special = special or changed
                 made.append(shorter or problem)
@@ -522,7 +532,7 @@ class Prover:
         return made
 
     def finish_proved_obligation(
-        self, cell: ProofObligation, strategy: Strategy, reply: Reply
+        self, cell: ProofObligation, strategy: Strategy, reply: SolverResult
     ) -> ObligationResult:
         """Build the result of a proved obligation, keeping only the lemmas used if they suffice.
 
@@ -532,7 +542,7 @@ class Prover:
         used = tuple(x for x in lemmas if x in reply.used)
         if used != lemmas:
             again = self.try_strategy(cell, replace(strategy, lemmas=used))
-            if again.answer is Answer.UNSATISFIABLE:
+            if again.answer is SolverAnswer.UNSATISFIABLE:
                 lemmas, reply = used, again
         confirmed = self.confirm_with_cvc5(cell, replace(strategy, lemmas=lemmas))
         style = strategy.style
@@ -577,10 +587,12 @@ class Prover:
     def cvc5_refutes(self, cell: ProofObligation, problem: Problem, lowering: QueryEncoder) -> bool:
         """Return whether cvc5, with any of its option sets, refutes a query that Z3 has refuted."""
         for options in CVC5_OPTION_SETS:
-            reply = ask_cvc5(lowering.signature, problem, resources=CVC5_RESOURCES, options=options)
-            if reply.answer is Answer.UNSATISFIABLE:
+            reply = solve_with_cvc5(
+                lowering.signature, problem, resources=CVC5_RESOURCES, options=options
+            )
+            if reply.answer is SolverAnswer.UNSATISFIABLE:
                 return True
-            if reply.answer is Answer.SATISFIABLE:
+            if reply.answer is SolverAnswer.SATISFIABLE:
                 raise InternalError(
                     f"solvers disagree on {cell.name}: Z3 refutes what cvc5 finds satisfiable; "
                     "--smtlib DIR writes the query"
@@ -598,19 +610,23 @@ class Prover:
             style = replace(main, named=False, laws=laws, closed=shut)
             lowering = self.encoder_for(style)
             replies = (
-                ask_cvc5(lowering.signature, problem, resources=CVC5_RESOURCES, options=options)
+                solve_with_cvc5(
+                    lowering.signature, problem, resources=CVC5_RESOURCES, options=options
+                )
                 for q in lowering.queries(cell, strategy.lemmas)
-                for part in parts(q.goal)
+                for part in conjuncts(q.goal)
                 for problem in [self.abstracted_problem(lowering, replace(q, goal=part), style)]
             )
-            if all(reply.answer is Answer.UNSATISFIABLE for reply in replies):
+            if all(reply.answer is SolverAnswer.UNSATISFIABLE for reply in replies):
                 return True
         return False
 
-    def abstracted_problem(self, lowering: QueryEncoder, q: Query, style: Style) -> Problem:
+    def abstracted_problem(
+        self, lowering: QueryEncoder, q: Query, style: EncodingOptions
+    ) -> Problem:
         """Return a query's assertions, with subformulas made opaque if the style asks for it."""
         problem = lowering.named_assertions(q)
-        return (closed(problem, None) if style.closed else None) or problem
+        return (abstract_shared_subformulas(problem, None) if style.closed else None) or problem
 
     def measure_stability(
         self, cell: ProofObligation, strategy: Strategy
@@ -621,7 +637,7 @@ class Prover:
             return None
         strategy = replace(strategy, resources=self.settings.resources)
         done = sum(
-            self.try_strategy(cell, strategy, seed).answer is Answer.UNSATISFIABLE
+            self.try_strategy(cell, strategy, seed).answer is SolverAnswer.UNSATISFIABLE
             for seed in range(1, self.settings.seeds + 1)
         )
         return done, self.settings.seeds
@@ -642,7 +658,7 @@ class Prover:
         lowering = self.encoder_for(strategy.style)
         self.settings.smtlib.mkdir(parents=True, exist_ok=True)
         for number, problem in enumerate(self.build_problems(lowering, cell, strategy)[0]):
-            text = lowering.signature.text(problem)
+            text = lowering.signature.to_smtlib(problem)
             name = self.file_name(cell) + (f"-{number}" if number else "")
             head = [
                 f"; {cell.name}, of {self.conditions.proof.protocol.__name__}",

@@ -14,14 +14,14 @@ from typing import Any, TypeVar
 
 from ...spec.lang.classes import dataclass
 from ..backends.fol import terms as t
-from ..backends.fol.definitions import Definitions
-from ..backends.fol.evaluate import Env, Evaluator, Fields
-from ..backends.fol.execute import Case, cases
-from ..backends.fol.signature import Signature, Style, plain
+from ..backends.fol.definitions import NamedFormulas
+from ..backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
+from ..backends.fol.execute import ActionCase, execute_symbolically
+from ..backends.fol.signature import EncodingOptions, Signature, display_name
 from ..backends.fol.terms import Term
 from ..ir import nodes as n
 from ..ir import walk
-from ..passes.seal import Seal
+from ..passes.abstract_records import RecordAbstraction
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Query", "QueryEncoder", "is_trivially_preserved"]
@@ -58,22 +58,22 @@ def is_trivially_preserved(cell: ProofObligation) -> bool:
 class QueryEncoder:
     """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
 
-    def __init__(self, conditions: VerificationConditions, style: Style) -> None:
+    def __init__(self, conditions: VerificationConditions, style: EncodingOptions) -> None:
         self.conditions = conditions
         self.style = style
         self.signature = Signature(style)
-        self.seal = conditions.seal if style.sealed else Seal(frozenset())
+        self.seal = conditions.seal if style.sealed else RecordAbstraction(frozenset())
         fields = tuple(map(self.seal, conditions.spec.fields))
-        self.evaluator = Evaluator(replace(conditions.spec, fields=fields), self.signature)
-        self.before: Fields = self.evaluator.state()
-        self.definitions: Definitions | None = None
+        self.evaluator = SymbolicEvaluator(replace(conditions.spec, fields=fields), self.signature)
+        self.before: Fields = self.evaluator.symbolic_state()
+        self.definitions: NamedFormulas | None = None
         if style.named and style.tags:
             known = self.signature
-            self.definitions = Definitions(known.axioms, known.numbered, known.lookups)
+            self.definitions = NamedFormulas(known.axioms, known.fresh_name, known.lookups)
             self.evaluator.definitions = self.definitions
             self.evaluator.before = self.before
         self._hypotheses: dict[str, Term] = {}
-        self._cases: dict[int, tuple[n.Action, list[Case]]] = {}
+        self._cases: dict[int, tuple[n.Action, list[ActionCase]]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
@@ -89,27 +89,28 @@ class QueryEncoder:
         """The protocol's assumptions about constants and quorums; empty if the style omits them."""
         if not self.style.laws:
             return ()
-        env = Env({}, {})
+        env = SymbolicEnvironment({}, {})
         return tuple(
-            self.evaluator.formula(self.seal(p).value, env) for p in self.conditions.assumptions
+            self.evaluator.evaluate_formula(self.seal(p).value, env)
+            for p in self.conditions.assumptions
         )
 
     def invariant_before(self, name: str) -> Term:
         """Encode an invariant in the pre-state."""
         if name not in self._hypotheses:
             p = self.conditions.invariants_by_name[name]
-            self._hypotheses[name] = self.evaluator.formula(
-                self.seal(p).value, Env({}, self.before)
+            self._hypotheses[name] = self.evaluator.evaluate_formula(
+                self.seal(p).value, SymbolicEnvironment({}, self.before)
             )
         return self._hypotheses[name]
 
-    def action_cases(self, action: n.Action) -> list[Case]:
+    def action_cases(self, action: n.Action) -> list[ActionCase]:
         """Encode an action, with one case for each way of drawing its parameters.
 
         Actions are cached by identity, because one may be called ``init`` like the initial states.
         """
         if id(action) not in self._cases:
-            found = cases(self.evaluator, self.seal(action), self.before)
+            found = execute_symbolically(self.evaluator, self.seal(action), self.before)
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
@@ -140,36 +141,39 @@ class QueryEncoder:
             goal = self._changed_conjuncts(cell, self.goal_formula(cell, case))
             if goal is t.TRUE:
                 continue
-            name = f"{cell.name} {plain(case.label)}".strip()
+            name = f"{cell.name} {display_name(case.label)}".strip()
             facts = (*case.facts, case.guard, *self.assumptions)
             after = {x: self.invariant_after(x[:-1], case) for x in primed}
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
-    def goal_formula(self, cell: ProofObligation, case: Case) -> Term:
+    def goal_formula(self, cell: ProofObligation, case: ActionCase) -> Term:
         """Encode the whole property of an obligation, after one case of its action."""
         return self._memoised(
             (cell.part, cell.name, id(case)), self._encode_goal, cell, cell.goal, case
         )
 
-    def invariant_after(self, name: str, case: Case) -> Term:
+    def invariant_after(self, name: str, case: ActionCase) -> Term:
         """Encode an invariant in the post-state of one case of an action."""
         return self._memoised(("after", name, id(case)), self._encode_invariant_after, name, case)
 
-    def _encode_invariant_after(self, name: str, case: Case) -> Term:
-        return self.evaluator.formula(
-            self.seal(self.conditions.invariants_by_name[name]).value, Env({}, case.fields)
+    def _encode_invariant_after(self, name: str, case: ActionCase) -> Term:
+        return self.evaluator.evaluate_formula(
+            self.seal(self.conditions.invariants_by_name[name]).value,
+            SymbolicEnvironment({}, case.fields),
         )
 
-    def _encode_goal(self, cell: ProofObligation, goal: n.Property, case: Case) -> Term:
+    def _encode_goal(self, cell: ProofObligation, goal: n.Property, case: ActionCase) -> Term:
         """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not ObligationKind.STEP:
-            return self.evaluator.formula(self.seal(goal).value, Env({}, case.fields))
-        env = Env({}, self.before, case.fields)
+            return self.evaluator.evaluate_formula(
+                self.seal(goal).value, SymbolicEnvironment({}, case.fields)
+            )
+        env = SymbolicEnvironment({}, self.before, case.fields)
         held, obligations = self._collect_definedness(
-            lambda: self.evaluator.formula(self.seal(goal).value, env)
+            lambda: self.evaluator.evaluate_formula(self.seal(goal).value, env)
         )
-        return t.both((*obligations, held))
+        return t.conjunction((*obligations, held))
 
     def _changed_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
         """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and
@@ -181,9 +185,11 @@ class QueryEncoder:
             return goal
         before = self._parts.get(cell.property_name)
         if before is None:
-            before = {t.renamed(f) for f in t.parts(self.invariant_before(cell.property_name))}
+            before = {
+                t.alpha_normalise(f) for f in t.conjuncts(self.invariant_before(cell.property_name))
+            }
             self._parts[cell.property_name] = before
-        return t.both(f for f in t.parts(goal) if t.renamed(f) not in before)
+        return t.conjunction(f for f in t.conjuncts(goal) if t.alpha_normalise(f) not in before)
 
     def omits_axioms(self, problem: Iterable[tuple[str, Term]]) -> bool:
         """Return whether this style omits an assumption or axiom that is relevant to a problem."""
@@ -198,16 +204,16 @@ class QueryEncoder:
         if cell.action is not None:
             action = cell.action
             found, obligations = self._collect_definedness(
-                lambda: cases(self.evaluator, self.seal(action), self.before)
+                lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
             )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
             body = self.seal(cell.goal).value
             _, obligations = self._collect_definedness(
-                lambda: self.evaluator.formula(body, Env({}, self.before))
+                lambda: self.evaluator.evaluate_formula(body, SymbolicEnvironment({}, self.before))
             )
-        goal = t.both(obligations)
+        goal = t.conjunction(obligations)
         if goal is t.TRUE:
             return []
         return [Query(cell.name, {}, tuple(facts), goal)]
@@ -227,7 +233,7 @@ class QueryEncoder:
     def hypothesis_for_solver(self, f: Term) -> Term:
         """Return a hypothesis in the form that the solver receives."""
         names = self.definitions
-        return f if names is None else self._memoised(("lemma", f), names.hypothesis, f)
+        return f if names is None else self._memoised(("lemma", f), names.prepare_hypothesis, f)
 
     def named_assertions(self, q: Query, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
         """Return the named formulas that are unsatisfiable together if the query's goal follows."""
@@ -235,12 +241,12 @@ class QueryEncoder:
         if self.definitions is not None:
             names = self.definitions
             hypotheses = {x: self.hypothesis_for_solver(f) for x, f in hypotheses.items()}
-            facts = tuple(map(names.unfolded, facts))
-            goal = self._memoised(("goal", goal), names.goal, goal)
+            facts = tuple(map(names.unfold, facts))
+            goal = self._memoised(("goal", goal), names.prepare_goal, goal)
         made = [(f"lemma.{name}", f) for name, f in hypotheses.items()]
         made += [(f"fact.{i}", f) for i, f in enumerate(facts)]
         made.append(("goal", goal))
         formulas = [f for _, f in made if f is not t.TRUE]
-        laws = self.signature.relevant(formulas)
+        laws = self.signature.relevant_axioms(formulas)
         made += [(f"axiom.{i}", f) for i, f in enumerate(laws)]
         return [(name, f) for name, f in made if f is not t.TRUE]

@@ -29,8 +29,8 @@ from ..answers.explanation import claim_of
 from ..answers.replay import replay
 from ..backends.codec import State
 from ..backends.interpret import Interpreter
-from ..backends.z3.bounded import bounded
-from ..backends.z3.solver import Name
+from ..backends.z3.bounded import bounded_model_check
+from ..backends.z3.solver import SolverName
 from ..check import Mistake
 from ..explore.breadth_first import breadth_first
 from ..explore.claims import Claims
@@ -65,7 +65,7 @@ class ReachabilityLimits:
     more: int = 1_000_000
     steps: int = 10
     resources: int = 20_000_000
-    solver: Name = Name.Z3
+    solver: SolverName = SolverName.Z3
 
 
 @dataclass(frozen=True, slots=True)
@@ -257,9 +257,9 @@ class ReachabilityChecker:
         """Use bounded model checking on behaviours longer than those already searched."""
         if self.effort.steps <= so_far.steps:
             return so_far
-        z3 = self.effort.solver is Name.Z3
+        z3 = self.effort.solver is SolverName.Z3
         try:
-            made = bounded(
+            made = bounded_model_check(
                 system.spec, self.model, system, self.effort.steps,
                 using=self.effort.solver,
                 resources=self.effort.resources if z3 else None,

@@ -15,10 +15,10 @@ from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
-from ..backends.fol.signature import Style
+from ..backends.fol.signature import EncodingOptions
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
-from ..ir.walk import everything_in
+from ..ir.walk import subexpressions
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 from .message_absence import find_absence_dependencies
 from .queries import Query, QueryEncoder
@@ -129,9 +129,9 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
     Other networks have steps that lose or duplicate a message. These map to stuttering steps of the
     growing set.
     """
-    from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
+    from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
 
-    lowering = QueryEncoder(conditions, Style())
+    lowering = QueryEncoder(conditions, EncodingOptions())
     still = replace(conditions.spec.init, parameters=(), body=())
 
     def holds_when_stuttering(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
@@ -139,8 +139,8 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
             lowering.named_assertions,
             lowering.queries(ProofObligation(ObligationKind.STEP, still, p), lemmas),
         )
-        replies = (ask_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
-        return all(reply.answer is Answer.UNSATISFIABLE for reply in replies)
+        replies = (solve_with_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
+        return all(reply.answer is SolverAnswer.UNSATISFIABLE for reply in replies)
 
     for p in conditions.steps:
         with suppress(Unsupported):
@@ -184,7 +184,7 @@ def _size_limits(
     chosen = {
         p.name
         for p in conditions.assumptions
-        if any(map(_is_instance_parameter, everything_in(p.body)))
+        if any(map(_is_instance_parameter, subexpressions(p.body)))
     }
     assumptions = tuple(name for name in assumptions if name not in chosen)
     if not assumptions:
@@ -210,20 +210,20 @@ def _size_limits_by_solver(conditions: VerificationConditions) -> dict[str, int]
 
     The solver shows that the assumptions contradict the existence of N distinct elements.
     """
-    said = [e for p in conditions.assumptions for e in everything_in(p.body)]
+    said = [e for p in conditions.assumptions for e in subexpressions(p.body)]
     if not any(map(_is_instance_parameter, said)) or not any(map(_can_distinguish_elements, said)):
         return {}
-    from ..backends.fol.solver import Answer, ask_z3  # noqa: PLC0415  # importing Z3 takes a while
+    from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
 
-    lowering = QueryEncoder(conditions, Style(tags=False))
+    lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
     signature = lowering.signature
 
     def is_size_impossible(sort: ElementSort, size: int) -> bool:
-        some = [signature.constant("element", signature.sort(sort)) for _ in range(size)]
-        two_alike = t.either(t.equal(a, b) for a, b in combinations(some, 2))
+        some = [signature.fresh_constant("element", signature.sort_name(sort)) for _ in range(size)]
+        two_alike = t.disjunction(t.equal(a, b) for a, b in combinations(some, 2))
         problem = lowering.named_assertions(Query("size", {}, lowering.assumptions, two_alike))
-        reply = ask_z3(signature, problem, resources=RESOURCES, models=True)
-        return reply.answer is Answer.UNSATISFIABLE
+        reply = solve_with_z3(signature, problem, resources=RESOURCES, models=True)
+        return reply.answer is SolverAnswer.UNSATISFIABLE
 
     found = {}
     with suppress(Unsupported):  # no obligation used an assumption that has no formula

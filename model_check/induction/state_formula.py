@@ -59,7 +59,7 @@ def name_elements(model: Model) -> ModelWithNamedElements:
 
 def add_element_constants(spec: n.Spec, codec: Codec) -> n.Spec:
     """Return the specification with a constant declared for each element of the instance."""
-    names = [(_constant_name(s.name, i), s) for s in spec.sorts for i in range(codec.size(s))]
+    names = [(_constant_name(s.name, i), s) for s in spec.sorts for i in range(codec.sort_size(s))]
     return replace(spec, constants=(*spec.constants, *names))
 
 
@@ -82,7 +82,7 @@ def _equality_conjuncts(codec: Codec, e: n.Expr, v: Value) -> Iterator[n.Expr]:
     """Yield conjuncts that say that ``e`` equals ``v``. They are small, so that they fail fast."""
     match e.sort:
         case MapSort() as sort:
-            keys = codec.values(sort.key)
+            keys = codec.all_values(sort.key)
             for key, entry in zip(keys, v, strict=True):
                 place = n.Get(e, value_expression(codec, sort.key, key), sort.value)
                 yield from _equality_conjuncts(codec, place, entry)

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ...spec.lang.classes import dataclass
-from ..backends.fol.signature import Style
+from ..backends.fol.signature import EncodingOptions
 from ..ir import walk
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 
@@ -40,7 +40,7 @@ class LemmaHint:
 
     name: str
     lemmas: tuple[str, ...]
-    style: Style | None = None
+    style: EncodingOptions | None = None
     split: bool = False
 
 
@@ -51,22 +51,22 @@ class Strategy:
 
     name: str
     lemmas: tuple[str, ...]
-    style: Style
+    style: EncodingOptions
     resources: int
     split: bool = False
 
 
-def main_style(conditions: VerificationConditions) -> Style:
+def main_style(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
-    return Style(order=conditions.proof.order, integers="looked up", named=True)
+    return EncodingOptions(order=conditions.proof.order, integers="looked up", named=True)
 
 
-def first_attempt_style(conditions: VerificationConditions) -> Style:
+def first_attempt_style(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
     return replace(main_style(conditions), sealed=bool(conditions.seal.records))
 
 
-def alternative_styles(main: Style) -> dict[str, Style]:
+def alternative_styles(main: EncodingOptions) -> dict[str, EncodingOptions]:
     """Return the fallback encoding styles, by the label that reports show for each."""
     other = "axioms" if main.order == "int" else "int"
     return {
@@ -79,7 +79,11 @@ def alternative_styles(main: Style) -> dict[str, Style]:
 
 
 def escalating_strategies(
-    main: Style, hints: Iterable[LemmaHint], limits: Sequence[int], *, styles: int | None = None
+    main: EncodingOptions,
+    hints: Iterable[LemmaHint],
+    limits: Sequence[int],
+    *,
+    styles: int | None = None,
 ) -> Iterator[Strategy]:
     """Yield, for each limit, every distinct set of lemmas in the main style and then in others.
 
@@ -101,7 +105,7 @@ def escalating_strategies(
 
 
 def abstracting_strategies(
-    main: Style, hints: Iterable[LemmaHint], most: int
+    main: EncodingOptions, hints: Iterable[LemmaHint], most: int
 ) -> Iterator[Strategy]:
     """Yield strategies that give the solver less: subformulas made opaque, or quorum axioms
     omitted.

@@ -10,7 +10,7 @@ from __future__ import annotations
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import laws_of
 from ..backends.z3.circuit import FALSE
-from ..backends.z3.solver import Answer
+from ..backends.z3.solver import SatAnswer
 from .finite_instance import FiniteInstance
 
 __all__ = ["VacuityReport", "check_vacuity"]
@@ -53,15 +53,15 @@ def check_vacuity(finite: FiniteInstance) -> VacuityReport:
     """Run the vacuity checks on an instance."""
     laws = laws_of(finite.model.protocol, finite.codec.universe)
     hypotheses = list(finite.hypotheses.values())
-    contradiction = finite.solver.ask(*hypotheses) is Answer.UNSATISFIABLE
+    contradiction = finite.solver.solve(*hypotheses) is SatAnswer.UNSATISFIABLE
     dead, unknown = [], []
     for action in finite.spec.actions:
         answer = finite.check_enabled(action)
-        if answer is Answer.UNSATISFIABLE:
+        if answer is SatAnswer.UNSATISFIABLE:
             dead.append(action.name)
-        elif answer is Answer.UNKNOWN:
+        elif answer is SatAnswer.UNKNOWN:
             unknown.append(action.name)
     start = finite.encoded_initial_states().taken
-    initial = start != FALSE and finite.solver.ask(start) is Answer.SATISFIABLE
+    initial = start != FALSE and finite.solver.solve(start) is SatAnswer.SATISFIABLE
     false = tuple(name for name, true in laws.items() if not true)
     return VacuityReport(false, contradiction, tuple(dead), tuple(unknown), initial)

@@ -793,7 +793,7 @@ class Spec(Node):
     doc: str = ""
 
     @property
-    def declared(self) -> tuple[FieldDecl, ...]:
+    def declared_fields(self) -> tuple[FieldDecl, ...]:
         """The fields that the user declared, without the restart counter that a model may add."""
         counted = any(a.added == "restarts" for a in self.actions)
         return tuple(f for f in self.fields if not counted or f.name != "restarts")
@@ -804,5 +804,5 @@ class Spec(Node):
     def function(self, name: str) -> Function:
         return next(f for f in self.functions if f.name == name)
 
-    def of_kind(self, kind: PropertyKind) -> tuple[Property, ...]:
+    def properties_of_kind(self, kind: PropertyKind) -> tuple[Property, ...]:
         return tuple(p for p in self.properties if p.kind is kind)

@@ -30,9 +30,9 @@ __all__ = [
     "TupleSort",
     "UnionSort",
     "common_sort",
-    "ordered",
+    "is_ordered",
+    "is_subsort",
     "records_of",
-    "subsort",
 ]
 
 
@@ -220,7 +220,7 @@ NEVER: Any = NeverSort()
 """It occurs only inside the front end, never in finished IR."""
 
 
-def subsort(a: Sort, b: Sort) -> bool:
+def is_subsort(a: Sort, b: Sort) -> bool:
     """Return whether every value of sort ``a`` is, unchanged, a value of sort ``b``.
 
     A record belongs to each union that lists it; options, tuples, sequences, sets, bags and maps
@@ -234,16 +234,16 @@ def subsort(a: Sort, b: Sort) -> bool:
         case UnionSort(), UnionSort():
             return all(r in b.records for r in a.records)
         case TupleSort(), TupleSort():
-            return len(a.items) == len(b.items) and all(map(subsort, a.items, b.items))
+            return len(a.items) == len(b.items) and all(map(is_subsort, a.items, b.items))
         case MapSort(), MapSort():
-            return a.key == b.key and subsort(a.value, b.value)
+            return a.key == b.key and is_subsort(a.value, b.value)
         case _:
             pass
     for kind in (OptionSort, SeqSort, SetSort, BagSort):
         if isinstance(a, kind) and isinstance(b, kind):
-            return subsort(a.of, b.of)
+            return is_subsort(a.of, b.of)
     return False
 
 
-def ordered(sort: Sort) -> bool:
+def is_ordered(sort: Sort) -> bool:
     return sort == INT or (isinstance(sort, ElementSort) and sort.ordered)

@@ -14,32 +14,32 @@ from typing import Any, TypeVar, get_args
 from . import nodes as n
 
 __all__ = [
+    "bound_names",
     "children",
-    "conditions_of",
-    "everything_in",
     "expressions_of",
     "fields_read",
     "fields_written",
-    "loop_of",
+    "guards_of",
+    "loop_components",
     "map_children",
     "map_spec",
     "map_statement",
     "may_fail",
-    "names_bound",
-    "renamed",
-    "rewritten",
+    "rename_variables",
+    "rewrite_statements",
     "statements_in",
-    "variables",
+    "subexpressions",
+    "variable_names",
 ]
 
 E = TypeVar("E", bound="n.Expr")
 
 
-def _parts_of(cls: Any) -> tuple[str, ...]:
+def _child_attributes(cls: Any) -> tuple[str, ...]:
     return tuple(f.name for f in fields(cls) if "Expr" in str(f.type))
 
 
-_PARTS: dict[Any, tuple[str, ...]] = {cls: _parts_of(cls) for cls in get_args(n.AnyExpr)}
+_PARTS: dict[Any, tuple[str, ...]] = {cls: _child_attributes(cls) for cls in get_args(n.AnyExpr)}
 """For each class of expressions, the attributes that can hold expressions."""
 
 
@@ -81,29 +81,29 @@ def map_children(f: Callable[[n.Expr], n.Expr], e: n.Expr) -> n.Expr:
     return replace(e, **changed) if changed else e
 
 
-def renamed(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
+def rename_variables(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
     """Rename the variables of an expression, including those that it binds."""
     match e:
         case n.Var():
             return replace(e, name=renaming.get(e.name, e.name))
         case n.Fold():
-            made = map_children(lambda x: renamed(x, renaming), e)
+            made = map_children(lambda x: rename_variables(x, renaming), e)
             assert isinstance(made, n.Fold)
             generators = tuple(
                 replace(g, name=renaming.get(g.name, g.name)) for g in made.generators
             )
             return replace(made, generators=generators)
         case n.MapOf():
-            value = renamed(e.value, renaming)
+            value = rename_variables(e.value, renaming)
             return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
         case n.Bind():
-            value, body = renamed(e.value, renaming), renamed(e.body, renaming)
+            value, body = rename_variables(e.value, renaming), rename_variables(e.body, renaming)
             return replace(e, name=renaming.get(e.name, e.name), value=value, body=body)
         case _:
-            return map_children(lambda x: renamed(x, renaming), e)
+            return map_children(lambda x: rename_variables(x, renaming), e)
 
 
-def loop_of(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
+def loop_components(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
     """Return the parts of a LOOP fold: the accumulator's name, its initial value, the generator.
 
     The body computes the next value of the accumulator, and the last value is the result. The name
@@ -153,35 +153,39 @@ def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
             return s if s.value is None else replace(s, value=f(s.value))
 
 
-def rewritten(f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]) -> tuple[n.Stmt, ...]:
+def rewrite_statements(
+    f: Callable[[n.Stmt], n.Stmt | None], body: Iterable[n.Stmt]
+) -> tuple[n.Stmt, ...]:
     """Apply ``f`` to every statement of a block, bottom-up. A result of None drops the
     statement."""
 
-    def inside(s: n.Stmt) -> n.Stmt:
+    def rewrite_nested_blocks(s: n.Stmt) -> n.Stmt:
         if isinstance(s, n.Branch):
-            return replace(s, then=rewritten(f, s.then), orelse=rewritten(f, s.orelse))
-        return replace(s, body=rewritten(f, s.body)) if isinstance(s, n.Loop) else s
+            return replace(
+                s, then=rewrite_statements(f, s.then), orelse=rewrite_statements(f, s.orelse)
+            )
+        return replace(s, body=rewrite_statements(f, s.body)) if isinstance(s, n.Loop) else s
 
-    return tuple(made for s in body if (made := f(inside(s))) is not None)
+    return tuple(made for s in body if (made := f(rewrite_nested_blocks(s))) is not None)
 
 
 def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
     """Apply ``f`` to every expression of a specification, but not of those that it refines."""
 
-    def block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
+    def map_block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
         return tuple(map_statement(f, s) for s in body)
 
-    def refinement(r: n.Refinement) -> n.Refinement:
+    def map_refinement(r: n.Refinement) -> n.Refinement:
         bindings = tuple(replace(b, value=f(b.value)) for b in r.bindings)
         return replace(r, bindings=bindings, mapping=tuple((x, f(e)) for x, e in r.mapping))
 
     return replace(
         spec,
-        init=replace(spec.init, body=block(spec.init.body)),
-        actions=tuple(replace(x, body=block(x.body)) for x in spec.actions),
-        functions=tuple(replace(x, body=block(x.body)) for x in spec.functions),
-        properties=tuple(replace(x, body=block(x.body)) for x in spec.properties),
-        refinements=tuple(map(refinement, spec.refinements)),
+        init=replace(spec.init, body=map_block(spec.init.body)),
+        actions=tuple(replace(x, body=map_block(x.body)) for x in spec.actions),
+        functions=tuple(replace(x, body=map_block(x.body)) for x in spec.functions),
+        properties=tuple(replace(x, body=map_block(x.body)) for x in spec.properties),
+        refinements=tuple(map(map_refinement, spec.refinements)),
     )
 
 
@@ -199,7 +203,7 @@ def statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
                 pass
 
 
-def everything_in(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
+def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
     """Yield every subexpression of an expression or block, in preorder, without recursion."""
     work: list[n.Expr]
     if isinstance(root, n.Node):
@@ -219,21 +223,21 @@ def may_fail(e: n.Expr) -> bool:
     return any(
         isinstance(x, partial)
         or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
-        for x in everything_in(e)
+        for x in subexpressions(e)
     )
 
 
-def conditions_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
+def guards_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
     """Yield the statements of a block that can disable an action, in order."""
     return (s for s in statements_in(body) if isinstance(s, n.Require | n.Choose))
 
 
-def variables(root: n.Expr | Iterable[n.Stmt]) -> set[str]:
+def variable_names(root: n.Expr | Iterable[n.Stmt]) -> set[str]:
     """Return the names of all variables that occur, free or bound."""
-    return {e.name for e in everything_in(root) if isinstance(e, n.Var)}
+    return {e.name for e in subexpressions(root) if isinstance(e, n.Var)}
 
 
-def names_bound(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
+def bound_names(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
     """Return the names bound inside: locals, and variables of loops and comprehensions.
 
     They are in source order, those of statements first.
@@ -242,7 +246,7 @@ def names_bound(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
     if not isinstance(root, n.Node):
         root = tuple(root)
         found += [s.name for s in statements_in(root) if isinstance(s, n.Let | n.Loop)]
-    for e in everything_in(root):
+    for e in subexpressions(root):
         match e:
             case n.Fold():
                 found += [g.name for g in e.generators]
@@ -257,7 +261,7 @@ def names_bound(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
 
 def fields_read(root: n.Expr | Iterable[n.Stmt]) -> set[str]:
     """Return the state fields that are read directly, not through helpers."""
-    return {e.name for e in everything_in(root) if isinstance(e, n.Field)}
+    return {e.name for e in subexpressions(root) if isinstance(e, n.Field)}
 
 
 def fields_written(body: Iterable[n.Stmt]) -> set[str]:

@@ -23,7 +23,7 @@ from ..engine import Engine, system_of, universe_of
 from ..explore.claims import Claims, Kind
 from ..explore.search import Exploration, Finding, Why
 from ..explore.system import NoEffect, PythonSystem, State
-from ..frontend.unused import unused
+from ..frontend.unused import warn_of_unused
 from ..plan import Plan, refuse_fingerprints_for_liveness
 from .base import ABORTED
 from .python_search import SearchableProtocol
@@ -194,7 +194,7 @@ class LoadedProtocol(SearchableProtocol):
             dead=tuple(a for a in dead if a.name in written),
             not_seen=not_seen,
             warnings=(
-                *unused(self.model),
+                *warn_of_unused(self.model),
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
                 *self._find_blind_spots(found),

@@ -22,7 +22,7 @@ from ..plan import Order
 from .base import LoadedModel
 
 if TYPE_CHECKING:
-    from ..backends.symmetry import Symmetry
+    from ..backends.symmetry import SymmetryGroup
 
 __all__ = ["SearchableProtocol", "by_orbits", "natively"]
 
@@ -71,7 +71,9 @@ def _search_protocol(loaded: SearchableProtocol) -> Exploration:
     return loaded.search_interpreted(system, loaded.claims, plan.limits, orbit)
 
 
-def _search_with_takeover(loaded: SearchableProtocol, symmetry: Symmetry | None) -> Exploration:
+def _search_with_takeover(
+    loaded: SearchableProtocol, symmetry: SymmetryGroup | None
+) -> Exploration:
     """Search with the interpreter until the engine native takes over."""
     expect, expected = loaded.model.expect, None
     if isinstance(expect, ExpectHolds):
@@ -97,12 +99,14 @@ def _search_with_takeover(loaded: SearchableProtocol, symmetry: Symmetry | None)
 
 
 def _restart_natively(
-    loaded: SearchableProtocol, symmetry: Symmetry | None, limits: Limits
+    loaded: SearchableProtocol, symmetry: SymmetryGroup | None, limits: Limits
 ) -> Exploration:
     """Search again in native code. If no exact count is needed, symmetry reduction may be added."""
     model, plan = loaded.model, loaded.plan
 
-    def search(symmetry: Symmetry | None, limits: Limits, report: Report | None) -> Exploration:
+    def search(
+        symmetry: SymmetryGroup | None, limits: Limits, report: Report | None
+    ) -> Exploration:
         return natively(
             loaded.system,
             loaded.claims.anew(),
@@ -124,7 +128,7 @@ def _restart_natively(
     found, reduced = by_states_or_orbits(
         partial(search, None),
         partial(search, orbits),
-        lambda: orbits.most_elements <= MOST_EXCHANGED and orbits.order > 1,
+        lambda: orbits.largest_sort_size <= MOST_EXCHANGED and orbits.order > 1,
         limits,
         loaded.report,
     )
@@ -214,7 +218,7 @@ def natively(
     cache: bool,
     checked: bool = False,
     report: Report | None,
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     resources: Resources,
 ) -> Exploration:
     """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
@@ -250,7 +254,7 @@ def natively(
     )
 
 
-def symmetry_of(system: System) -> Symmetry:
+def symmetry_of(system: System) -> SymmetryGroup:
     """The symmetry of a model. **Errors** UsageError for an engine that does not know it."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
 

@@ -56,7 +56,7 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     source = programs.program(claims.anew(), bounds, symmetry)
     states = []
     for state in system.initial():
-        whole = system.cells.whole(cells_of(state))
+        whole = system.cells.cells_to_fields(cells_of(state))
         states.append(source.layout.pack(whole))
     return "\n".join(
         [

@@ -11,8 +11,8 @@ from ..ir import walk
 from ..ir.show import show_stmt
 from ..ir.sorts import BOOL, SeqSort, Sort, TupleSort, common_sort
 from ..ir.wellformed import always_returns
-from .names import Names
-from .once import once
+from .fresh_names import FreshNames
+from .memoise import memoise_per_spec
 
 __all__ = ["inline"]
 
@@ -29,7 +29,7 @@ SMALL = 60
 """A helper of fewer nodes is always inlined. A comprehension counts as two thirds of this."""
 
 
-@once
+@memoise_per_spec
 def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
     """Inline every helper that is called for its value.
 
@@ -39,18 +39,18 @@ def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
     one Return too. **Keeps** the meaning of actions and properties, their premises, single
     evaluation of arguments, and spans.
     """
-    helpers = _Helpers(spec, sparing)
+    helpers = _HelperTable(spec, sparing)
     return replace(
         spec,
-        init=_action(spec.init, helpers),
-        actions=tuple(_action(a, helpers) for a in spec.actions),
-        properties=tuple(_property(p, helpers) for p in spec.properties),
-        refinements=tuple(_refinement(r, helpers) for r in spec.refinements),
-        functions=tuple(_function(helpers.functions[x], helpers) for x in helpers.spared),
+        init=_inline_in_action(spec.init, helpers),
+        actions=tuple(_inline_in_action(a, helpers) for a in spec.actions),
+        properties=tuple(_inline_in_property(p, helpers) for p in spec.properties),
+        refinements=tuple(_inline_in_refinement(r, helpers) for r in spec.refinements),
+        functions=tuple(_inline_in_function(helpers.functions[x], helpers) for x in helpers.spared),
     )
 
 
-class _Helpers:
+class _HelperTable:
     """The helpers of a specification, and their sizes after inlining."""
 
     def __init__(self, spec: n.Spec, sparing: bool) -> None:
@@ -59,87 +59,98 @@ class _Helpers:
         self.spared: list[str] = []  # the list grows during iteration
         self._sizes: dict[str, tuple[int, int]] = {}
 
-    def sizes(self, body: Block) -> tuple[int, int]:
+    def measure_block(self, body: Block) -> tuple[int, int]:
         """Return a block's size with all helpers inlined, and its weight with only the small
         ones."""
         whole, weight = 0, SMALL * any(isinstance(s, n.Loop) for s in walk.statements_in(body))
-        for e in walk.everything_in(body):
-            nodes, its = self.of(e.function) if isinstance(e, n.Call) else (1, 1)
+        for e in walk.subexpressions(body):
+            nodes, its = self.measure_helper(e.function) if isinstance(e, n.Call) else (1, 1)
             whole += nodes
             weight += 2 * SMALL // 3 if isinstance(e, n.Fold) or its >= SMALL else its
         return whole, weight
 
-    def of(self, name: str) -> tuple[int, int]:
+    def measure_helper(self, name: str) -> tuple[int, int]:
         if name not in self._sizes:
-            self._sizes[name] = self.sizes(self.functions[name].body)
+            self._sizes[name] = self.measure_block(self.functions[name].body)
         return self._sizes[name]
 
-    def expander(self, body: Block, used: Iterable[str]) -> _Expander:
-        return _Expander(self, used, self.sparing and self.sizes(body)[0] > LARGE)
+    def make_inliner(self, body: Block, used: Iterable[str]) -> _Inliner:
+        return _Inliner(self, used, self.sparing and self.measure_block(body)[0] > LARGE)
 
 
-def _action(a: n.Action, helpers: _Helpers) -> n.Action:
+def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
     if not helpers.functions:
         return a
-    used = {p.name for p in a.parameters}.union(walk.names_bound(a.body), walk.variables(a.body))
-    expander = helpers.expander(a.body, used)
+    used = {p.name for p in a.parameters}.union(
+        walk.bound_names(a.body), walk.variable_names(a.body)
+    )
+    expander = helpers.make_inliner(a.body, used)
     return replace(
-        a, body=tuple(walk.map_statement(lambda e: expander.expr(e, OWN), s) for s in a.body)
+        a,
+        body=tuple(
+            walk.map_statement(lambda e: expander.inline_expression(e, OWN), s) for s in a.body
+        ),
     )
 
 
-def _property(p: n.Property, helpers: _Helpers) -> n.Property:
+def _inline_in_property(p: n.Property, helpers: _HelperTable) -> n.Property:
     parameters = {x.name: n.Var(x.name, x.sort, span=x.span) for x in p.parameters}
-    expander = helpers.expander(p.body, parameters)
-    value = expander.block(p.body, parameters, p.result)
+    expander = helpers.make_inliner(p.body, parameters)
+    value = expander.block_to_expression(p.body, parameters, p.result)
     if expander.sparing and p.kind is n.PropertyKind.INVARIANT:
-        value = expander.opened(value)
+        value = expander.expose_premise(value)
     return replace(p, body=(n.Return(value, span=value.span),))
 
 
-def _function(f: n.Function, helpers: _Helpers) -> n.Function:
+def _inline_in_function(f: n.Function, helpers: _HelperTable) -> n.Function:
     assert f.result is not None
     parameters = {x: n.Var(x, sort, span=f.span) for x, sort in f.parameters}
-    value = _Expander(helpers, parameters, sparing=True).block(f.body, parameters, f.result)
+    value = _Inliner(helpers, parameters, sparing=True).block_to_expression(
+        f.body, parameters, f.result
+    )
     return replace(f, body=(n.Return(value, span=value.span),))
 
 
-def _refinement(r: n.Refinement, helpers: _Helpers) -> n.Refinement:
+def _inline_in_refinement(r: n.Refinement, helpers: _HelperTable) -> n.Refinement:
     values = [n.Let(name, value) for name, value in r.mapping]
     body = (*r.bindings, *values)
-    expander = helpers.expander(body, {*walk.names_bound(body), *walk.variables(body)})
+    expander = helpers.make_inliner(body, {*walk.bound_names(body), *walk.variable_names(body)})
     return replace(
         r,
         abstract=inline(r.abstract, sparing=helpers.sparing),
-        bindings=tuple(replace(b, value=expander.expr(b.value, OWN)) for b in r.bindings),
-        mapping=tuple((name, expander.expr(value, OWN)) for name, value in r.mapping),
+        bindings=tuple(
+            replace(b, value=expander.inline_expression(b.value, OWN)) for b in r.bindings
+        ),
+        mapping=tuple((name, expander.inline_expression(value, OWN)) for name, value in r.mapping),
     )
 
 
-class _Expander:
-    def __init__(self, helpers: _Helpers, used: Iterable[str], sparing: bool) -> None:
+class _Inliner:
+    def __init__(self, helpers: _HelperTable, used: Iterable[str], sparing: bool) -> None:
         self.helpers = helpers
-        self.names = Names(used)
+        self.names = FreshNames(used)
         self.sparing = sparing
 
-    def opened(self, e: n.Expr) -> n.Expr:
+    def expose_premise(self, e: n.Expr) -> n.Expr:
         """Inline the calls at the positions where :func:`~.premise.premise_of` looks."""
         match e:
             case n.Call():
-                return self.opened(self.call(e, e.args))
+                return self.expose_premise(self.inline_call(e, e.args))
             case n.Fold(op=n.Op.ALL) | n.Bind():
-                return replace(e, body=self.opened(e.body))
+                return replace(e, body=self.expose_premise(e.body))
             case n.Implies():
-                return replace(e, right=self.opened(e.right))
+                return replace(e, right=self.expose_premise(e.right))
             case n.And():
-                return walk.map_children(self.opened, e)
+                return walk.map_children(self.expose_premise, e)
             case n.If():
-                return replace(e, then=self.opened(e.then), orelse=self.opened(e.orelse))
+                return replace(
+                    e, then=self.expose_premise(e.then), orelse=self.expose_premise(e.orelse)
+                )
             case _:
                 return e
 
     # ------------------------------------------------------------------------- expressions
-    def expr(self, e: n.Expr, meaning: Meaning) -> n.Expr:
+    def inline_expression(self, e: n.Expr, meaning: Meaning) -> n.Expr:
         """Inline the calls in ``e``, and apply the substitution ``meaning`` to its names."""
         match e:
             case n.Var():
@@ -148,34 +159,43 @@ class _Expander:
                     return e
                 return n.Var(new.name, e.sort, span=e.span) if isinstance(new, n.Var) else new
             case n.Call():
-                args = tuple(self.expr(a, meaning) for a in e.args)
-                if not self.sparing or self.helpers.of(e.function)[1] < SMALL:
-                    return self.call(e, args)
+                args = tuple(self.inline_expression(a, meaning) for a in e.args)
+                if not self.sparing or self.helpers.measure_helper(e.function)[1] < SMALL:
+                    return self.inline_call(e, args)
                 if e.function not in self.helpers.spared:
                     self.helpers.spared.append(e.function)
                 return replace(e, args=args)
             case n.IsRecord() | n.As():
-                return replace(e, of=self.as_declared(self.expr(e.of, meaning), e.of.sort))
+                return replace(
+                    e,
+                    of=self.widen_to_declared_sort(
+                        self.inline_expression(e.of, meaning), e.of.sort
+                    ),
+                )
             case n.Fold():
-                return self.fold(e, meaning)
+                return self.inline_fold(e, meaning)
             case n.MapOf():
-                inner, names = self.renamed(meaning, e.names)
-                return replace(e, names=names, value=self.expr(e.value, inner))
+                inner, names = self.freshen_names(meaning, e.names)
+                return replace(e, names=names, value=self.inline_expression(e.value, inner))
             case n.Bind():
-                value = self.expr(e.value, meaning)
-                inner, (name,) = self.renamed(meaning, (e.name,))
-                return replace(e, name=name, value=value, body=self.expr(e.body, inner))
+                value = self.inline_expression(e.value, meaning)
+                inner, (name,) = self.freshen_names(meaning, (e.name,))
+                return replace(
+                    e, name=name, value=value, body=self.inline_expression(e.body, inner)
+                )
             case _:
-                return walk.map_children(lambda x: self.expr(x, meaning), e)
+                return walk.map_children(lambda x: self.inline_expression(x, meaning), e)
 
-    def as_declared(self, e: n.Expr, sort: Sort) -> n.Expr:
+    def widen_to_declared_sort(self, e: n.Expr, sort: Sort) -> n.Expr:
         """Widen a record to its declared union: a helper may always return the same class of it."""
         if e.sort == sort:
             return e
         name = self.names.fresh("record")
         return n.Bind(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
 
-    def renamed(self, meaning: Meaning, names: tuple[str, ...]) -> tuple[Meaning, tuple[str, ...]]:
+    def freshen_names(
+        self, meaning: Meaning, names: tuple[str, ...]
+    ) -> tuple[Meaning, tuple[str, ...]]:
         """Give fresh names to variables that are bound inside a helper."""
         if meaning is OWN:
             return meaning, names
@@ -183,18 +203,18 @@ class _Expander:
         variables = {old: n.Var(new, BOOL) for old, new in zip(names, fresh, strict=True)}
         return {**meaning, **variables}, fresh
 
-    def fold(self, e: n.Fold, meaning: Meaning) -> n.Expr:
+    def inline_fold(self, e: n.Fold, meaning: Meaning) -> n.Expr:
         generators = []
-        default = None if e.default is None else self.expr(e.default, meaning)
+        default = None if e.default is None else self.inline_expression(e.default, meaning)
         for g in e.generators:
-            domain = self.expr(g.domain, meaning)
-            meaning, (name,) = self.renamed(meaning, (g.name,))
-            where = None if g.where is None else self.expr(g.where, meaning)
+            domain = self.inline_expression(g.domain, meaning)
+            meaning, (name,) = self.freshen_names(meaning, (g.name,))
+            where = None if g.where is None else self.inline_expression(g.where, meaning)
             generators.append(replace(g, name=name, domain=domain, where=where))
-        body = self.expr(e.body, meaning)
+        body = self.inline_expression(e.body, meaning)
         return replace(e, generators=tuple(generators), body=body, default=default)
 
-    def call(self, e: n.Call, args: tuple[n.Expr, ...]) -> n.Expr:
+    def inline_call(self, e: n.Call, args: tuple[n.Expr, ...]) -> n.Expr:
         function = self.helpers.functions[e.function]
         meaning: dict[str, n.Expr] = {}
         given: list[tuple[str, n.Expr]] = []
@@ -206,104 +226,114 @@ class _Expander:
                 given.append((name, argument))
                 meaning[parameter] = n.Var(name, argument.sort, span=argument.span)
         assert function.result is not None
-        made = self.block(function.body, meaning, function.result)
+        made = self.block_to_expression(function.body, meaning, function.result)
         for name, argument in reversed(given):
             made = n.Bind(name, argument, made, made.sort, span=e.span)
         return made
 
     # -------------------------------------------------------------------------- statements
-    def block(self, body: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def block_to_expression(self, body: Block, meaning: Meaning, result: Sort) -> n.Expr:
         """Convert a block to the expression that it returns, of sort ``result`` or a subsort."""
         for i, s in enumerate(body):
             rest = body[i + 1 :]
             match s:
                 case n.Return() if s.value is not None:
-                    return self.expr(s.value, meaning)
+                    return self.inline_expression(s.value, meaning)
                 case n.Let():
-                    return self.local(s, rest, meaning, result)
+                    return self.let_to_expression(s, rest, meaning, result)
                 case n.Branch():
-                    return self.branch(s, rest, meaning, result)
+                    return self.branch_to_expression(s, rest, meaning, result)
                 case n.Loop():
-                    return self.loop(s, rest, meaning, result)
+                    return self.loop_to_fold(s, rest, meaning, result)
                 case _:
                     raise InternalError(f"{s.span}: `{show_stmt(s)}` in a helper with a value")
         raise InternalError("a helper with a value ends without one")
 
-    def local(self, s: n.Let, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
-        value = self.expr(s.value, meaning)
+    def let_to_expression(self, s: n.Let, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+        value = self.inline_expression(s.value, meaning)
         name = self.names.fresh(s.name)
         var = n.Var(name, value.sort, span=s.span)
-        body = self.block(rest, {**meaning, s.name: var}, result)
+        body = self.block_to_expression(rest, {**meaning, s.name: var}, result)
         return n.Bind(name, value, body, body.sort, span=s.span)
 
-    def branch(self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def branch_to_expression(
+        self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort
+    ) -> n.Expr:
         if not any(isinstance(x, n.Return) for x in walk.statements_in((s,))):
-            return self.merge(s, rest, meaning, result)
-        test = self.expr(s.test, meaning)
-        then = self.block(s.then if always_returns(s.then) else (*s.then, *rest), meaning, result)
-        orelse = self.block(
+            return self.merge_branch_assignments(s, rest, meaning, result)
+        test = self.inline_expression(s.test, meaning)
+        then = self.block_to_expression(
+            s.then if always_returns(s.then) else (*s.then, *rest), meaning, result
+        )
+        orelse = self.block_to_expression(
             s.orelse if always_returns(s.orelse) else (*s.orelse, *rest), meaning, result
         )
-        return _conditional(test, then, orelse, result, s)
+        return _make_conditional(test, then, orelse, result, s)
 
-    def merge(self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def merge_branch_assignments(
+        self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort
+    ) -> n.Expr:
         """Convert a branch that only assigns locals: each local becomes its own conditional."""
-        test = self.expr(s.test, meaning)
+        test = self.inline_expression(s.test, meaning)
         chosen = self.names.fresh("test")
         given: list[tuple[str, n.Expr]] = [(chosen, test)]
         after = dict(meaning)
-        kept = _locals_kept(s, meaning)
+        kept = _locals_defined_after(s, meaning)
         if not kept and (s.then or s.orelse):
-            then, orelse = (self.for_mistakes(x, meaning, s) for x in (s.then, s.orelse))
-            given = [(chosen, _conditional(test, then, orelse, BOOL, s))]
+            then, orelse = (self.evaluate_for_errors(x, meaning, s) for x in (s.then, s.orelse))
+            given = [(chosen, _make_conditional(test, then, orelse, BOOL, s))]
         for name, sort in kept.items():
             ending = n.Return(n.Var(name, sort, span=s.span), span=s.span)
-            then = _without_name(self.block((*s.then, ending), meaning, sort))
-            orelse = _without_name(self.block((*s.orelse, ending), meaning, sort))
+            then = _simplify_trivial_let(self.block_to_expression((*s.then, ending), meaning, sort))
+            orelse = _simplify_trivial_let(
+                self.block_to_expression((*s.orelse, ending), meaning, sort)
+            )
             var = n.Var(chosen, test.sort, span=s.test.span)
-            value = _conditional(var, then, orelse, sort, s)
+            value = _make_conditional(var, then, orelse, sort, s)
             fresh = self.names.fresh(name)
             given.append((fresh, value))
             after[name] = n.Var(fresh, value.sort, span=s.span)
-        made = self.block(rest, after, result)
+        made = self.block_to_expression(rest, after, result)
         for name, value in reversed(given):
             made = n.Bind(name, value, made, made.sort, span=s.span)
         return made
 
-    def for_mistakes(self, body: Block, meaning: Meaning, s: n.Stmt) -> n.Expr:
+    def evaluate_for_errors(self, body: Block, meaning: Meaning, s: n.Stmt) -> n.Expr:
         """Convert a block without results to True, keeping the run-time errors that it may
         raise."""
         ending = n.Return(n.Literal(True, BOOL, span=s.span), span=s.span)
-        return self.block((*body, ending), meaning, BOOL)
+        return self.block_to_expression((*body, ending), meaning, BOOL)
 
-    def loop(self, s: n.Loop, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def loop_to_fold(self, s: n.Loop, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
         """Convert a loop to a fold, whose accumulator is the tuple of the locals that it
         changes."""
         at = s.span
-        inner, (name,) = self.renamed({**meaning}, (s.name,))
-        rounds = n.Generator(name, s.sort, self.expr(s.domain, meaning), None, span=at)
-        kept = _locals_changed(s.body, meaning)
+        inner, (name,) = self.freshen_names({**meaning}, (s.name,))
+        rounds = n.Generator(name, s.sort, self.inline_expression(s.domain, meaning), None, span=at)
+        kept = _reassigned_locals(s.body, meaning)
         sort = TupleSort(tuple(kept.values()))
         before, after = self.names.fresh("before"), self.names.fresh("after")
 
-        def taken_apart(whole: str) -> Meaning:
+        def unpack_accumulator(whole: str) -> Meaning:
             var = n.Var(whole, sort, span=at)
             return {x: n.Item(var, i, kept[x], span=at) for i, x in enumerate(kept)}
 
         if kept:
             now = n.Tuple(tuple(n.Var(x, kept[x], span=at) for x in kept), sort, span=at)
-            first = n.Seq((self.expr(now, meaning),), SeqSort(sort), span=at)
+            first = n.Seq((self.inline_expression(now, meaning),), SeqSort(sort), span=at)
             carried = n.Generator(before, sort, first, None, span=at)
             block = (*s.body, n.Return(now, span=at))
-            body = self.block(block, {**inner, **taken_apart(before)}, sort)
+            body = self.block_to_expression(block, {**inner, **unpack_accumulator(before)}, sort)
             made = n.Fold(n.Op.LOOP, body, (carried, rounds), sort, span=at)
         else:
-            made = n.Fold(n.Op.ALL, self.for_mistakes(s.body, inner, s), (rounds,), BOOL, span=at)
-        value = self.block(rest, {**meaning, **taken_apart(after)}, result)
+            made = n.Fold(
+                n.Op.ALL, self.evaluate_for_errors(s.body, inner, s), (rounds,), BOOL, span=at
+            )
+        value = self.block_to_expression(rest, {**meaning, **unpack_accumulator(after)}, result)
         return n.Bind(after, made, value, value.sort, span=at)
 
 
-def _locals_changed(body: Block, meaning: Meaning) -> dict[str, Sort]:
+def _reassigned_locals(body: Block, meaning: Meaning) -> dict[str, Sort]:
     """Return the locals that a block reassigns, each with the common sort of its values."""
     found: dict[str, Sort] = {}
     for x in walk.statements_in(body):
@@ -314,11 +344,11 @@ def _locals_changed(body: Block, meaning: Meaning) -> dict[str, Sort]:
     return found
 
 
-def _locals_kept(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
+def _locals_defined_after(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
     """Return the locals that a branch assigns and that are defined after it, with their sorts."""
     then = [x for x in walk.statements_in(s.then) if isinstance(x, n.Let)]
     orelse = [x for x in walk.statements_in(s.orelse) if isinstance(x, n.Let)]
-    in_both = _always_given((s,))
+    in_both = _definitely_assigned((s,))
     found: dict[str, Sort] = {}
     for x in (*then, *orelse):
         if x.name in meaning:
@@ -328,16 +358,16 @@ def _locals_kept(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
     return found
 
 
-def _always_given(body: Block) -> set[str]:
+def _definitely_assigned(body: Block) -> set[str]:
     """Return the locals that are assigned on every path through a block."""
     found = {s.name for s in body if isinstance(s, n.Let)}
     for s in body:
         if isinstance(s, n.Branch):
-            found |= _always_given(s.then) & _always_given(s.orelse)
+            found |= _definitely_assigned(s.then) & _definitely_assigned(s.orelse)
     return found
 
 
-def _without_name(e: n.Expr) -> n.Expr:
+def _simplify_trivial_let(e: n.Expr) -> n.Expr:
     """Simplify ``let x = e in x`` to ``e``."""
     match e:
         case n.Bind(body=n.Var(name=name)) if name == e.name:
@@ -346,7 +376,7 @@ def _without_name(e: n.Expr) -> n.Expr:
             return e
 
 
-def _conditional(test: n.Expr, then: n.Expr, orelse: n.Expr, sort: Sort, s: n.Stmt) -> n.Expr:
+def _make_conditional(test: n.Expr, then: n.Expr, orelse: n.Expr, sort: Sort, s: n.Stmt) -> n.Expr:
     """Build ``then if test else orelse``; it has ``sort`` if the sorts of the two differ."""
     joined = then.sort if then.sort == orelse.sort else sort
     return n.If(test, then, orelse, joined, span=s.span)

@@ -10,8 +10,8 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import Sort
 from ..ir.wellformed import always_returns
-from .names import Names
-from .once import once
+from .fresh_names import FreshNames
+from .memoise import memoise_per_spec
 
 __all__ = ["inline_effects"]
 
@@ -19,7 +19,7 @@ Block = tuple[n.Stmt, ...]
 Renaming = Mapping[str, str]
 
 
-@once
+@memoise_per_spec
 def inline_effects(spec: n.Spec) -> n.Spec:
     """Inline every helper that is called for its effect.
 
@@ -35,8 +35,8 @@ def inline_effects(spec: n.Spec) -> n.Spec:
     functions = {f.name: f for f in spec.functions}
     return replace(
         spec,
-        init=_expanded(spec.init, functions),
-        actions=tuple(_expanded(a, functions) for a in spec.actions),
+        init=_inline_in_action(spec.init, functions),
+        actions=tuple(_inline_in_action(a, functions) for a in spec.actions),
         functions=tuple(f for f in spec.functions if f.result is not None),
         refinements=tuple(
             replace(r, abstract=inline_effects(r.abstract)) for r in spec.refinements
@@ -44,19 +44,19 @@ def inline_effects(spec: n.Spec) -> n.Spec:
     )
 
 
-def _expanded(action: n.Action, functions: Mapping[str, n.Function]) -> n.Action:
-    return replace(action, body=_Expander(action, functions).block(action.body, {}))
+def _inline_in_action(action: n.Action, functions: Mapping[str, n.Function]) -> n.Action:
+    return replace(action, body=_EffectInliner(action, functions).inline_block(action.body, {}))
 
 
-class _Expander:
+class _EffectInliner:
     def __init__(self, action: n.Action, functions: Mapping[str, n.Function]) -> None:
         self.functions = functions
         used = {p.name for p in action.parameters}
-        used.update(walk.names_bound(action.body), walk.variables(action.body))
-        self.names = Names(used)
+        used.update(walk.bound_names(action.body), walk.variable_names(action.body))
+        self.names = FreshNames(used)
         self.undecided: dict[str, Sort] = {p.name: p.sort for p in action.parameters if p.drawn}
 
-    def block(self, body: Block, renaming: Renaming) -> Block:
+    def inline_block(self, body: Block, renaming: Renaming) -> Block:
         """Inline the statements of a block, up to its first return."""
         made: list[n.Stmt] = []
         for i, s in enumerate(body):
@@ -64,70 +64,78 @@ class _Expander:
                 case n.Return():
                     return tuple(made)
                 case n.Branch() if _may_return(s):
-                    made.append(self.forked(s, body[i + 1 :], renaming))
+                    made.append(self.eliminate_early_return(s, body[i + 1 :], renaming))
                     return tuple(made)
                 case _:
-                    made += self.statement(s, renaming)
+                    made += self.inline_statement(s, renaming)
         return tuple(made)
 
-    def forked(self, s: n.Branch, rest: Block, renaming: Renaming) -> n.Stmt:
+    def eliminate_early_return(self, s: n.Branch, rest: Block, renaming: Renaming) -> n.Stmt:
         """Move the ``rest`` of a block into those paths of a branch that do not return."""
         then = s.then if always_returns(s.then) else (*s.then, *rest)
         orelse = s.orelse if always_returns(s.orelse) else (*s.orelse, *rest)
         undecided = dict(self.undecided)
-        made_then = self.block(then, renaming)
+        made_then = self.inline_block(then, renaming)
         self.undecided = undecided
-        made_else = self.block(orelse, renaming)
-        return replace(s, test=walk.renamed(s.test, renaming), then=made_then, orelse=made_else)
+        made_else = self.inline_block(orelse, renaming)
+        return replace(
+            s, test=walk.rename_variables(s.test, renaming), then=made_then, orelse=made_else
+        )
 
-    def statement(self, s: n.Stmt, renaming: Renaming) -> Block:
+    def inline_statement(self, s: n.Stmt, renaming: Renaming) -> Block:
         match s:
             case n.Require() | n.Assign():
-                return (walk.map_statement(lambda e: walk.renamed(e, renaming), s),)
+                return (walk.map_statement(lambda e: walk.rename_variables(e, renaming), s),)
             case n.Let():
                 name = renaming.get(s.name, s.name)
-                return (replace(s, name=name, value=walk.renamed(s.value, renaming)),)
+                return (replace(s, name=name, value=walk.rename_variables(s.value, renaming)),)
             case n.Choose():
-                return (self.choice(s, renaming),)
+                return (self.inline_choose(s, renaming),)
             case n.Branch():
-                test = walk.renamed(s.test, renaming)
-                then, orelse = self.block(s.then, renaming), self.block(s.orelse, renaming)
+                test = walk.rename_variables(s.test, renaming)
+                then, orelse = (
+                    self.inline_block(s.then, renaming),
+                    self.inline_block(s.orelse, renaming),
+                )
                 return (replace(s, test=test, then=then, orelse=orelse),)
             case n.Loop():
                 name = renaming.get(s.name, s.name)
-                domain, body = walk.renamed(s.domain, renaming), self.block(s.body, renaming)
+                domain, body = (
+                    walk.rename_variables(s.domain, renaming),
+                    self.inline_block(s.body, renaming),
+                )
                 return (replace(s, name=name, domain=domain, body=body),)
             case n.Perform():
-                return self.performed(s, renaming)
+                return self.inline_call(s, renaming)
             case n.Return():
                 return ()
             case _:
                 assert_never(s)
 
-    def choice(self, s: n.Choose, renaming: Renaming) -> n.Stmt:
+    def inline_choose(self, s: n.Choose, renaming: Renaming) -> n.Stmt:
         name = renaming.get(s.name, s.name)
-        domain = walk.renamed(s.domain, renaming)
+        domain = walk.rename_variables(s.domain, renaming)
         if name in self.undecided:
             return n.Choose(name, self.undecided.pop(name), domain, span=s.span)
         var = n.Var(name, s.sort, span=s.span)
         return n.Require(n.In(var, domain, span=s.span), span=s.span)
 
-    def performed(self, s: n.Perform, renaming: Renaming) -> Block:
+    def inline_call(self, s: n.Perform, renaming: Renaming) -> Block:
         function = self.functions[s.function]
         reassigned = {x.name for x in walk.statements_in(function.body) if isinstance(x, n.Let)}
         inner: dict[str, str] = {}
         given: list[n.Stmt] = []
         for (parameter, _), argument in zip(function.parameters, s.args, strict=True):
-            value = walk.renamed(argument, renaming)
+            value = walk.rename_variables(argument, renaming)
             if isinstance(value, n.Var) and parameter not in reassigned:
                 inner[parameter] = value.name
             else:
                 inner[parameter] = self.names.fresh(parameter)
                 given.append(n.Let(inner[parameter], value, span=argument.span))
-        for local in walk.names_bound(function.body):
+        for local in walk.bound_names(function.body):
             if local not in inner:
                 inner[local] = self.names.fresh(local)
-        return (*given, *self.block(function.body, inner))
+        return (*given, *self.inline_block(function.body, inner))
 
 
 def _may_return(s: n.Stmt) -> bool:

@@ -8,10 +8,10 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, INT
 
-__all__ = ["premise"]
+__all__ = ["premise_of"]
 
 
-def premise(e: n.Expr) -> n.Expr | None:
+def premise_of(e: n.Expr) -> n.Expr | None:
     """Return the premise of a property, or None if it constrains every state.
 
     **In** the value of an invariant, without calls. **Out** a bool over the same state. For a
@@ -23,52 +23,54 @@ def premise(e: n.Expr) -> n.Expr | None:
     """
     match e:
         case n.Fold(op=n.Op.ALL):
-            return _of_all(e)
+            return _premise_of_forall(e)
         case n.Implies():
-            inner = premise(e.right)
+            inner = premise_of(e.right)
             return e.left if inner is None else n.And((e.left, inner), span=e.span)
         case n.And():
-            found = [p for p in map(premise, e.parts) if p is not None]
+            found = [p for p in map(premise_of, e.parts) if p is not None]
             return n.Or(tuple(found), span=e.span) if found else None
         case n.Bind():
-            inner = premise(e.body)
+            inner = premise_of(e.body)
             return None if inner is None else replace(e, body=inner, sort=BOOL)
         case n.If():
-            return _of_branches(e)
+            return _premise_of_conditional(e)
         case _:
             return None
 
 
-def _of_all(e: n.Fold) -> n.Expr | None:
-    inner = premise(e.body)
-    if inner is None and not any(map(_restricts, e.generators)):
+def _premise_of_forall(e: n.Fold) -> n.Expr | None:
+    inner = premise_of(e.body)
+    if inner is None and not any(map(_may_be_empty, e.generators)):
         return None
     body = n.Literal(True, BOOL, span=e.span) if inner is None else inner
     return replace(e, op=n.Op.ANY, body=body)
 
 
-def _restricts(g: n.Generator) -> bool:
+def _may_be_empty(g: n.Generator) -> bool:
     """Return whether a generator can be empty: it has a filter, or its domain can be empty."""
-    return g.where is not None or (not isinstance(g.domain, n.All | n.Members) and not _fixed(g))
+    return g.where is not None or (
+        not isinstance(g.domain, n.All | n.Members) and not _is_constant_range(g)
+    )
 
 
-def _fixed(g: n.Generator) -> bool:
+def _is_constant_range(g: n.Generator) -> bool:
     """Return whether the domain is a range between constants, which is the same in every state."""
     return isinstance(g.domain, n.Range) and all(
         isinstance(x, n.Literal | n.Constant) and x.sort == INT for x in walk.children(g.domain)
     )
 
 
-def _of_branches(e: n.If) -> n.Expr | None:
+def _premise_of_conditional(e: n.If) -> n.Expr | None:
     """Return the premise of a conditional. A branch that is the literal True is vacuous."""
-    then, orelse = _side(e.then), _side(e.orelse)
+    then, orelse = _premise_of_branch(e.then), _premise_of_branch(e.orelse)
     if then is None and orelse is None:
         return None
     true = n.Literal(True, BOOL, span=e.span)
     return n.If(e.test, then or true, orelse or true, BOOL, span=e.span)
 
 
-def _side(e: n.Expr) -> n.Expr | None:
+def _premise_of_branch(e: n.Expr) -> n.Expr | None:
     if isinstance(e, n.Literal) and e.value is True:
         return n.Literal(False, BOOL, span=e.span)
-    return premise(e)
+    return premise_of(e)

@@ -15,8 +15,8 @@ from functools import partial
 from ...spec.lang.errors import SpecError
 from ..backends.interpret import Interpreter
 from ..backends.z3.circuit import Circuit, Literal
-from ..backends.z3.free import read_value
-from ..backends.z3.unroll import Layer, Selected, Unrolling
+from ..backends.z3.free_states import decode_value
+from ..backends.z3.unroll import StepChoice, UnrolledStep, Unrolling
 from ..explore.claims import Claims
 from ..explore.search import Exploration
 from ..explore.system import State
@@ -29,7 +29,7 @@ BEHAVIOURS = 16
 ENGINE = "the formula"
 
 
-class _Simulation:
+class _BitParallelSimulation:
     """The values of a circuit's nodes under several assignments; an input is false until set."""
 
     def __init__(self, circuit: Circuit) -> None:
@@ -38,14 +38,14 @@ class _Simulation:
         self._values = [0, self._all]  # indexed by literal
         self._inputs: dict[Literal, int] = {}
 
-    def set(self, literal: Literal, behaviour: int) -> None:
+    def set_input(self, literal: Literal, behaviour: int) -> None:
         """Make an input true, before any later node is evaluated."""
         self._inputs[literal] = self._inputs.get(literal, 0) | 1 << behaviour
 
     def is_true(self, behaviour: int, literal: Literal) -> bool:
         values, every = self._values, self._all
         for node in range(len(values), literal + 1, 2):
-            parts = self._circuit.parts(node)
+            parts = self._circuit.gate_inputs(node)
             value = self._inputs.get(node, 0) if parts is None else every
             for part in parts or ():
                 value &= values[part]
@@ -65,63 +65,67 @@ def simulate_circuit(
 
     **Errors** Disagreement.
     """
-    walks = _Walks(InterpreterValidator(system, claims), unrolling)
+    walks = _CircuitWalks(InterpreterValidator(system, claims), unrolling)
     for depth, (layer, literals) in enumerate(zip(unrolling.layers, violated, strict=False)):
         try:
             walks.advance(layer, literals, first=not depth)
         except SpecError as error:
-            raise walks.validator.reference.raised(error, ENGINE, None) from None
+            raise walks.validator.reference.python_only_error(error, ENGINE, None) from None
     return Exploration(expanded=list(walks.expanded), transitions=walks.transitions)
 
 
-class _Walks:
+class _CircuitWalks:
     """Random walks through the circuit, which prefer the least frequently taken actions."""
 
     def __init__(self, validator: InterpreterValidator, unrolling: Unrolling) -> None:
         self.validator, self.system = validator, validator.system
         self.spec = unrolling.spec
-        self.simulation = _Simulation(unrolling.circuit)
+        self.simulation = _BitParallelSimulation(unrolling.circuit)
         self.at: dict[int, State] = {}
         self.expanded: dict[State, None] = {}
         self.transitions = 0
         self.taken = Counter[str]()
 
-    def advance(self, layer: Layer, violated: Mapping[str, Literal], *, first: bool) -> None:
+    def advance(self, layer: UnrolledStep, violated: Mapping[str, Literal], *, first: bool) -> None:
         """Take a step in each behaviour. Every input is set before the layer's state is read."""
         before = self.at
-        moves: dict[int, tuple[Selected, State | None] | None]
+        moves: dict[int, tuple[StepChoice, State | None] | None]
         if first:
-            moves = {i: self._start(i, layer) for i in range(BEHAVIOURS)}
+            moves = {i: self._choose_initial_state(i, layer) for i in range(BEHAVIOURS)}
         else:
-            moves = {i: self._step(i, layer, state) for i, state in before.items()}
+            moves = {i: self._choose_step(i, layer, state) for i, state in before.items()}
         self.at = {}
         for i, move in moves.items():
             if move is not None:
-                self.simulation.set(move[0].selector, i)
+                self.simulation.set_input(move[0].selector, i)
         for i, move in moves.items():
             if move is not None:
                 true = partial(self.simulation.is_true, i)
-                state = self._arrive(layer, true, before.get(i), *move)
+                state = self._compare_successor(layer, true, before.get(i), *move)
                 self._compare_properties(violated, true, before.get(i), state)
                 if self.system.within(state):
                     self.at[i] = state
 
-    def _enabled(self, behaviour: int, layer: Layer) -> list[Selected]:
+    def _enabled_choices(self, behaviour: int, layer: UnrolledStep) -> list[StepChoice]:
         return [x for x in layer.choices if self.simulation.is_true(behaviour, x.enabled)]
 
-    def _start(self, behaviour: int, layer: Layer) -> tuple[Selected, None] | None:
-        enabled = self._enabled(behaviour, layer)
+    def _choose_initial_state(
+        self, behaviour: int, layer: UnrolledStep
+    ) -> tuple[StepChoice, None] | None:
+        enabled = self._enabled_choices(behaviour, layer)
         if not behaviour and len(enabled) < len(self.system.initial()):
-            raise self._differs("an initial state is missing", "init", None)
+            raise self._disagreement_error("an initial state is missing", "init", None)
         return (self.validator.random.choice(enabled), None) if enabled else None
 
-    def _step(self, behaviour: int, layer: Layer, state: State) -> tuple[Selected, State] | None:
+    def _choose_step(
+        self, behaviour: int, layer: UnrolledStep, state: State
+    ) -> tuple[StepChoice, State] | None:
         self.expanded[state] = None
         steps = {(name, arguments): to for name, arguments, to in self.system.triples(state)}
         self.transitions += len(steps)
-        enabled = {(x.action, x.arguments): x for x in self._enabled(behaviour, layer)}
+        enabled = {(x.action, x.arguments): x for x in self._enabled_choices(behaviour, layer)}
         for name, _ in steps.keys() ^ enabled.keys():
-            raise self._differs(f"{name} has different steps", name, state)
+            raise self._disagreement_error(f"{name} has different steps", name, state)
         moving = [step for step, target in steps.items() if target != state] or list(steps)
         if not moving:
             return None
@@ -130,19 +134,19 @@ class _Walks:
         self.taken[step[0]] += 1
         return enabled[step], steps[step]
 
-    def _arrive(
+    def _compare_successor(
         self,
-        layer: Layer,
+        layer: UnrolledStep,
         true: Callable[[Literal], bool],
         source: State | None,
-        choice: Selected,
+        choice: StepChoice,
         target: State | None,
     ) -> State:
         """Return the state that the circuit computes, which must be the interpreter's."""
-        fields = tuple(read_value(f.sort, layer.state[f.name], true) for f in self.spec.fields)
-        state = self.system.cells.cut(fields)
+        fields = tuple(decode_value(f.sort, layer.state[f.name], true) for f in self.spec.fields)
+        state = self.system.cells.fields_to_cells(fields)
         if state not in (self.system.initial() if source is None else (target,)):
-            raise self._differs(
+            raise self._disagreement_error(
                 f"{choice.action} leads to a different state", choice.action, source
             )
         return state
@@ -161,9 +165,11 @@ class _Walks:
             broken += self.system.broken_step_invariants(source, state, violated)
         for name, literal in violated.items():
             if name in broken or true(literal):
-                raise self._differs(f"{name} has a different value", name, state)
+                raise self._disagreement_error(f"{name} has a different value", name, state)
 
-    def _differs(self, what: str, member: str, state: State | None) -> Exception:
+    def _disagreement_error(self, what: str, member: str, state: State | None) -> Exception:
         reference = self.validator.reference
-        fields = None if state is None else self.validator.fields(state)
-        return reference.disagreement(f"in {ENGINE}, {what}", reference.span(member), fields)
+        fields = None if state is None else self.validator.field_values(state)
+        return reference.disagreement_error(
+            f"in {ENGINE}, {what}", reference.member_span(member), fields
+        )

@@ -21,7 +21,7 @@ from ..backends.interpret import Interpreter
 from ..explore.claims import Claims
 from ..explore.system import State
 from ..ir import nodes as n
-from .reference import Arguments, Outcome, Reference, outcome
+from .reference import Arguments, Outcome, PythonReference, evaluate_or_error
 
 __all__ = ["InterpreterValidator"]
 
@@ -55,7 +55,7 @@ class InterpreterValidator:
     ) -> None:
         self.system, self.claims, self.holding = system, claims, holding
         self.symmetric = symmetric
-        self.reference = Reference(system.model, system.codec)
+        self.reference = PythonReference(system.model, system.codec)
         self.states: dict[State, None] = {}
         self.actions_taken: set[str] = set()
         self.random = random.Random(0)
@@ -66,9 +66,9 @@ class InterpreterValidator:
         self._liveness = [system.long_run(name) for name in claims.liveness]
         self._compare_names()
 
-    def fields(self, state: State) -> Fields:
+    def field_values(self, state: State) -> Fields:
         """Convert a state of the interpreter to the values of its fields."""
-        return self.system.cells.whole(cast("Fields", state))
+        return self.system.cells.cells_to_fields(cast("Fields", state))
 
     def _compare_names(self) -> None:
         """Check that plain Python and the translation have the same actions and properties."""
@@ -82,29 +82,34 @@ class InterpreterValidator:
             "liveness",
         )
         pairs = [(getattr(python, kind), getattr(system, kind)) for kind in kinds] + [
-            (self._constraints, [p.name for p in spec.of_kind(n.PropertyKind.CONSTRAINT)]),
-            (self._terminals, [p.name for p in spec.of_kind(n.PropertyKind.TERMINAL)]),
+            (
+                self._constraints,
+                [p.name for p in spec.properties_of_kind(n.PropertyKind.CONSTRAINT)],
+            ),
+            (self._terminals, [p.name for p in spec.properties_of_kind(n.PropertyKind.TERMINAL)]),
         ]
         for expected, found in pairs:
             for name in sorted({*expected} ^ {*found}):
                 what = f"only {'plain Python' if name in expected else ENGINE} has {name}"
-                raise self.reference.disagreement(what, class_span(system.protocol), None)
+                raise self.reference.disagreement_error(what, class_span(system.protocol), None)
 
     # ------------------------------------------------------------------------------- states
     def compare_initial(self) -> None:
         """Compare the sets of initial states."""
         reference = self.reference
         try:
-            python, complete = reference.initial()
+            python, complete = reference.initial_states()
         except SpecError as error:
-            raise reference.raised(error, ENGINE, None) from None
+            raise reference.python_only_error(error, ENGINE, None) from None
         found = dict.fromkeys(self.system.initial())
-        expected = dict.fromkeys(map(self.system.cells.cut, python))
+        expected = dict.fromkeys(map(self.system.cells.fields_to_cells, python))
         missing = [("plain Python", x) for x in expected if x not in found]
         extra = [(ENGINE, x) for x in found if x not in expected] if complete else []
         for side, state in (*missing, *extra):
             what = f"a state is initial only in {side}"
-            raise reference.disagreement(what, reference.span("init"), self.fields(state))
+            raise reference.disagreement_error(
+                what, reference.member_span("init"), self.field_values(state)
+            )
         for state in list(found)[:STEPS_PER_STATE] if self.claims.refinements else ():
             self._compare_refinements(state, None)
 
@@ -120,13 +125,15 @@ class InterpreterValidator:
             triples = self.system.triples(state)
             if set(self.system.successors(state)) != set(triples):
                 what = "the interpreter's cached steps differ from those it computes"
-                raise self.reference.disagreement(what, None, self.fields(state))
+                raise self.reference.disagreement_error(what, None, self.field_values(state))
         except SpecError as error:  # plain Python has explained it, so both agree
             if not self.holding:
                 return
             if self.symmetric:
                 raise
-            raise self.reference.raised(error, "the search", self.fields(state)) from None
+            raise self.reference.python_only_error(
+                error, "the search", self.field_values(state)
+            ) from None
         steps: defaultdict[str, dict[Arguments, State]] = defaultdict(dict)
         for name, arguments, target in triples:
             steps[name][arguments] = target
@@ -146,14 +153,14 @@ class InterpreterValidator:
     def _compare_action(
         self, action: n.Action, state: State, steps: dict[Arguments, State]
     ) -> None:
-        source = self.fields(state)
+        source = self.field_values(state)
         if steps:
             self.actions_taken.add(action.name)
-        found = {x: source if to == state else self.fields(to) for x, to in steps.items()}
+        found = {x: source if to == state else self.field_values(to) for x, to in steps.items()}
         try:
             self.reference.compare_steps(action, source, found, ENGINE)
         except SpecError as error:
-            raise self.reference.raised(error, ENGINE, source) from None
+            raise self.reference.python_only_error(error, ENGINE, source) from None
 
     # --------------------------------------------------------------------------- properties
     def compare_properties(self, state: State) -> None:
@@ -162,18 +169,18 @@ class InterpreterValidator:
             return
         self._evaluated.add(state)
         self.states[state] = None
-        system, reference, fields = self.system, self.reference, self.fields(state)
+        system, reference, fields = self.system, self.reference, self.field_values(state)
         for name in (*self.claims.invariants, *self._constraints, *self.claims.reachables):
-            found = outcome(partial(self._is_true, name, state))
-            self._require(name, reference.holds(name, fields), found, state)
+            found = evaluate_or_error(partial(self._evaluate_property, name, state))
+            self._require_agreement(name, reference.holds(name, fields), found, state)
         for choices in self._liveness:
             for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
                 arguments = tuple(system.show_choice(choice).values())
                 expected = reference.liveness_atoms(choice.name, arguments, fields)
-                found = outcome(partial(system.judge, choice, state))
-                self._require(choice.name, expected, found, state)
+                found = evaluate_or_error(partial(system.judge, choice, state))
+                self._require_agreement(choice.name, expected, found, state)
 
-    def _is_true(self, name: str, state: State, target: State | None = None) -> bool:
+    def _evaluate_property(self, name: str, state: State, target: State | None = None) -> bool:
         """Return the interpreter's value of a property, by the function that a search calls."""
         if target is not None:
             return not self.system.broken_step_invariants(state, target, (name,))
@@ -182,23 +189,25 @@ class InterpreterValidator:
         return bool(self.system.reached(state, (name,)))
 
     def _compare_terminal(self, state: State) -> None:
-        values = (self.reference.holds(name, self.fields(state)) for name in self._terminals)
+        values = (self.reference.holds(name, self.field_values(state)) for name in self._terminals)
         expected = next((x for x in values if x is not False), False)
-        found = outcome(partial(self.system.is_terminal, state))
-        self._require("deadlock", expected, found, state, " freedom")
+        found = evaluate_or_error(partial(self.system.is_terminal, state))
+        self._require_agreement("deadlock", expected, found, state, " freedom")
 
     def _compare_step_properties(self, state: State, target: State) -> None:
-        source, after = self.fields(state), self.fields(target)
+        source, after = self.field_values(state), self.field_values(target)
         for name in self.claims.step_invariants:
-            found = outcome(partial(self._is_true, name, state, target))
+            found = evaluate_or_error(partial(self._evaluate_property, name, state, target))
             expected = self.reference.holds(name, source, after)
             if expected is not True or found is not True:
-                self._require(name, expected, found, state, self._on_step(state, target))
+                self._require_agreement(
+                    name, expected, found, state, self._describe_step(state, target)
+                )
         if self.claims.refinements:
             self._compare_refinements(state, target)
 
     def _compare_refinements(self, state: State, target: State | None) -> None:
-        system, fields = self.system, self.fields(state)
+        system, fields = self.system, self.field_values(state)
         found: Sequence[str]
         try:
             if target is None:
@@ -210,21 +219,21 @@ class InterpreterValidator:
                 raise  # native code stops at the first abstract step that fits
             return  # the refinement may not be selected
         try:
-            after = None if target is None else self.fields(target)
+            after = None if target is None else self.field_values(target)
             expected = self.reference.broken_refinements(fields, after)
         except SpecError as error:
-            raise self.reference.raised(error, ENGINE, fields) from None
+            raise self.reference.python_only_error(error, ENGINE, fields) from None
         for name in self.claims.refinements:
             if expected is not None and (name in expected or name in found):
-                where = " initially" if target is None else self._on_step(state, target)
-                self._require(name, name not in expected, name not in found, state, where)
+                where = " initially" if target is None else self._describe_step(state, target)
+                self._require_agreement(name, name not in expected, name not in found, state, where)
 
-    def _on_step(self, state: State, target: State) -> str:
+    def _describe_step(self, state: State, target: State) -> str:
         before, after = self.system.show(state), self.system.show(target)
         changes = [f"{x} = {render(v)}" for x, v in after.items() if v != before[x]]
         return f" on the step to {', '.join(changes) or 'the same state'}"
 
-    def _require(
+    def _require_agreement(
         self, name: str, expected: Outcome, found: Outcome, state: State, where: str = ""
     ) -> None:
         """Check that a property has the same outcome in both, and is true if reported as
@@ -235,9 +244,9 @@ class InterpreterValidator:
             return
         if agree and self.symmetric and isinstance(found, SpecError):
             raise found
-        engine, fields = "the search" if agree else ENGINE, self.fields(state)
+        engine, fields = "the search" if agree else ENGINE, self.field_values(state)
         if isinstance(expected, SpecError):
-            raise self.reference.raised(expected, engine, fields)
+            raise self.reference.python_only_error(expected, engine, fields)
         other = True if agree else found
         what = f"{name}{where} is {expected} in plain Python, but {other} in {engine}"
-        raise self.reference.disagreement(what, self.reference.span(name), fields)
+        raise self.reference.disagreement_error(what, self.reference.member_span(name), fields)

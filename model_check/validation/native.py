@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from ...spec.lang.errors import SpecError
-from ..backends.symmetry import Symmetry
+from ..backends.symmetry import SymmetryGroup
 from ..explore.probe import Probe
 from ..explore.system import State
 from .interpreter import InterpreterValidator
@@ -18,7 +18,7 @@ def compare_native(
     validator: InterpreterValidator,
     probe: Probe,
     states: Sequence[State],
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     *,
     complete: bool,
 ) -> None:
@@ -28,23 +28,25 @@ def compare_native(
     """
     stored = dict.fromkeys(map(probe.representative, states))
     if None in stored:
-        raise validator.reference.disagreement("native code cannot store a state", None, None)
+        raise validator.reference.disagreement_error("native code cannot store a state", None, None)
     states = list(stored)
-    if _difference(validator, probe, states, symmetry, complete) is None:
+    if _find_difference(validator, probe, states, symmetry, complete) is None:
         return
     reference = validator.reference
     for some in (*([state] for state in states), states):  # isolate a single state if possible
-        if (found := _difference(validator, probe, some, symmetry, complete)) is not None:
+        if (found := _find_difference(validator, probe, some, symmetry, complete)) is not None:
             name, what = found
-            raise reference.disagreement(what, reference.span(name), validator.fields(some[0]))
-    raise reference.disagreement("native code gives different answers each time", None, None)
+            raise reference.disagreement_error(
+                what, reference.member_span(name), validator.field_values(some[0])
+            )
+    raise reference.disagreement_error("native code gives different answers each time", None, None)
 
 
-def _difference(
+def _find_difference(
     validator: InterpreterValidator,
     probe: Probe,
     states: Sequence[State],
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     complete: bool,
 ) -> tuple[str, str] | None:
     """Return the action on which native code differs and a description, or None."""
@@ -63,22 +65,24 @@ def _difference(
             native = f"{expansion.steps[action]} in native code"
             return action, f"{action} has {counts[action]} steps in plain Python, but {native}"
 
-    def among(state: State, others: Sequence[State]) -> bool:
-        return symmetry is not None and any(symmetry.alike(state, other) for other in others)
+    def has_symmetric_state(state: State, others: Sequence[State]) -> bool:
+        return symmetry is not None and any(
+            symmetry.in_same_orbit(state, other) for other in others
+        )
 
     stored = dict.fromkeys(states, True) | expansion.targets
     chosen = {target: probe.representative(target) for target in inside}
     for action, _, target in steps:
-        if chosen[target] not in stored and not among(target, list(stored)):
+        if chosen[target] not in stored and not has_symmetric_state(target, list(stored)):
             return action, f"a state that {action} leads to is missing in native code"
         if stored.get(chosen[target], inside[target]) != inside[target]:
             return action, f"native code evaluates the constraint wrongly after {action}"
     for target in expansion.targets.keys() - {*chosen.values(), *states}:
-        if not among(target, list(inside)):
+        if not has_symmetric_state(target, list(inside)):
             return "", "native code has a successor that plain Python does not have"
     moved = [(action, x) for action, _, x in steps if chosen[x] != x]
     for action, target in moved[:: len(moved) // ORBITS + 1]:
-        if not among(target, [chosen[target]]):
+        if not has_symmetric_state(target, [chosen[target]]):
             return action, f"native code stores a state for another that differs, after {action}"
     return None
 

@@ -22,12 +22,12 @@ from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span, hints_of, member_span, span_of
 from ..answers.rendering import render, render_call
 from ..backends.codec import Codec, State, Value
-from ..backends.run import PlainPython
+from ..backends.plain_python import PlainPythonSystem
 from ..ir import nodes as n
 from ..ir.walk import statements_in
 from .disagreement import Disagreement
 
-__all__ = ["Arguments", "Outcome", "Reference", "Steps", "outcome"]
+__all__ = ["ActionSteps", "Arguments", "Outcome", "PythonReference", "evaluate_or_error"]
 
 MAX_CHOICES = 2_000
 """An action with more parameter choices in one state is executed on a sample of them."""
@@ -44,7 +44,7 @@ Outcome = bool | tuple[bool, bool] | SpecError
 """The value of a property, or the run-time error that evaluating it raises."""
 
 
-class Steps(NamedTuple):
+class ActionSteps(NamedTuple):
     """The steps of one action out of one state. If they are a sample, ``tried`` has the arguments
     that were tried; otherwise it is None."""
 
@@ -52,7 +52,7 @@ class Steps(NamedTuple):
     tried: frozenset[Arguments] | None = None
 
 
-def outcome(evaluate: Callable[[], Outcome]) -> Outcome:
+def evaluate_or_error(evaluate: Callable[[], Outcome]) -> Outcome:
     """Evaluate a property, returning a run-time error instead of raising it."""
     try:
         return evaluate()
@@ -61,18 +61,18 @@ def outcome(evaluate: Callable[[], Outcome]) -> Outcome:
 
 
 @dataclass
-class _Meter:
+class _CallCounter:
     calls: int = 0
 
 
-class _MeteredExecution(Execution):
+class _CountingExecution(Execution):
     """Counts calls, and samples the parameter choices of a method that has too many.
 
     ``suggested`` are choices that an engine has found enabled. ``tried`` is set to the sample, if
     one was taken.
     """
 
-    def __init__(self, model: Model, *, meter: _Meter) -> None:
+    def __init__(self, model: Model, *, meter: _CallCounter) -> None:
         super().__init__(model)
         self.meter = meter
         self.may_sample = True
@@ -98,13 +98,13 @@ class _MeteredExecution(Execution):
         product = math.prod(len(domain) for domain in domains if domain is not None)
         found = list(islice(every, MAX_CHOICES + 1)) if product <= MAX_CHOICES else []
         if product > MAX_CHOICES or len(found) > MAX_CHOICES:
-            found = self.tried = self._sample(domains, found)
+            found = self.tried = self._sample_choices(domains, found)
         elif None in domains:
             self.meter.calls += product  # each combination evaluated a drawn parameter's domain
         self.meter.calls += len(found)
         return iter(found)
 
-    def _sample(
+    def _sample_choices(
         self, domains: Sequence[list[Any] | None], known: Sequence[tuple[Any, ...]]
     ) -> list[tuple[Any, ...]]:
         """Sample the suggested choices, neighbours that an engine may have missed, and random
@@ -121,7 +121,7 @@ class _MeteredExecution(Execution):
         return list(dict.fromkeys(found))
 
 
-class Reference:
+class PythonReference:
     """A model run by plain Python. States and arguments are values of ``codec``.
 
     The codec is part of the translation, so every value is converted both ways and must round-trip.
@@ -132,17 +132,17 @@ class Reference:
 
     def __init__(self, model: Model, codec: Codec) -> None:
         self.model, self.codec, self.spec = model, codec, codec.spec
-        self._meter = _Meter()
-        self._executions: list[_MeteredExecution] = []
-        self.python = PlainPython(model, execution=self._metered)
+        self._meter = _CallCounter()
+        self._executions: list[_CountingExecution] = []
+        self.python = PlainPythonSystem(model, execution=self._make_execution)
         self._execution = self._executions[0]
         self._execution.universe = self.python.universe = codec.universe
         counted = len(self._execution.fields) + self._execution.counts_restarts
         self._padding = (0,) * (counted - len(self.spec.fields))
         self._snapshots: dict[State, Snapshot] = {}
 
-    def _metered(self, model: Model) -> Execution:
-        self._executions.append(_MeteredExecution(model, meter=self._meter))
+    def _make_execution(self, model: Model) -> Execution:
+        self._executions.append(_CountingExecution(model, meter=self._meter))
         return self._executions[-1]
 
     @property
@@ -151,14 +151,17 @@ class Reference:
         return self._meter.calls
 
     # ------------------------------------------------------------------------------- states
-    def snapshot(self, state: State) -> Snapshot:
+    def to_snapshot(self, state: State) -> Snapshot:
         """Convert a state to a snapshot of plain Python."""
         if state not in self._snapshots:
             fields = zip(self.spec.fields, state, strict=True)
-            self._snapshots[state] = (*(self._decoded(f, v) for f, v in fields), *self._padding)
+            self._snapshots[state] = (
+                *(self._decode_checked(f, v) for f, v in fields),
+                *self._padding,
+            )
         return self._snapshots[state]
 
-    def _decoded(self, field: n.FieldDecl, value: Value) -> Any:
+    def _decode_checked(self, field: n.FieldDecl, value: Value) -> Any:
         try:
             decoded = self.codec.decode_field(field, value)
             if self.codec.encode_field(field, decoded) == value:
@@ -169,9 +172,11 @@ class Reference:
         what = f"the engine has a value of {field.name} that in plain Python {problem}"
         raise Disagreement(what, field.span, None)
 
-    def _state(self, snapshot: Snapshot, source: State | None, method: Span | None) -> State:
+    def _encode_checked(
+        self, snapshot: Snapshot, source: State | None, method: Span | None
+    ) -> State:
         """Convert a snapshot, which ``method`` produced from ``source``, to a state."""
-        before = () if source is None else self.snapshot(source)
+        before = () if source is None else self.to_snapshot(source)
         values = []
         for i, (field, x) in enumerate(zip(self.spec.fields, snapshot, strict=False)):
             if source is not None and type(x) is type(before[i]) and x == before[i]:
@@ -188,19 +193,23 @@ class Reference:
                     f"plain Python stores {render(x)} in {field.name}, which is not of type "
                     f"{field.sort}"
                 )
-                raise self.disagreement(what, method, source)
+                raise self.disagreement_error(what, method, source)
         return tuple(values)
 
-    def initial(self) -> tuple[list[State], bool]:
+    def initial_states(self) -> tuple[list[State], bool]:
         """Return the initial states, and whether these are all of them. **Errors** SpecError."""
         execution = self._execution
         execution.reset()
-        span = self.span("init")
-        found = [self._state(snapshot, None, span) for snapshot in list(execution.initial())]
+        span = self.member_span("init")
+        found = [
+            self._encode_checked(snapshot, None, span) for snapshot in list(execution.initial())
+        ]
         return found, execution.tried is None
 
     # -------------------------------------------------------------------------------- steps
-    def steps(self, action: n.Action, state: State, suggested: Sequence[Arguments] = ()) -> Steps:
+    def action_steps(
+        self, action: n.Action, state: State, suggested: Sequence[Arguments] = ()
+    ) -> ActionSteps:
         """Return the steps of an action out of a state. ``suggested`` are the arguments of the
         engine's steps, which guide the sample if there are too many choices. **Errors**
         SpecError."""
@@ -208,22 +217,27 @@ class Reference:
         execution.may_sample = action.added is None
         execution.reset(lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested])
         try:
-            steps = list(execution.steps_of(action.name, self.snapshot(state)))
+            steps = list(execution.steps_of(action.name, self.to_snapshot(state)))
         finally:
             execution.may_sample = True
         self._meter.calls += 1 + len(steps)
 
-        def encoded(arguments: tuple[Any, ...]) -> Arguments:
+        def encode_arguments(arguments: tuple[Any, ...]) -> Arguments:
             try:
                 return tuple(self.codec.encode(s, x) for s, x in zip(sorts, arguments, strict=True))
             except Exception:
                 what = f"plain Python takes {render_call(action.name, arguments)}, whose arguments"
-                raise self.disagreement(f"{what} are not of their types", span, state) from None
+                raise self.disagreement_error(
+                    f"{what} are not of their types", span, state
+                ) from None
 
         span, tried = action.span, execution.tried
-        return Steps(
-            {encoded(step.arguments): self._state(step.state, state, span) for step in steps},
-            None if tried is None else frozenset(map(encoded, tried)),
+        return ActionSteps(
+            {
+                encode_arguments(step.arguments): self._encode_checked(step.state, state, span)
+                for step in steps
+            },
+            None if tried is None else frozenset(map(encode_arguments, tried)),
         )
 
     def compare_steps(
@@ -231,7 +245,7 @@ class Reference:
     ) -> None:
         """Require that an engine's steps of an action are those of plain Python.
         **Errors** Disagreement; SpecError if plain Python raises one."""
-        expected, tried = self.steps(action, state, list(steps))
+        expected, tried = self.action_steps(action, state, list(steps))
         found = steps if tried is None else {x: steps[x] for x in steps if x in tried}
         if found == expected:
             return
@@ -245,24 +259,30 @@ class Reference:
         else:
             values = zip(self.spec.fields, expected[arguments], found[arguments], strict=True)
             field = next(f.name for f, python, other in values if python != other)
-            python, other = (render(self.show(x[arguments])[field]) for x in (expected, found))
+            python, other = (
+                render(self.show_state(x[arguments])[field]) for x in (expected, found)
+            )
             what = f"after {call}, {field} is {python} in plain Python, but {other} in {engine}"
             writes = (s for s in statements_in(action.body) if isinstance(s, n.Assign))
             span = next((s.span for s in writes if s.field == field and s.span.line), span)
-        raise self.disagreement(what, span, state)
+        raise self.disagreement_error(what, span, state)
 
     # --------------------------------------------------------------------------- properties
     def holds(self, name: str, state: State, target: State | None = None) -> Outcome:
         """Return the value of a property in a state, or on the step to ``target``."""
         self._meter.calls += PROPERTY_CALLS
-        after = None if target is None else self.snapshot(target)
-        return outcome(partial(self._execution.holds, name, self.snapshot(state), after))
+        after = None if target is None else self.to_snapshot(target)
+        return evaluate_or_error(
+            partial(self._execution.holds, name, self.to_snapshot(state), after)
+        )
 
     def liveness_atoms(self, name: str, arguments: tuple[Any, ...], state: State) -> Outcome:
         """Return the premise and the conclusion of a liveness property in a state. The arguments
         are Python objects."""
         self._meter.calls += PROPERTY_CALLS
-        found = outcome(partial(self._execution.judge, name, arguments, self.snapshot(state)))
+        found = evaluate_or_error(
+            partial(self._execution.judge, name, arguments, self.to_snapshot(state))
+        )
         if isinstance(found, tuple):
             return bool(found[0]), bool(found[1])
         return found if isinstance(found, SpecError) else (True, bool(found))
@@ -270,22 +290,22 @@ class Reference:
     def broken_refinements(self, state: State, target: State | None) -> Sequence[str] | None:
         """Return the refinements that a step breaks, or without ``target`` an initial state. None
         if an abstract protocol has too many parameter choices to tell. **Errors** SpecError."""
-        abstract, source = self._executions[1:], self.snapshot(state)
+        abstract, source = self._executions[1:], self.to_snapshot(state)
         if any(execution.tried is not None for execution in abstract):
             return None
         self._meter.calls += PROPERTY_CALLS
         if target is None:
             broken = self.python.broken_initial_refinements(source)
         else:
-            broken = self.python.broken_refinements(source, self.snapshot(target))
+            broken = self.python.broken_refinements(source, self.to_snapshot(target))
         return None if any(execution.tried is not None for execution in abstract) else broken
 
     # ---------------------------------------------------------------------------- reporting
-    def show(self, state: State) -> Mapping[str, Any]:
+    def show_state(self, state: State) -> Mapping[str, Any]:
         """Return the fields of a state as Python objects."""
         return self.codec.show_state(state)
 
-    def span(self, member: str) -> Span | None:
+    def member_span(self, member: str) -> Span | None:
         """Return the span of a method or field of the protocol."""
         protocol = self.model.protocol
         method = getattr(protocol, member, None)
@@ -293,11 +313,11 @@ class Reference:
             return span_of(method)
         return member_span(protocol, member) or class_span(protocol)
 
-    def disagreement(self, what: str, span: Span | None, state: State | None) -> Disagreement:
+    def disagreement_error(self, what: str, span: Span | None, state: State | None) -> Disagreement:
         """Build the error for a difference in this state."""
-        return Disagreement(what, span, None if state is None else self.show(state))
+        return Disagreement(what, span, None if state is None else self.show_state(state))
 
-    def raised(self, error: SpecError, engine: str, state: State | None) -> Disagreement:
+    def python_only_error(self, error: SpecError, engine: str, state: State | None) -> Disagreement:
         """Build the error for a run-time error that plain Python raises and an engine does not."""
         what = f"plain Python raises an error ({error.message}), but {engine} does not"
-        return self.disagreement(what, error.span, state)
+        return self.disagreement_error(what, error.span, state)

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 
 from ..backends.interpret import Interpreter
-from ..backends.symmetry import Symmetry
+from ..backends.symmetry import SymmetryGroup
 from ..explore.claims import Claims
 from ..explore.search import Exploration
 from ..explore.system import State
 from .interpreter import InterpreterValidator
 from .native import compare_native
-from .symmetry import compare_permuted
+from .symmetry import compare_permuted_state
 
 __all__ = ["validate_search"]
 
@@ -34,7 +34,7 @@ def validate_search(
     claims: Claims,
     found: Exploration,
     witnesses: Mapping[State, Iterable[str]],
-    symmetry: Symmetry | None = None,
+    symmetry: SymmetryGroup | None = None,
 ) -> int:
     """Compare a search with plain Python; return the number of states compared.
 
@@ -44,7 +44,7 @@ def validate_search(
 
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
     """
-    holding = _holding(claims, found)
+    holding = _properties_reported_holding(claims, found)
     validator = InterpreterValidator(system, claims, holding, symmetric=symmetry is not None)
     reference, probed = validator.reference, dict[State, None]()
     checked = {*claims.invariants} - {finding.name for finding in found.findings}
@@ -55,7 +55,9 @@ def validate_search(
         probed[state] = None
         for name in system.broken_invariants(state, checked):
             what = f"{name} is False in plain Python, but the search went on from this state"
-            raise reference.disagreement(what, reference.span(name), validator.fields(state))
+            raise reference.disagreement_error(
+                what, reference.member_span(name), validator.field_values(state)
+            )
 
     validator.compare_initial()
     first = filter(system.within, system.initial()) if found.complete else found.expanded
@@ -69,27 +71,27 @@ def validate_search(
             compare(state, actions)
     for action, count in found.actions.items():
         if count.enabled_in and action not in validator.actions_taken:
-            for state in islice(_enabling(system, found, action), 1):
+            for state in islice(_states_enabling(system, found, action), 1):
                 compare(state, [action])
     if symmetry is not None:
         for state in list(whole)[-1:]:
-            compare_permuted(validator, symmetry, state)
+            compare_permuted_state(validator, symmetry, state)
 
     per_call = STEPS_PER_CALL if found.probe is None else NATIVE_STEPS_PER_CALL
     budget = min(MAX_CALLS, BASE_CALLS + found.transitions // per_call)
-    for state in _shuffled(found.expanded, validator):
+    for state in _in_random_order(found.expanded, validator):
         if reference.calls >= budget:
             break
         if state not in whole:
             compare(state)
         if symmetry is not None:
-            compare_permuted(validator, symmetry, state)
+            compare_permuted_state(validator, symmetry, state)
     if found.probe is not None and probed:
         compare_native(validator, found.probe, list(probed), symmetry, complete=found.complete)
     return len(validator.states)
 
 
-def _holding(claims: Claims, found: Exploration) -> set[str]:
+def _properties_reported_holding(claims: Claims, found: Exploration) -> set[str]:
     """Return the properties that the search says are true of every state and step."""
     if not found.complete:
         return set()
@@ -97,7 +99,7 @@ def _holding(claims: Claims, found: Exploration) -> set[str]:
     return names - {finding.name for finding in found.findings}
 
 
-def _enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[State]:
+def _states_enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[State]:
     """Yield states of the run in which an action is enabled."""
     if action in found.enabling:
         yield found.enabling[action]
@@ -106,7 +108,7 @@ def _enabling(system: Interpreter, found: Exploration, action: str) -> Iterator[
             yield state
 
 
-def _shuffled(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
+def _in_random_order(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
     """Yield the states in random order, without copying the sequence."""
     for i in validator.random.sample(range(len(states)), min(len(states), MAX_CALLS // 50)):
         yield states[i]

@@ -5,19 +5,23 @@ from __future__ import annotations
 import random
 from collections.abc import Callable
 
-from ..backends.symmetry import Permutation, Symmetry
+from ..backends.symmetry import Permutation, SymmetryGroup
 from ..explore.system import State
 from ..ir.nodes import PropertyKind
 from .interpreter import InterpreterValidator
 
-__all__ = ["compare_permuted"]
+__all__ = ["compare_permuted_state"]
 
 
-def compare_permuted(validator: InterpreterValidator, symmetry: Symmetry, state: State) -> None:
+def compare_permuted_state(
+    validator: InterpreterValidator, symmetry: SymmetryGroup, state: State
+) -> None:
     """Compare a random image of an explored state with plain Python. Its successors must be the
     images of the state's own, and the properties must hold there too. **Errors** Disagreement."""
     system = validator.system
-    permute = _permuter(validator, symmetry, _random_permutation(symmetry, validator.random))
+    permute = _make_state_permuter(
+        validator, symmetry, _random_permutation(symmetry, validator.random)
+    )
     image = permute(state)
     if image == state:
         return
@@ -26,14 +30,16 @@ def compare_permuted(validator: InterpreterValidator, symmetry: Symmetry, state:
     found = {(action, target) for action, _, target in system.triples(image)}
     different = sorted({action for action, _ in expected ^ found})
     if not system.within(image):
-        different += [p.name for p in system.spec.of_kind(PropertyKind.CONSTRAINT)]
+        different += [p.name for p in system.spec.properties_of_kind(PropertyKind.CONSTRAINT)]
     for name in different:
         what = f"{name} treats interchangeable elements differently, but the search used symmetry"
         reference = validator.reference
-        raise reference.disagreement(what, reference.span(name), validator.fields(state))
+        raise reference.disagreement_error(
+            what, reference.member_span(name), validator.field_values(state)
+        )
 
 
-def _random_permutation(symmetry: Symmetry, chance: random.Random) -> Permutation:
+def _random_permutation(symmetry: SymmetryGroup, chance: random.Random) -> Permutation:
     chosen: dict[str, list[int]] = {}
     for factor in symmetry.factors:
         if factor.members:
@@ -41,23 +47,25 @@ def _random_permutation(symmetry: Symmetry, chance: random.Random) -> Permutatio
             chosen |= {sort.name: list(member[sort.name]) for sort in factor.sorts}
             continue
         (sort,) = factor.sorts
-        images = chosen[sort.name] = list(range(symmetry.size(sort)))
+        images = chosen[sort.name] = list(range(symmetry.sort_size(sort)))
         for block in factor.blocks:
             for x, image in zip(block, chance.sample(block, len(block)), strict=True):
                 images[x] = image
-    permutation = symmetry.extended(chosen)
+    permutation = symmetry.extend_permutation(chosen)
     assert permutation is not None, "a product of members of the factors is in the group"
     return permutation
 
 
-def _permuter(
-    validator: InterpreterValidator, symmetry: Symmetry, permutation: Permutation
+def _make_state_permuter(
+    validator: InterpreterValidator, symmetry: SymmetryGroup, permutation: Permutation
 ) -> Callable[[State], State]:
     system = validator.system
-    moves = [symmetry.mover(field.sort, permutation) for field in system.spec.fields]
+    moves = [symmetry.value_permuter(field.sort, permutation) for field in system.spec.fields]
 
     def permute(state: State) -> State:
-        values = zip(moves, validator.fields(state), strict=True)
-        return system.cells.cut(tuple(v if move is None else move(v) for move, v in values))
+        values = zip(moves, validator.field_values(state), strict=True)
+        return system.cells.fields_to_cells(
+            tuple(v if move is None else move(v) for move, v in values)
+        )
 
     return permute

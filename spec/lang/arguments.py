@@ -16,7 +16,7 @@ COUNT = "an int of 0 or more"
 
 def check_arguments(model: Any) -> None:
     """Raise BP623 for the first argument of a model that has a wrong type or range."""
-    for argument, given, wanted, example in _wrong(model):
+    for argument, given, wanted, example in _find_invalid_arguments(model):
         raise Diagnostic.MODEL_ARGUMENT.error(
             model.at(argument if hasattr(model, argument) else "network"),
             argument=argument,
@@ -26,7 +26,7 @@ def check_arguments(model: Any) -> None:
         )
 
 
-def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
+def _find_invalid_arguments(model: Any) -> Iterator[tuple[str, object, str, str]]:
     """Yield each invalid argument with its value, what it should be, and an example."""
     if not isinstance(model.name, str):
         yield "name", model.name, "a string", '"3 servers"'
@@ -49,10 +49,10 @@ def _wrong(model: Any) -> Iterator[tuple[str, object, str, str]]:
         yield "lengths", lengths, COUNT, "3"
     if model.integers is not None and not _is_interval(model.integers):
         yield "integers", model.integers, "a pair of ints, the least first", "(0, 7)"
-    yield from _of_network(model.network)
+    yield from _find_invalid_network_arguments(model.network)
 
 
-def _of_network(network: object) -> Iterator[tuple[str, object, str, str]]:
+def _find_invalid_network_arguments(network: object) -> Iterator[tuple[str, object, str, str]]:
     if not isinstance(network, NetworkModel | None):
         meant = str(getattr(network, "__name__", ""))
         example = meant if network in get_args(NetworkModel) else "BagNetwork"

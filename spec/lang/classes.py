@@ -20,11 +20,11 @@ from typing import TYPE_CHECKING, Any
 __all__ = ["dataclass"]
 
 
-def _dataclass(cls: Any = None, /, **options: bool) -> Any:
-    return partial(_made, **options) if cls is None else _made(cls, **options)
+def _lazy_dataclass(cls: Any = None, /, **options: bool) -> Any:
+    return partial(_process_class, **options) if cls is None else _process_class(cls, **options)
 
 
-def _made(
+def _process_class(
     cls: Any,
     *,
     init: bool = True,
@@ -53,16 +53,16 @@ def _made(
     said = cls.__dataclass_params__
     said.init, said.repr, said.eq, said.frozen = init, True, eq, frozen
 
-    methods: dict[str, object] = {"__repr__": _repr}
+    methods: dict[str, object] = {"__repr__": _dataclass_repr}
     if init:
-        methods["__init__"] = _Later(cls, "__init__", _init)
+        methods["__init__"] = _LazyMethod(cls, "__init__", _generate_init)
     if eq:
-        methods["__eq__"] = _Later(cls, "__eq__", _eq)
-        methods["__hash__"] = _Later(cls, "__hash__", _hash) if frozen else None
+        methods["__eq__"] = _LazyMethod(cls, "__eq__", _generate_eq)
+        methods["__hash__"] = _LazyMethod(cls, "__hash__", _generate_hash) if frozen else None
     if frozen:
-        methods |= {"__setattr__": _assign, "__delattr__": _delete}
+        methods |= {"__setattr__": _frozen_setattr, "__delattr__": _frozen_delattr}
     if frozen and slots:
-        methods |= {"__getstate__": _state, "__setstate__": _restore}
+        methods |= {"__getstate__": _slots_getstate, "__setstate__": _slots_setstate}
     for name in methods.keys() - own:
         setattr(cls, name, methods[name])
     return cls
@@ -71,10 +71,10 @@ def _made(
 if TYPE_CHECKING:
     from dataclasses import dataclass
 else:
-    dataclass = _dataclass
+    dataclass = _lazy_dataclass
 
 
-class _Later:
+class _LazyMethod:
     """A descriptor that generates a method on first lookup and replaces itself with it."""
 
     def __init__(self, cls: type, name: str, make: Callable[[Any], FunctionType]) -> None:
@@ -88,13 +88,13 @@ class _Later:
 
 
 @cache
-def _code(text: str) -> CodeType:
+def _compile_template(text: str) -> CodeType:
     return next(c for c in compile(text, "<string>", "exec").co_consts if isinstance(c, CodeType))
 
 
-def _function(text: str, names: Sequence[str], known: dict[str, Any]) -> FunctionType:
+def _instantiate_template(text: str, names: Sequence[str], known: dict[str, Any]) -> FunctionType:
     """Build a function from source in which ``_0``, ``_1`` and so on are placeholders for names."""
-    code = _code(text)
+    code = _compile_template(text)
     real = {f"_{i}": name for i, name in enumerate(names)}.get
     renamed = code.replace(
         co_names=tuple(real(x, x) for x in code.co_names),
@@ -103,15 +103,15 @@ def _function(text: str, names: Sequence[str], known: dict[str, Any]) -> Functio
     return FunctionType(renamed, known)
 
 
-class _Factory:
+class _DefaultFactoryMarker:
     def __repr__(self) -> str:
         return "<factory>"
 
 
-def _init(cls: Any) -> FunctionType:
+def _generate_init(cls: Any) -> FunctionType:
     every = fields(cls)
     home = getattr(sys.modules.get(cls.__module__), "__dict__", {})  # for `get_type_hints`
-    known: dict[str, Any] = {**home, "_new": _Factory()}
+    known: dict[str, Any] = {**home, "_new": _DefaultFactoryMarker()}
     defaults: dict[str, Any] = {}
     lines = []
     for i, f in enumerate(every):
@@ -136,64 +136,69 @@ def _init(cls: Any) -> FunctionType:
     placed = {f"_{i}": f.name for i, f in enumerate(every) if f.init and not f.kw_only}
     named = {f"_{i}": f.name for i, f in enumerate(every) if f.init and f.kw_only}
     head = ", ".join(["self", *placed, *"*" * bool(named), *named])
-    made = _function(f"def __init__({head}): {'; '.join(lines)}", [f.name for f in every], known)
+    made = _instantiate_template(
+        f"def __init__({head}): {'; '.join(lines)}", [f.name for f in every], known
+    )
     made.__defaults__ = tuple(defaults[x] for x in placed.values() if x in defaults)
     made.__kwdefaults__ = {x: defaults[x] for x in named.values() if x in defaults}
     made.__annotations__ = {f.name: f.type for f in every if f.init} | {"return": None}
     return made
 
 
-def _tuple(of: str, names: Sequence[str]) -> str:
+def _field_tuple_source(of: str, names: Sequence[str]) -> str:
     return f"({''.join(f'{of}._{i},' for i in range(len(names)))})"
 
 
-def _eq(cls: Any) -> FunctionType:
+def _generate_eq(cls: Any) -> FunctionType:
     names = [f.name for f in fields(cls) if f.compare]
+    ours, theirs = _field_tuple_source("self", names), _field_tuple_source("other", names)
     text = (
-        f"def __eq__(self, other): return {_tuple('self', names)} == {_tuple('other', names)} "
+        f"def __eq__(self, other): return {ours} == {theirs} "
         "if other.__class__ is self.__class__ else NotImplemented"
     )
-    return _function(text, names, globals())
+    return _instantiate_template(text, names, globals())
 
 
-def _hash(cls: Any) -> FunctionType:
+def _generate_hash(cls: Any) -> FunctionType:
     names = [f.name for f in fields(cls) if (f.compare if f.hash is None else f.hash)]
-    return _function(f"def __hash__(self): return hash({_tuple('self', names)})", names, globals())
+    return _instantiate_template(
+        f"def __hash__(self): return hash({_field_tuple_source('self', names)})", names, globals()
+    )
 
 
 @cache
-def _shown(cls: Any) -> tuple[str, ...]:
+def _repr_field_names(cls: Any) -> tuple[str, ...]:
     return tuple(f.name for f in fields(cls) if f.repr)
 
 
 @recursive_repr()
-def _repr(self: Any) -> str:
+def _dataclass_repr(self: Any) -> str:
     cls: Any = type(self)
-    parts = [f"{name}={getattr(self, name)!r}" for name in _shown(cls)]
+    parts = [f"{name}={getattr(self, name)!r}" for name in _repr_field_names(cls)]
     return f"{cls.__qualname__}({', '.join(parts)})"
 
 
-def _fixed(self: Any, name: str) -> bool:
+def _is_frozen_attribute(self: Any, name: str) -> bool:
     """Return whether an attribute is frozen. A subclass that is not a dataclass may add its own."""
     return name in self.__dataclass_fields__ or "__dataclass_fields__" in vars(type(self))
 
 
-def _assign(self: Any, name: str, value: object) -> None:
-    if _fixed(self, name):
+def _frozen_setattr(self: Any, name: str, value: object) -> None:
+    if _is_frozen_attribute(self, name):
         raise FrozenInstanceError(f"cannot assign to field {name!r}")
     object.__setattr__(self, name, value)
 
 
-def _delete(self: Any, name: str) -> None:
-    if _fixed(self, name):
+def _frozen_delattr(self: Any, name: str) -> None:
+    if _is_frozen_attribute(self, name):
         raise FrozenInstanceError(f"cannot delete field {name!r}")
     object.__delattr__(self, name)
 
 
-def _state(self: Any) -> list[Any]:
+def _slots_getstate(self: Any) -> list[Any]:
     return [getattr(self, f.name) for f in fields(self)]
 
 
-def _restore(self: Any, state: Sequence[Any]) -> None:
+def _slots_setstate(self: Any, state: Sequence[Any]) -> None:
     for f, value in zip(fields(self), state, strict=True):
         object.__setattr__(self, f.name, value)

@@ -117,9 +117,11 @@ class SpecError(BallotproofError):
         if self.span is None:
             return f"{head}\n    = {self.advice}"
         text = f"{self.span}: {head}\n{self.span.excerpt()}\n    = {self.advice}"
-        return f"{text}\n    the same {self._elsewhere(self.span)}" if self.again else text
+        return (
+            f"{text}\n    the same {self._format_other_places(self.span)}" if self.again else text
+        )
 
-    def _elsewhere(self, first: Span) -> str:
+    def _format_other_places(self, first: Span) -> str:
         lines = [str(x.line) for x in self.again if x.file == first.file and x.line != first.line]
         places = [str(x) for x in self.again if x.file != first.file]
         if lines:
@@ -179,11 +181,11 @@ class Mistakes:
         """Raise a SpecError with all recorded errors in source order, if there are any."""
         files = list(dict.fromkeys(e.span.file for e in self._found.values() if e.span is not None))
 
-        def place(error: SpecError) -> tuple[int, int, int]:
+        def source_order(error: SpecError) -> tuple[int, int, int]:
             at = error.span
             return (-1, 0, 0) if at is None else (files.index(at.file), at.line, at.column)
 
-        found = sorted(self._found.values(), key=place)
+        found = sorted(self._found.values(), key=source_order)
         if found:
             raise found[0] if len(found) == 1 else SpecErrors(found)
 

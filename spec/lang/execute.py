@@ -69,7 +69,7 @@ def mapped_keys(annotation: Any) -> list[Any]:
 
 
 @dataclass
-class Extent:
+class ValueExtremes:
     """The longest sequence and the extreme ints in some values, to compare with a model's
     bounds."""
 
@@ -132,7 +132,7 @@ class Execution:
         **Errors** BP510 and BP511 if the state is not within the bounds of the model.
         """
         if self.model.lengths is not None or self.model.integers is not None:
-            self._within_bounds(state)
+            self._check_bounds(state)
         frozen: list[Any] = []
         for name in self.fields:
             value = getattr(state, name)
@@ -148,10 +148,10 @@ class Execution:
             frozen.append(restarts)
         return tuple(frozen)
 
-    def _within_bounds(self, state: Protocol) -> None:
+    def _check_bounds(self, state: Protocol) -> None:
         lengths, integers = self.model.lengths, self.model.integers
         for name, (annotation, _) in self.fields.items():
-            found = Extent()
+            found = ValueExtremes()
             found.add(getattr(state, name), annotation)
             if lengths is not None and found.length > lengths:
                 raise Diagnostic.SEQUENCE_BOUND.error(
@@ -192,14 +192,14 @@ class Execution:
         """Yield each initial state once."""
         with self.universe:
             seen = set()
-            for arguments in self.choices(self.protocol.init, self._blank):
-                state = self._blank()
-                if self._attempt(partial(state.init, *arguments)):
+            for arguments in self.choices(self.protocol.init, self._uninitialised_state):
+                state = self._uninitialised_state()
+                if self._run_if_enabled(partial(state.init, *arguments)):
                     for name in self.fields:
                         if name not in state.__dict__:
                             span = span_of(self.protocol.init)
                             raise Diagnostic.FIELD_NOT_INITIALISED.error(span, name=name)
-                    snapshot = self._made(self.protocol.init, state, ())
+                    snapshot = self._freeze_successor(self.protocol.init, state, ())
                     if snapshot not in seen:
                         seen.add(snapshot)
                         yield snapshot
@@ -208,31 +208,33 @@ class Execution:
         """Yield every step from a state, by action and then by arguments, in a fixed order."""
         with self.universe:
             for name in self.actions:
-                yield from self._steps(name, snapshot)
-            yield from self._faults(snapshot)
+                yield from self._action_steps(name, snapshot)
+            yield from self._fault_steps(snapshot)
 
     def steps_of(self, action: str, snapshot: Snapshot) -> Iterator[Step]:
         """Yield the steps of one action, or of one fault of the model, from a state."""
         with self.universe:
             if action in self.actions:
-                yield from self._steps(action, snapshot)
+                yield from self._action_steps(action, snapshot)
             else:
-                yield from (s for s in self._faults(snapshot) if s.action == action)
+                yield from (s for s in self._fault_steps(snapshot) if s.action == action)
 
-    def _steps(self, action: str, snapshot: Snapshot) -> Iterator[Step]:
+    def _action_steps(self, action: str, snapshot: Snapshot) -> Iterator[Step]:
         method = self.actions[action]
         for arguments in self.choices(method, lambda: self.thaw(snapshot)):
             state = self.thaw(snapshot)
-            if self._attempt(partial(method, state, *arguments)):
-                yield Step(action, arguments, self._made(method, state, snapshot))
+            if self._run_if_enabled(partial(method, state, *arguments)):
+                yield Step(action, arguments, self._freeze_successor(method, state, snapshot))
 
-    def _made(self, method: Callable[..., Any], state: Protocol, before: Snapshot) -> Snapshot:
+    def _freeze_successor(
+        self, method: Callable[..., Any], state: Protocol, before: Snapshot
+    ) -> Snapshot:
         """Freeze the state that a method has produced.
 
         **Errors** BP505 if it stored None where the type is not optional; those of :meth:`freeze`.
         """
         after = self.freeze(state, before[-1] if before and self.counts_restarts else 0)
-        for name, value in self._changed(state, before, after):
+        for name, value in self._changed_fields(state, before, after):
             if self._misplaced[name](value):
                 raise Diagnostic.NONE_USED.error(
                     span_of(method),
@@ -241,19 +243,19 @@ class Execution:
                 )
         return after
 
-    def _changed(
+    def _changed_fields(
         self, state: Protocol, before: Snapshot, after: Snapshot
     ) -> Iterator[tuple[str, Any]]:
         for i, name in enumerate(self.fields):
             if not before or after[i] != before[i]:
                 yield name, getattr(state, name)
 
-    def _faults(self, snapshot: Snapshot) -> Iterator[Step]:
+    def _fault_steps(self, snapshot: Snapshot) -> Iterator[Step]:
         """Yield the steps of network faults and restarts."""
         restarts = snapshot[-1] if self.counts_restarts else 0
-        yield from self._network_faults(snapshot, restarts)
+        yield from self._network_fault_steps(snapshot, restarts)
         if restarts < self.model.restarts:
-            yield from self._restarts(snapshot, restarts)
+            yield from self._restart_steps(snapshot, restarts)
 
     def take(self, snapshot: Snapshot, action: str, arguments: tuple[Any, ...]) -> Snapshot | None:
         """Return the state after one step of an action or of ``restart``, or None if it is
@@ -269,11 +271,11 @@ class Execution:
         method = self.actions[action]
         with self.universe:
             state = self.thaw(snapshot)
-            if not self._attempt(lambda: method(state, *arguments)):
+            if not self._run_if_enabled(lambda: method(state, *arguments)):
                 return None
-            return self._made(method, state, snapshot)
+            return self._freeze_successor(method, state, snapshot)
 
-    def _blank(self) -> Protocol:
+    def _uninitialised_state(self) -> Protocol:
         return self.protocol.__new__(self.protocol)
 
     # ------------------------------------------------------------------------- properties
@@ -282,7 +284,11 @@ class Execution:
         with self.universe:
             method = getattr(self.protocol, name)
             arguments = (self.thaw(snapshot),) + ((self.thaw(after),) if after is not None else ())
-            return bool(self._located(lambda: self._looked(lambda: method(*arguments))))
+            return bool(
+                self._run_with_diagnostics(
+                    lambda: self._evaluate_property(lambda: method(*arguments))
+                )
+            )
 
     def choices_of_claim(self, name: str) -> Iterator[tuple[Any, ...]]:
         """Yield every choice of the parameters of a liveness property. **Errors** BP135."""
@@ -311,7 +317,9 @@ class Execution:
         with self.universe:
             method = getattr(self.protocol, name)
             state = self.thaw(snapshot)
-            found = self._located(lambda: self._looked(lambda: method(state, *arguments)))
+            found = self._run_with_diagnostics(
+                lambda: self._evaluate_property(lambda: method(state, *arguments))
+            )
             if method.__kind__ == "leads_to":
                 return bool(found[0]), bool(found[1])
             return bool(found)
@@ -320,12 +328,12 @@ class Execution:
         """Return the abstract state to which a ``@refines`` method maps a state."""
         with self.universe:
             method = getattr(self.protocol, name)
-            image: Protocol = self._located(
-                lambda: self._looked(lambda: method(self.thaw(snapshot)))
+            image: Protocol = self._run_with_diagnostics(
+                lambda: self._evaluate_property(lambda: method(self.thaw(snapshot)))
             )
             return image
 
-    def _looked(self, run: Callable[[], Any]) -> Any:
+    def _evaluate_property(self, run: Callable[[], Any]) -> Any:
         """Evaluate a property. It cannot be disabled, so a failing ``require`` is an error."""
         try:
             return run()
@@ -333,7 +341,7 @@ class Execution:
             raise Diagnostic.REQUIRE_IN_PROPERTY.error(innermost_span(error)) from None
 
     # -------------------------------------------------------------------- faults of the model
-    def _network_faults(self, snapshot: Snapshot, restarts: int) -> Iterator[Step]:
+    def _network_fault_steps(self, snapshot: Snapshot, restarts: int) -> Iterator[Step]:
         network = self.model.network
         networks = [name for name, kind in self._kinds if kind is Network]
         for name in networks:
@@ -349,10 +357,10 @@ class Execution:
                     yield Step(f"lose{of}", (m,), self.freeze(state, restarts))
                 if duplicates:
                     state = self.thaw(snapshot)
-                    if self._attempt(partial(getattr(state, name).send, m)):
+                    if self._run_if_enabled(partial(getattr(state, name).send, m)):
                         yield Step(f"duplicate{of}", (m,), self.freeze(state, restarts))
 
-    def _restarts(self, snapshot: Snapshot, restarts: int) -> Iterator[Step]:
+    def _restart_steps(self, snapshot: Snapshot, restarts: int) -> Iterator[Step]:
         fresh = self.thaw(next(iter(self.initial())))
         for node in elements(node_sort(self.protocol)):
             state = self.thaw(snapshot)
@@ -370,7 +378,7 @@ class Execution:
     ) -> Iterator[tuple[Any, ...]]:
         """Yield every choice of the arguments of an action in this state."""
         if method not in self._orders:
-            self._orders[method] = self._order(method)
+            self._orders[method] = self._parameter_orders(method)
         names, order = self._orders[method]
         hints = hints_of(method)
         natural = {name: natural_domain(hints[name]) for name in names}
@@ -382,13 +390,13 @@ class Execution:
             name, *rest = left
             values = natural[name]
             if values is None:
-                values = self._drawn(method, name, chosen, state(), hints[name])
+                values = self._drawn_values(method, name, chosen, state(), hints[name])
             for value in values:
                 yield from choose({**chosen, name: value}, rest)
 
         yield from choose({}, order)
 
-    def _order(self, method: Callable[..., Any]) -> tuple[list[str], list[str]]:
+    def _parameter_orders(self, method: Callable[..., Any]) -> tuple[list[str], list[str]]:
         """Return the parameter names in declaration order and in the order in which they are
         chosen."""
         names = list(inspect.signature(method).parameters)[1:]
@@ -397,11 +405,13 @@ class Execution:
             if name not in hints:
                 raise Diagnostic.PARAMETER_WITHOUT_TYPE.error(span_of(method), name=name)
         drawn = [name for name in names if natural_domain(hints[name]) is None]
-        drawn.sort(key=lambda name: self._places(method, name, hints[name]))
+        drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
         return names, [name for name in names if name not in drawn] + drawn
 
-    def _source(self, method: Callable[..., Any], name: str, annotation: Any) -> Source:
-        source = choice_of(method, name)
+    def _require_domain_source(
+        self, method: Callable[..., Any], name: str, annotation: Any
+    ) -> DomainSource:
+        source = find_domain_source(method, name)
         if source is None:
             raise Diagnostic.PARAMETER_WITHOUT_DOMAIN.error(
                 span_of(method),
@@ -411,19 +421,21 @@ class Execution:
             )
         return source
 
-    def _places(self, method: Callable[..., Any], name: str, annotation: Any) -> tuple[int, ...]:
+    def _draw_position(
+        self, method: Callable[..., Any], name: str, annotation: Any
+    ) -> tuple[int, ...]:
         """Return the position at which a parameter is drawn: the index of the statement in this
         method, followed by its position in the callee if that draws it."""
-        source = self._source(method, name, annotation)
+        source = self._require_domain_source(method, name, annotation)
         if source.parent is None:
-            return (source.place,)
+            return (source.statement_index,)
         above = source.callee(self.protocol, method)
         names = list(inspect.signature(above).parameters)[1:]
         place = source.parameter
         there = names[place] if isinstance(place, int) else place
-        return (source.place, *self._places(above, there, annotation))
+        return (source.statement_index, *self._draw_position(above, there, annotation))
 
-    def _drawn(
+    def _drawn_values(
         self,
         method: Callable[..., Any],
         name: str,
@@ -436,17 +448,17 @@ class Execution:
         ``chosen`` are the parameters that have a value already; ``state`` may be modified.
         """
         try:
-            domain = self._domain(method, name, chosen, state, annotation)
+            domain = self._evaluate_domain(method, name, chosen, state, annotation)
         except Disabled:
             return []
         if domain is None:
-            source = self._source(method, name, annotation)
+            source = self._require_domain_source(method, name, annotation)
             at = span_in(method.__code__.co_filename, source.domain) if not source.parent else None
             raise none_used(at or span_of(method))
         kept = list(dict.fromkeys(x for x in domain if has_type(x, annotation)))
         return sorted(kept, key=repr) if not isinstance(domain, range | tuple) else kept
 
-    def _domain(
+    def _evaluate_domain(
         self,
         method: Callable[..., Any],
         name: str,
@@ -455,8 +467,8 @@ class Execution:
         annotation: Any,
     ) -> Any:
         """Evaluate the domain of a parameter. **Errors** Disabled if an earlier guard is false."""
-        source = self._source(method, name, annotation)
-        domain = self._located(lambda: source.evaluate(method, state, chosen))
+        source = self._require_domain_source(method, name, annotation)
+        domain = self._run_with_diagnostics(lambda: source.evaluate(method, state, chosen))
         if source.parent is None:
             return domain
         above = source.callee(self.protocol, method)
@@ -464,17 +476,17 @@ class Execution:
         given = {names[k] if isinstance(k, int) else k: x for k, x in domain.items()}
         place = source.parameter
         wanted = names[place] if isinstance(place, int) else place
-        return self._domain(above, wanted, given, state, annotation)
+        return self._evaluate_domain(above, wanted, given, state, annotation)
 
     # ------------------------------------------------------------------------------ errors
-    def _attempt(self, run: Callable[[], Any]) -> bool:
+    def _run_if_enabled(self, run: Callable[[], Any]) -> bool:
         try:
-            self._located(run)
+            self._run_with_diagnostics(run)
         except Disabled:
             return False
         return True
 
-    def _located(self, run: Callable[[], Any]) -> Any:
+    def _run_with_diagnostics(self, run: Callable[[], Any]) -> Any:
         """Call ``run``, and convert any exception to a SpecError located where it was raised."""
         try:
             return run()
@@ -490,7 +502,7 @@ class Execution:
 
 # -------------------------------------------------------------------------------- parameter domains
 @dataclass(frozen=True)
-class Source:
+class DomainSource:
     """The source code that computes a parameter's domain: preceding statements and an expression.
 
     If another action gives the domain, ``parent`` is its name, ``parameter`` is the position or
@@ -506,7 +518,7 @@ class Source:
     _compiled: dict[tuple[str, ...], Callable[..., Any]] = field(default_factory=dict)
 
     @property
-    def place(self) -> int:
+    def statement_index(self) -> int:
         """The number of preceding statements."""
         return len(self.prefix)
 
@@ -523,19 +535,23 @@ class Source:
     def evaluate(self, method: Callable[..., Any], state: Protocol, chosen: dict[str, Any]) -> Any:
         names = tuple(chosen)
         if names not in self._compiled:
-            self._compiled[names] = self._function(method, names)
+            self._compiled[names] = self._compile(method, names)
         return self._compiled[names](state, *chosen.values())
 
-    def _function(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> Callable[..., Any]:
+    def _compile(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> Callable[..., Any]:
         """Compile the source to a function of ``self`` and the parameters chosen so far. It has the
         same closure as the method, so ``super()`` works."""
         closed = closure_of(method)
         self_name = next(iter(inspect.signature(method).parameters))
-        text: list[ast.stmt] = [*self.prefix, ast.Return(self._known(method, chosen))]
+        text: list[ast.stmt] = [*self.prefix, ast.Return(self._evaluable_domain(method, chosen))]
         body = counting(text, method)
-        inner = ast.FunctionDef("domain", _taking([self_name, *chosen]), body, [], None, None)
+        inner = ast.FunctionDef(
+            "domain", _make_parameter_list([self_name, *chosen]), body, [], None, None
+        )
         returned = ast.Return(ast.Name("domain", ast.Load()))
-        outer = ast.FunctionDef("made", _taking([*closed]), [inner, returned], [], None, None)
+        outer = ast.FunctionDef(
+            "made", _make_parameter_list([*closed]), [inner, returned], [], None, None
+        )
         module = ast.fix_missing_locations(ast.Module([outer], []))
         namespace: dict[str, Any] = {}
         code = compile(module, method.__code__.co_filename, "exec")
@@ -543,7 +559,7 @@ class Source:
         function: Callable[..., Any] = namespace["made"](*closed.values())
         return function
 
-    def _known(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> ast.expr:
+    def _evaluable_domain(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> ast.expr:
         """Return the domain expression, without the callee's arguments that use unchosen
         parameters."""
         if self.parent is None or not isinstance(self.domain, ast.Dict):
@@ -557,24 +573,24 @@ class Source:
         return ast.Dict([k for k, _ in pairs], [v for _, v in pairs])
 
 
-def _taking(names: list[str]) -> ast.arguments:
+def _make_parameter_list(names: list[str]) -> ast.arguments:
     return ast.arguments([], [ast.arg(name) for name in names], None, [], [], None, [])
 
 
-_sources: dict[tuple[Any, str], Source | None] = {}
+_sources: dict[tuple[Any, str], DomainSource | None] = {}
 
 
-def choice_of(method: Callable[..., Any], parameter: str) -> Source | None:
+def find_domain_source(method: Callable[..., Any], parameter: str) -> DomainSource | None:
     """Find the domain of a parameter: the first ``require(parameter in ...)`` or
     ``self.network.receive(parameter)`` at the top level of the method, or a call of another
     action."""
     key = (method, parameter)
     if key not in _sources:
-        _sources[key] = _find_source(method, parameter)
+        _sources[key] = _scan_for_domain_source(method, parameter)
     return _sources[key]
 
 
-def _find_source(method: Callable[..., Any], parameter: str) -> Source | None:
+def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> DomainSource | None:
     body, self_name = method_ast(method).body, method.__code__.co_varnames[0]
     for i, statement in enumerate(body):
         if not isinstance(statement, ast.Expr) or not isinstance(call := statement.value, ast.Call):
@@ -584,7 +600,7 @@ def _find_source(method: Callable[..., Any], parameter: str) -> Source | None:
             case func, [ast.Compare(ast.Name(name), [ast.In()], [domain])] if (
                 name == parameter and denoted(method, func) is require
             ):
-                return Source(before, domain)
+                return DomainSource(before, domain)
             case ast.Attribute(value=of, attr=callee), _ if (
                 on_self := isinstance(of, ast.Name) and of.id == self_name
             ) or (isinstance(of, ast.Call) and denoted(method, of.func) is super):
@@ -594,11 +610,11 @@ def _find_source(method: Callable[..., Any], parameter: str) -> Source | None:
                     if isinstance(argument, ast.Name) and argument.id == parameter:
                         places: list[ast.expr | None] = [ast.Constant(k) for k in given]
                         values = ast.Dict(places, [*given.values()])
-                        return Source(before, values, callee, place, on_self)
+                        return DomainSource(before, values, callee, place, on_self)
             case ast.Attribute(value=network, attr="receive"), [ast.Name(name)] if (
                 name == parameter
             ):
-                return Source(before, network)
+                return DomainSource(before, network)
             case _:
                 pass
     return None

@@ -115,7 +115,7 @@ def weakly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) ->
     ``each``, a step with any arguments will do, which is the weakest assumption. Several actions
     count as one: a step of any of them will do.
     """
-    return _fair(Strength.WEAK, actions, each)
+    return _make_fairness(Strength.WEAK, actions, each)
 
 
 def strongly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) -> Fairness:
@@ -123,10 +123,10 @@ def strongly_fair(*actions: Callable[..., Any], each: str | Iterable[str] = ()) 
 
     The parameters are those of :func:`weakly_fair`. Strong fairness implies weak fairness.
     """
-    return _fair(Strength.STRONG, actions, each)
+    return _make_fairness(Strength.STRONG, actions, each)
 
 
-def _fair(
+def _make_fairness(
     strength: Strength, actions: tuple[Callable[..., Any], ...], each: str | Iterable[str]
 ) -> Fairness:
     names = tuple(getattr(a, "__name__", str(a)) for a in actions)

@@ -38,14 +38,14 @@ class NegativeBound(IndexError):
     """A bound of a slice is below zero."""
 
 
-def item(of: Any, index: Any) -> Any:
+def checked_index(of: Any, index: Any) -> Any:
     """Return ``of[index]``, refusing a negative index into a sequence."""
     if type(index) is int and index < 0 and isinstance(of, tuple):
         raise IndexError(index)
     return of[index]
 
 
-def part(of: Any, low: int | None, high: int | None) -> Any:
+def checked_slice(of: Any, low: int | None, high: int | None) -> Any:
     """Return ``of[low:high]``, refusing negative bounds."""
     for bound in (low, high):
         if bound is not None and bound < 0:
@@ -53,7 +53,7 @@ def part(of: Any, low: int | None, high: int | None) -> Any:
     return of[low:high]
 
 
-class _Counting(ast.NodeTransformer):
+class _Instrumenter(ast.NodeTransformer):
     """Rewrites subscripts and slices to checked calls, and implications to ``or``.
 
     ``implications`` are the names that denote ``implies``. ``limit`` describes a recursive helper:
@@ -110,10 +110,10 @@ class _Counting(ast.NodeTransformer):
 
 def counting(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
     """Return an instrumented copy of some statements of a method."""
-    return [_Counting(_implications(method)).visit(s) for s in copy.deepcopy(body)]
+    return [_Instrumenter(_aliases_of_implies(method)).visit(s) for s in copy.deepcopy(body)]
 
 
-def _implications(method: Callable[..., Any]) -> frozenset[str]:
+def _aliases_of_implies(method: Callable[..., Any]) -> frozenset[str]:
     """Return the names that denote ``implies`` in a method."""
     aliases = [name for name, value in method.__globals__.items() if value is implies]
     names = (*aliases, *method.__code__.co_freevars)
@@ -123,7 +123,7 @@ def _implications(method: Callable[..., Any]) -> frozenset[str]:
 def known_to(method: Callable[..., Any]) -> dict[str, Any]:
     """Add the run-time support of instrumented code to a method's globals, and return them."""
     names: dict[str, Any] = method.__globals__
-    names.update({ITEM: item, PART: part, DEEPER: deeper})
+    names.update({ITEM: checked_index, PART: checked_slice, DEEPER: deeper})
     return names
 
 
@@ -133,10 +133,10 @@ def count_from_start(cls: type[Any]) -> None:
         for method in written_methods(base).values():
             if method not in _prepared:
                 _prepared.add(method)
-                _prepare(method)
+                _instrument_method(method)
 
 
-def _prepare(method: FunctionType) -> None:
+def _instrument_method(method: FunctionType) -> None:
     try:
         text = module_text(method)
     except SpecError:  # run it unchanged; the front end refuses it if it is used
@@ -144,7 +144,9 @@ def _prepare(method: FunctionType) -> None:
     old, depth = method.__code__, getattr(method, "__depth__", None)
     flags = old.co_flags & __future__.annotations.compiler_flag
     limit = None if depth is None else (old.co_firstlineno, id(method), depth)
-    functions = _counted(old.co_filename, text, flags, _implications(method), limit)
+    functions = _compile_instrumented(
+        old.co_filename, text, flags, _aliases_of_implies(method), limit
+    )
     new = functions.get((old.co_name, old.co_firstlineno))
     if new is not None and new.co_freevars == old.co_freevars:
         known_to(method)
@@ -152,8 +154,10 @@ def _prepare(method: FunctionType) -> None:
 
 
 @lru_cache(maxsize=128)
-def _counted(
+def _compile_instrumented(
     file: str, text: str, flags: int, implications: frozenset[str], limit: Limit | None
 ) -> dict[tuple[str, int], CodeType]:
     """Instrument and compile a file, and index its functions by name and first line."""
-    return compiled_functions(_Counting(implications, limit).visit(ast.parse(text)), file, flags)
+    return compiled_functions(
+        _Instrumenter(implications, limit).visit(ast.parse(text)), file, flags
+    )

@@ -19,7 +19,7 @@ def marked(kind: str, f: F) -> F:
     ``Base``."""
     made: Any = f
     if isinstance(made, FunctionType) and (hasattr(made, "__kind__") or _is_borrowed(made)):
-        made = _copy(made)
+        made = _copy_function(made)
     setattr(made, "__kind__", kind)  # noqa: B010  # read by the front end and by execute
     return cast("F", made)
 
@@ -38,7 +38,7 @@ def _is_borrowed(f: FunctionType) -> bool:
     return "__qualname__" in names and f.__qualname__.rpartition(".")[0] != names["__qualname__"]
 
 
-def _copy(f: FunctionType) -> FunctionType:
+def _copy_function(f: FunctionType) -> FunctionType:
     made = FunctionType(f.__code__, f.__globals__, f.__name__, f.__defaults__, f.__closure__)
     made.__kwdefaults__ = f.__kwdefaults__
     update_wrapper(made, f)

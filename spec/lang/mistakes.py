@@ -91,17 +91,17 @@ def explained(error: Exception) -> SpecError:
     """
     found = innermost_frame(error)
     if found is not None:
-        made = _recognised(error, *found)
+        made = _diagnose_exception(error, *found)
         if made is not None:
             return made
     said = f"{type(error).__name__}: {error}"
     return Diagnostic.PYTHON_ERROR.error(found[1] if found else None, error=said)
 
 
-def _recognised(error: Exception, frame: FrameType, span: Span) -> SpecError | None:
+def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecError | None:
     text = str(error)
-    node = _expression(span)
-    missing = _none_in(node, frame) if node is not None else None
+    node = _expression_at(span)
+    missing = _find_none_operand(node, frame) if node is not None else None
     match error:
         case KeyError():
             if missing is not None:
@@ -119,10 +119,16 @@ def _recognised(error: Exception, frame: FrameType, span: Span) -> SpecError | N
         case NegativeBound() if isinstance(node, ast.Subscript):
             if isinstance(node.slice, ast.Slice):
                 for position in (node.slice.lower, node.slice.upper):
-                    if position is not None and _value(position, frame) == error.args[0]:
+                    if (
+                        position is not None
+                        and _evaluate_in_frame(position, frame) == error.args[0]
+                    ):
                         return negative_bound(span_in(span.file, position), bound=error.args[0])
         case IndexError() if isinstance(node, ast.Subscript):
-            sequence, index = _value(node.value, frame), _value(node.slice, frame)
+            sequence, index = (
+                _evaluate_in_frame(node.value, frame),
+                _evaluate_in_frame(node.slice, frame),
+            )
             if isinstance(sequence, tuple) and isinstance(index, int):
                 return index_outside(
                     span,
@@ -134,7 +140,7 @@ def _recognised(error: Exception, frame: FrameType, span: Span) -> SpecError | N
     return None
 
 
-def _expression(span: Span) -> ast.expr | None:
+def _expression_at(span: Span) -> ast.expr | None:
     """Return the expression at a span. For a chain over several lines, Python reports only the span
     of the last part."""
     exact = node_at(span)
@@ -154,7 +160,7 @@ def _expression(span: Span) -> ast.expr | None:
 _UNKNOWN = object()
 
 
-def _value(node: ast.expr, frame: FrameType) -> Any:
+def _evaluate_in_frame(node: ast.expr, frame: FrameType) -> Any:
     """Return the value of an expression in a frame, or ``_UNKNOWN``."""
     code = compile(ast.Expression(node), "<explained>", "eval")
     try:
@@ -163,17 +169,19 @@ def _value(node: ast.expr, frame: FrameType) -> Any:
         return _UNKNOWN
 
 
-def _none_in(node: ast.expr, frame: FrameType) -> ast.expr | None:
+def _find_none_operand(node: ast.expr, frame: FrameType) -> ast.expr | None:
     """Find the operand whose value None made an operation fail."""
     match node:
         case ast.Call(func=ast.Name("min" | "max"), args=[ast.GeneratorExp() as all_]):
-            found = _value(ast.copy_location(ast.ListComp(all_.elt, all_.generators), all_), frame)
+            found = _evaluate_in_frame(
+                ast.copy_location(ast.ListComp(all_.elt, all_.generators), all_), frame
+            )
             return all_.elt if isinstance(found, list) and None in found else None
         case _:
             pass
     for part in (*_operands(node), node):
         written = isinstance(part, ast.Constant | ast.Slice)
-        if not written and _value(part, frame) is None:
+        if not written and _evaluate_in_frame(part, frame) is None:
             return part
     return None
 

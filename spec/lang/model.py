@@ -150,14 +150,14 @@ class Model:
             if not issubclass(sort, SubsetOf) and not (misnamed and sort not in self.sizes):
                 with mistakes.noted():
                     sort.tell_from(found)
-                    found[sort] = tuple(sort.element(i) for i in range(self._size(sort)))
+                    found[sort] = tuple(sort.element(i) for i in range(self._sort_size(sort)))
         for sort in dict.fromkeys([*sorts, *quorums]):
             if issubclass(sort, SubsetOf) and sort.base() in found:
                 base = found[sort.base()]
                 with mistakes.noted():
                     found[sort] = tuple(
                         sort.subset(i, frozenset(base[j] for j in q))
-                        for i, q in enumerate(self._sets(sort, len(base)))
+                        for i, q in enumerate(self._quorum_sets(sort, len(base)))
                     )
         universe = Universe(found, network=self.network)
         declared = constants_of(self.protocol)
@@ -166,7 +166,7 @@ class Model:
                 with mistakes.noted():
                     if name not in self.constants:
                         raise Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name)
-                    universe.constants[name] = _bound(
+                    universe.constants[name] = _bind_constant(
                         self.constants[name], const, universe, self.at("constants", name)
                     )
         elif set(self.constants) <= set(declared):
@@ -175,7 +175,7 @@ class Model:
         mistakes.report()
         return universe
 
-    def _size(self, sort: type[Sort]) -> int:
+    def _sort_size(self, sort: type[Sort]) -> int:
         """Return the number of elements of a sort. **Errors** BP601, BP602."""
         size = self.sizes.get(sort)
         if size is None:
@@ -248,7 +248,7 @@ class Model:
                     raise Diagnostic.NOT_FAIRNESS.error(self.at("fairness"), given=shown)
                 condition.places(protocol, self.at("fairness"))
 
-    def _sets(self, sort: type[SubsetOf[Any]], nodes: int) -> tuple[frozenset[int], ...]:
+    def _quorum_sets(self, sort: type[SubsetOf[Any]], nodes: int) -> tuple[frozenset[int], ...]:
         """Return the quorums of a sort, as distinct sets of indices."""
         at = self.at("quorums", sort.__name__)
         try:
@@ -305,10 +305,10 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
 
     def visit(annotation: Any) -> None:
         if id(annotation) not in done:
-            look_into(annotation)
+            collect_sorts(annotation)
             done[id(annotation)] = annotation
 
-    def look_into(annotation: Any) -> None:
+    def collect_sorts(annotation: Any) -> None:
         annotation, _ = persistence(annotation)
         for part in get_args(annotation):
             visit(part)
@@ -322,14 +322,14 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
             parts = hints_of(annotation)
             opened.append(annotation)
             for name, part in parts.items():
-                if set(_classes_in(part)) & set(opened):
+                if set(_nested_types(part)) & set(opened):
                     raise Diagnostic.RECURSIVE_RECORD.error(
                         member_span(annotation, name), record=annotation.__name__
                     )
                 visit(part)
             opened.pop()
 
-    def visit_all(annotated: Any, names: Iterable[str] | None = None) -> None:
+    def visit_annotations(annotated: Any, names: Iterable[str] | None = None) -> None:
         hints, unsound = sound_hints(annotated)
         unsound.into(wrong)
         for name in hints if names is None else names:
@@ -337,7 +337,7 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
                 with wrong.noted():
                     visit(hints[name])
 
-    visit_all(protocol, field_names(protocol))
+    visit_annotations(protocol, field_names(protocol))
     for const in constants_of(protocol).values():
         with wrong.noted():
             visit(const.annotation())
@@ -347,17 +347,17 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
                 abstract = getattr(method, "__abstract__", None)
                 if is_class(abstract, Protocol):
                     found.update(dict.fromkeys(sorts_of(abstract)))
-                visit_all(method)
+                visit_annotations(method)
                 _visit_code(method.__code__, method.__globals__, visit)
     if mistakes is None:
         wrong.report()
     return list(found)
 
 
-def _classes_in(annotation: Any) -> Iterator[Any]:
+def _nested_types(annotation: Any) -> Iterator[Any]:
     yield annotation
     for part in get_args(annotation):
-        yield from _classes_in(part)
+        yield from _nested_types(part)
 
 
 def _visit_code(code: CodeType, namespace: Mapping[str, Any], visit: Callable[[Any], None]) -> None:
@@ -373,16 +373,16 @@ def _visit_code(code: CodeType, namespace: Mapping[str, Any], visit: Callable[[A
             _visit_code(constant, namespace, visit)
 
 
-def _bound(value: Any, const: Const[Any], universe: Universe, at: Span | None) -> Any:
+def _bind_constant(value: Any, const: Const[Any], universe: Universe, at: Span | None) -> Any:
     """Convert a constant to its declared type. Elements of sorts are given by number."""
     declared = const.annotation()
 
-    def wrong() -> SpecError:
+    def invalid_value_error() -> SpecError:
         return Diagnostic.CONSTANT_VALUE.error(
             at, name=const.name, value=value, expected=show_type(declared)
         )
 
-    made = _of_type(value, declared, universe, wrong)
+    made = _convert_constant(value, declared, universe, invalid_value_error)
     if made is UNBINDABLE:
         span = member_span(const.owner, const.name)
         raise Diagnostic.CONSTANT_TYPE.error(span, name=const.name, type=show_type(declared))
@@ -393,7 +393,7 @@ UNBINDABLE = object()
 """The result for a constant whose type a model cannot bind."""
 
 
-def _of_type(
+def _convert_constant(
     value: Any, annotation: Any, universe: Universe, wrong: Callable[[], SpecError]
 ) -> Any:
     origin, arguments = get_origin(annotation), get_args(annotation)
@@ -403,16 +403,18 @@ def _of_type(
             return UNBINDABLE
         if value is None and len(kinds) < len(arguments):
             return None
-        return _of_type(value, kinds[0], universe, wrong)
+        return _convert_constant(value, kinds[0], universe, wrong)
     if origin is frozenset or (origin is tuple and arguments[1:] == (Ellipsis,)):
         if not isinstance(value, set | frozenset | tuple | list):
             raise wrong()
-        parts = [_of_type(x, arguments[0], universe, wrong) for x in value]
+        parts = [_convert_constant(x, arguments[0], universe, wrong) for x in value]
         return UNBINDABLE if any(x is UNBINDABLE for x in parts) else origin(parts)
     if origin is tuple and len(arguments) == 2:
         if not isinstance(value, tuple) or len(value) != 2:
             raise wrong()
-        pair = tuple(_of_type(x, a, universe, wrong) for x, a in zip(value, arguments, strict=True))
+        pair = tuple(
+            _convert_constant(x, a, universe, wrong) for x, a in zip(value, arguments, strict=True)
+        )
         return UNBINDABLE if any(x is UNBINDABLE for x in pair) else pair
     if annotation in (int, bool):
         if type(value) is not annotation:

@@ -96,7 +96,7 @@ class Network(Generic[T]):
                     raise Disabled
                 self._bag[m] = self._bag.get(m, 0) + 1
             case FifoNetwork():
-                channel = _channel(m)
+                channel = _channel_of(m)
                 queue = self._queues.get(channel, ())
                 if model.capacity is not None and len(queue) >= model.capacity:
                     raise Disabled
@@ -114,7 +114,7 @@ class Network(Generic[T]):
                 if not self._bag[m]:
                     del self._bag[m]
             case FifoNetwork():
-                channel = _channel(m)
+                channel = _channel_of(m)
                 self._queues[channel] = self._queues[channel][1:]
                 if not self._queues[channel]:
                     del self._queues[channel]
@@ -147,7 +147,7 @@ class Network(Generic[T]):
         return "{" + ", ".join(x if n == 1 else f"{x} x{n}" for x, n in shown) + "}"
 
 
-def _channel(m: Any) -> tuple[Any, Any]:
+def _channel_of(m: Any) -> tuple[Any, Any]:
     try:
         return m.source, m.dest
     except AttributeError:

@@ -26,7 +26,7 @@ _names: dict[str, str] = {}
 
 def typed(name: str) -> Iterator[str]:
     """Yield the inputs that define a class of this name, latest first, as ``linecache`` files."""
-    for text in reversed(_inputs()):
+    for text in reversed(_prompt_history()):
         if re.search(rf"\bclass\s+{re.escape(name)}\b", text):
             file = _names.setdefault(text, f"<prompt {len(_names) + 1}>")
             linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
@@ -49,7 +49,7 @@ def recall(method: Callable[..., Any]) -> None:
                 codes += [x for x in code.co_consts if isinstance(x, CodeType)]
 
 
-def _inputs() -> list[str]:
+def _prompt_history() -> list[str]:
     kept = getattr(linecache, "_interactive_cache", {}).values()  # from Python 3.13.3 on
     found = ["".join(entry[2]) for entry in kept]
     if not found and (editor := sys.modules.get("readline")):

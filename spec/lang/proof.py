@@ -78,7 +78,7 @@ class Proof:
 
     def check_arguments(self, *some: str) -> None:
         """Raise SpecError for an argument of the wrong type; with ``some``, check only those."""
-        for argument, is_right, wanted, example in self._wanted():
+        for argument, is_right, wanted, example in self._argument_rules():
             given = getattr(self, argument)
             if (not some or argument in some) and not is_right(given):
                 raise Diagnostic.PROOF_ARGUMENT.error(
@@ -89,7 +89,7 @@ class Proof:
                     example=f"`{example}`",
                 )
 
-    def _wanted(self) -> Iterator[tuple[str, Callable[[Any], bool], str, str]]:
+    def _argument_rules(self) -> Iterator[tuple[str, Callable[[Any], bool], str, str]]:
         """Yield each argument's name, its validator, a description of its type, and an example."""
         yield "name", lambda x: isinstance(x, str), "a string", 'name="any size"'
         for argument in ("protocol", "of"):
@@ -100,12 +100,12 @@ class Proof:
         yield "network", _is_network, "a network", example
         yield "restarts", lambda x: isinstance(x, bool), "True or False", "restarts=True"
         wanted, example = "a list of names", 'goals=["agreement"]'
-        yield "goals", lambda x: x is None or _is_names(x), wanted, example
-        yield "candidates", _is_names, wanted, 'candidates=["agreement"]'
+        yield "goals", lambda x: x is None or _is_name_collection(x), wanted, example
+        yield "candidates", _is_name_collection, wanted, 'candidates=["agreement"]'
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
-        yield "lemmas", _is_lemmas, "a dict of tuples of names", example
+        yield "lemmas", _is_lemma_mapping, "a dict of tuples of names", example
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Return the span of an argument of the proof, or of one entry of a dict argument."""
@@ -124,14 +124,14 @@ def _is_list_of(kind: type[Any]) -> Callable[[Any], bool]:
     return lambda given: isinstance(given, list | tuple) and all(isinstance(x, kind) for x in given)
 
 
-def _is_names(given: object) -> bool:
+def _is_name_collection(given: object) -> bool:
     """Return whether this is a collection of strings, and not itself a string."""
     if isinstance(given, str) or not isinstance(given, Collection):
         return False
     return all(isinstance(x, str) for x in given)
 
 
-def _is_lemmas(given: object) -> bool:
+def _is_lemma_mapping(given: object) -> bool:
     return isinstance(given, Mapping) and all(
-        isinstance(cell, str) and _is_names(names) for cell, names in given.items()
+        isinstance(cell, str) and _is_name_collection(names) for cell, names in given.items()
     )

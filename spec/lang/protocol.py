@@ -70,7 +70,7 @@ class Protocol:
         declared = fields_of(type(self))
         for name in state:
             if name not in declared:
-                raise _no_field(type(self), name)
+                raise _unknown_field_error(type(self), name)
         for name in declared:
             if name not in state:
                 raise Diagnostic.STATE_FIELD_MISSING.error(
@@ -84,7 +84,7 @@ class Protocol:
 
     def __setattr__(self, name: str, value: Any) -> None:
         if name not in fields_of(type(self)):
-            raise _no_field(type(self), name)
+            raise _unknown_field_error(type(self), name)
         self.__dict__[name] = value
 
     def __eq__(self, other: object) -> bool:
@@ -97,7 +97,7 @@ class Protocol:
         return f"{type(self).__name__}({inside})"
 
 
-def _no_field(protocol: type[Protocol], name: str) -> SpecError:
+def _unknown_field_error(protocol: type[Protocol], name: str) -> SpecError:
     return Diagnostic.UNKNOWN_STATE_FIELD.error(
         called_from(),
         name=name,

@@ -36,10 +36,10 @@ def at_least(size: int) -> QuorumSystem:
     (frozenset({0, 1}), frozenset({0, 2}), frozenset({1, 2}))
     """
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
         return tuple(frozenset(c) for c in itertools.combinations(range(n), size))
 
-    return system
+    return quorums_for
 
 
 def any_set(n: int) -> tuple[frozenset[int], ...]:
@@ -73,14 +73,14 @@ def explicit(*quorums: Iterable[int]) -> QuorumSystem:
     sets = tuple(frozenset(i - 1 for i in q) for q in quorums)
     written = called_from()
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
         for q in sets:
             for i in q:
                 if not 0 <= i < n:
                     raise Diagnostic.QUORUM_OUTSIDE.error(written, node=i + 1, n=n)
         return sets
 
-    return system
+    return quorums_for
 
 
 def weighted(weights: Sequence[int], threshold: int | None = None) -> QuorumSystem:
@@ -93,7 +93,7 @@ def weighted(weights: Sequence[int], threshold: int | None = None) -> QuorumSyst
     need = sum(weights) // 2 + 1 if threshold is None else threshold
     written = called_from()
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
         if len(weights) != n:
             raise Diagnostic.WEIGHTS_MISMATCH.error(written, weights=len(weights), n=n)
         found: list[frozenset[int]] = []
@@ -104,7 +104,7 @@ def weighted(weights: Sequence[int], threshold: int | None = None) -> QuorumSyst
                     found.append(q)
         return tuple(found)
 
-    return system
+    return quorums_for
 
 
 def rows(count: int, width: int) -> QuorumSystem:
@@ -116,11 +116,11 @@ def rows(count: int, width: int) -> QuorumSystem:
     """
     written = called_from()
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
-        _fits(count, width, n, written)
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
+        _check_grid_size(count, width, n, written)
         return tuple(frozenset(range(r * width, (r + 1) * width)) for r in range(count))
 
-    return system
+    return quorums_for
 
 
 def columns(count: int, width: int) -> QuorumSystem:
@@ -132,11 +132,11 @@ def columns(count: int, width: int) -> QuorumSystem:
     """
     written = called_from()
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
-        _fits(count, width, n, written)
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
+        _check_grid_size(count, width, n, written)
         return tuple(frozenset(range(c, count * width, width)) for c in range(width))
 
-    return system
+    return quorums_for
 
 
 def grid(count: int, width: int) -> QuorumSystem:
@@ -147,12 +147,12 @@ def grid(count: int, width: int) -> QuorumSystem:
     """
     full_rows, full_columns = rows(count, width), columns(count, width)
 
-    def system(n: int) -> tuple[frozenset[int], ...]:
+    def quorums_for(n: int) -> tuple[frozenset[int], ...]:
         return tuple(dict.fromkeys(r | c for r in full_rows(n) for c in full_columns(n)))
 
-    return system
+    return quorums_for
 
 
-def _fits(count: int, width: int, n: int, written: Span | None) -> None:
+def _check_grid_size(count: int, width: int, n: int, written: Span | None) -> None:
     if count * width != n:
         raise Diagnostic.GRID_MISMATCH.error(written, rows=count, width=width, n=n)

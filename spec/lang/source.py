@@ -55,7 +55,7 @@ _FUTURE_ANNOTATIONS = __future__.annotations.compiler_flag
 
 # ------------------------------------------------------------------------------------- files
 @dataclass(frozen=True)
-class _Source:
+class _ParsedFile:
     """A source file as it was read, and its functions by the line on which each begins."""
 
     text: str
@@ -64,10 +64,10 @@ class _Source:
     classes: dict[str, ast.ClassDef]
 
 
-_sources: dict[str, _Source] = {}
+_sources: dict[str, _ParsedFile] = {}
 
 
-def _source(file: str) -> _Source:
+def _parse_file(file: str) -> _ParsedFile:
     linecache.checkcache(file)
     text = "".join(linecache.getlines(file))
     if file not in _sources or _sources[file].text != text:
@@ -81,11 +81,11 @@ def _source(file: str) -> _Source:
                 found.setdefault(node.lineno, node)
             elif isinstance(node, Function):
                 found[min(x.lineno for x in (node, *node.decorator_list))] = node
-        _sources[file] = _Source(text, tree, found, dict(_classes_in(tree, "")))
+        _sources[file] = _ParsedFile(text, tree, found, dict(_classes_in(tree, "")))
     return _sources[file]
 
 
-def _statements_of(node: ast.AST) -> Iterator[ast.AST]:
+def _child_statements(node: ast.AST) -> Iterator[ast.AST]:
     """Yield the statements and clauses directly inside a node, skipping its expressions."""
     for block in ("body", "handlers", "cases", "orelse", "finalbody"):
         yield from getattr(node, block, ())
@@ -93,14 +93,14 @@ def _statements_of(node: ast.AST) -> Iterator[ast.AST]:
 
 def statements_in(node: ast.AST) -> Iterator[ast.AST]:
     """Yield the statements and clauses inside a node, at any depth."""
-    for child in _statements_of(node):
+    for child in _child_statements(node):
         yield child
         yield from statements_in(child)
 
 
 def tree_of(file: str) -> ast.Module:
     """Return the syntax tree of a source file; an empty one if it cannot be read."""
-    return _source(file).tree
+    return _parse_file(file).tree
 
 
 def span_in(file: str, node: Any) -> Span:
@@ -109,13 +109,13 @@ def span_in(file: str, node: Any) -> Span:
     return Span(
         file,
         node.lineno,
-        _characters(file, node.lineno, node.col_offset),
+        _byte_offset_to_column(file, node.lineno, node.col_offset),
         end_line,
-        _characters(file, end_line, node.end_col_offset or node.col_offset + 1),
+        _byte_offset_to_column(file, end_line, node.end_col_offset or node.col_offset + 1),
     )
 
 
-def _characters(file: str, line: int, offset: int) -> int:
+def _byte_offset_to_column(file: str, line: int, offset: int) -> int:
     text = linecache.getline(file, line)
     return offset if text.isascii() else len(text.encode()[:offset].decode(errors="ignore"))
 
@@ -170,14 +170,14 @@ def method_ast(method: Callable[..., Any]) -> Function:
     lambda.
     """
     if method not in _methods:
-        source = _source(_file_of(method))
+        source = _parse_file(_source_file_of(method))
         found = source.functions.get(method.__code__.co_firstlineno)
         if found is None:
             raise Diagnostic.NO_SOURCE.error(name=method.__qualname__)
         if isinstance(found, ast.Lambda):
-            raise Diagnostic.LAMBDA.error(span_in(_file_of(method), found))
+            raise Diagnostic.LAMBDA.error(span_in(_source_file_of(method), found))
         if not _is_compiled_from(method, source.tree):
-            span = name_span(_file_of(method), found)
+            span = name_span(_source_file_of(method), found)
             raise Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
         _methods[method] = found, source.text
     return _methods[method][0]
@@ -200,7 +200,7 @@ def _is_compiled_from(method: Callable[..., Any], tree: ast.Module) -> bool:
     return written is not None and same_code(written, code)
 
 
-def _file_of(method: Callable[..., Any]) -> str:
+def _source_file_of(method: Callable[..., Any]) -> str:
     if method.__module__ == "__main__" and not linecache.getlines(method.__code__.co_filename):
         from .prompt import recall  # noqa: PLC0415  # rarely needed
 
@@ -210,7 +210,7 @@ def _file_of(method: Callable[..., Any]) -> str:
 
 def span_of(method: Callable[..., Any]) -> Span:
     """Return the span of a method's name in its definition."""
-    return name_span(_file_of(method), method_ast(method))
+    return name_span(_source_file_of(method), method_ast(method))
 
 
 def name_span(file: str, node: Function | ast.ClassDef) -> Span:
@@ -223,8 +223,8 @@ def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
     """Return the file and syntax tree of a class. **Errors** BP101 if there is no source text."""
     if cls not in _classes:
         wanted = cls.__qualname__.replace(".<locals>", "")
-        for file in _files_of(cls):
-            found = _source(file).classes.get(wanted)
+        for file in _candidate_source_files(cls):
+            found = _parse_file(file).classes.get(wanted)
             if found is not None:
                 _classes[cls] = (file, found)
                 break
@@ -233,7 +233,7 @@ def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
     return _classes[cls]
 
 
-def _files_of(cls: type[Any]) -> Iterator[str]:
+def _candidate_source_files(cls: type[Any]) -> Iterator[str]:
     """Yield the files that may define a class: its module, then notebook cells and prompt inputs. A
     class with methods knows its file; for one without, the latest definition counts."""
     module = sys.modules.get(cls.__module__)
@@ -242,14 +242,14 @@ def _files_of(cls: type[Any]) -> Iterator[str]:
     if cls.__module__ == "__main__":
         from .prompt import typed  # noqa: PLC0415  # rarely needed
 
-        yield from [_file_of(m) for m in written_methods(cls).values()]
+        yield from [_source_file_of(m) for m in written_methods(cls).values()]
         yield from typed(cls.__name__)
         yield from reversed([name for name in linecache.cache if not Path(name).is_file()])
 
 
 def _classes_in(node: ast.AST, prefix: str) -> Iterator[tuple[str, ast.ClassDef]]:
     """Yield every class below a node, with its qualified name."""
-    for child in _statements_of(node):
+    for child in _child_statements(node):
         if isinstance(child, ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef):
             if isinstance(child, ast.ClassDef):
                 yield prefix + child.name, child
@@ -310,7 +310,7 @@ def sound_hints(annotated: Any) -> tuple[dict[str, Any], Mistakes]:
             hints: dict[str, Any] = {}
             for name, part, file in _annotations_of(annotated):
                 with wrong.noted():
-                    hints[name] = _evaluated(annotated, name, part, file)
+                    hints[name] = _evaluate_annotation(annotated, name, part, file)
             if not wrong:
                 said = f"{type(error).__name__}: {error}"
                 wrong.add(Diagnostic.PYTHON_ERROR.error(error=said))
@@ -366,7 +366,7 @@ def _annotations_of(annotated: Any) -> Iterator[tuple[str, ast.expr, str]]:
                         pass
 
 
-def _evaluated(annotated: Any, name: str, part: ast.expr, file: str) -> Any:
+def _evaluate_annotation(annotated: Any, name: str, part: ast.expr, file: str) -> Any:
     """Evaluate one annotation to a type. **Errors** BP302 or BP105 if it is invalid."""
     module = sys.modules.get(annotated.__module__)
     namespace = {**vars(module)} if module is not None else {}
@@ -412,7 +412,7 @@ _SHIPPED = (_PACKAGE + "spec/", _PACKAGE + "proofs/")
 _MACHINE = (_LANGUAGE, _PACKAGE + "model_check", _PACKAGE + "asking")
 
 
-def _is_authors(frame: FrameType) -> bool:
+def _is_user_frame(frame: FrameType) -> bool:
     """Return whether a frame runs user code, and not the language, the checker or generated
     code."""
     name = frame.f_code.co_filename
@@ -429,16 +429,16 @@ def _span_of_frame(frame: FrameType, instruction: int) -> Span | None:
     return Span(
         file,
         line,
-        _characters(file, line, column),
+        _byte_offset_to_column(file, line, column),
         end_line,
-        _characters(file, end_line, end_column),
+        _byte_offset_to_column(file, end_line, end_column),
     )
 
 
 def called_from() -> Span | None:
     """Return the span of the innermost call in user code on the current stack."""
     frame = inspect.currentframe()
-    while frame is not None and not _is_authors(frame):
+    while frame is not None and not _is_user_frame(frame):
         frame = frame.f_back
     return _span_of_frame(frame, frame.f_lasti) if frame is not None else None
 
@@ -448,7 +448,7 @@ def innermost_frame(error: BaseException) -> tuple[FrameType, Span] | None:
     found: tuple[FrameType, Span] | None = None
     trace: TracebackType | None = error.__traceback__
     while trace is not None:
-        if _is_authors(trace.tb_frame):
+        if _is_user_frame(trace.tb_frame):
             span = _span_of_frame(trace.tb_frame, trace.tb_lasti)
             if span is not None:
                 found = trace.tb_frame, span
@@ -469,7 +469,7 @@ def part_of_call(span: Span | None, keyword: str, key: str | None = None) -> Spa
     if key is not None and isinstance(value, ast.Dict):
         for k, v in zip(value.keys, value.values, strict=True):
             if k is not None and _key_text(k) == key:
-                return _joined(span_in(span.file, k), span_in(span.file, v))
+                return _join_spans(span_in(span.file, k), span_in(span.file, v))
     return span_in(span.file, value)
 
 
@@ -499,5 +499,5 @@ def _key_text(key: ast.expr) -> str:
             return ast.unparse(key)
 
 
-def _joined(first: Span, last: Span) -> Span:
+def _join_spans(first: Span, last: Span) -> Span:
     return Span(first.file, first.line, first.column, last.end_line, last.end_column)

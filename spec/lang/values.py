@@ -166,22 +166,22 @@ class TotalOrder(Sort):
         """Return the least element."""
         return elements(cls)[0]
 
-    def _other(self, other: object) -> int:
+    def _index_of_comparable(self, other: object) -> int:
         if type(other) is not type(self):
             raise TypeError(f"no order between {type(self).__name__} and {type(other).__name__}")
         return other.index
 
     def __lt__(self, other: Self) -> bool:
-        return self.index < self._other(other)
+        return self.index < self._index_of_comparable(other)
 
     def __le__(self, other: Self) -> bool:
-        return self.index <= self._other(other)
+        return self.index <= self._index_of_comparable(other)
 
     def __gt__(self, other: Self) -> bool:
-        return self.index > self._other(other)
+        return self.index > self._index_of_comparable(other)
 
     def __ge__(self, other: Self) -> bool:
-        return self.index >= self._other(other)
+        return self.index >= self._index_of_comparable(other)
 
 
 class SubsetOf(Sort, Generic[T]):

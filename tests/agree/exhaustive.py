@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from ballotproof.model_check.backends.codec import Codec
-from ballotproof.model_check.backends.z3.free import Typable
+from ballotproof.model_check.backends.z3.free_states import ValueEnumerator
 from ballotproof.model_check.induction.conditions import VerificationConditions
 from ballotproof.model_check.induction.finite_instance import proof_instance
 from ballotproof.spec.lang.errors import SpecError
@@ -28,7 +28,7 @@ class Exhaustive:
         self.conditions = conditions
         bounded = proof_instance(conditions.proof, model)
         self.codec = Codec(conditions.spec, bounded)
-        self.typable = Typable(self.codec, bounded)
+        self.typable = ValueEnumerator(self.codec, bounded)
         unbounded = replace(bounded, lengths=None, integers=None)
         self.execution = Execution(unbounded)
         self.execution.universe = self.codec.universe
@@ -37,13 +37,13 @@ class Exhaustive:
     def count(self) -> int:
         total = 1
         for f in self.conditions.spec.fields:
-            total *= self.typable.size(f.sort)
+            total *= self.typable.count_values(f.sort)
         return total
 
     def states(self) -> Iterator[Snapshot]:
         """Every state that the types allow."""
         fields = self.conditions.spec.fields
-        for values in itertools.product(*(self.typable.values(f.sort) for f in fields)):
+        for values in itertools.product(*(self.typable.all_values(f.sort) for f in fields)):
             yield self.codec.decode_state(values)
 
     def truths(self, state: Snapshot) -> dict[str, bool | None]:

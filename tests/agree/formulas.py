@@ -10,7 +10,7 @@ from contextlib import suppress
 from unittest.mock import patch
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded
+from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded_model_check
 from ballotproof.model_check.backends.z3.circuit import Circuit, Literal
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
@@ -97,10 +97,10 @@ def _asked(spec: n.Spec, model: Model, system: Interpreter, left: set[str]) -> B
     done = -1
 
     class Limited(Circuit):
-        def gate(self, parts: tuple[Literal, ...]) -> Literal:
+        def intern_gate(self, parts: tuple[Literal, ...]) -> Literal:
             if len(self) > 15 * GATES:
                 raise _Enough(done)
-            return super().gate(parts)
+            return super().intern_gate(parts)
 
     def watch(result: BoundedResult) -> None:
         nonlocal done
@@ -108,8 +108,8 @@ def _asked(spec: n.Spec, model: Model, system: Interpreter, left: set[str]) -> B
         if result.gates > GATES and done < STEPS:
             raise _Enough(done)
 
-    with patch(f"{bounded.__module__}.Circuit", Limited):
-        return bounded(spec, model, system, STEPS, properties=left, report=watch)
+    with patch(f"{bounded_model_check.__module__}.Circuit", Limited):
+        return bounded_model_check(spec, model, system, STEPS, properties=left, report=watch)
 
 
 def shortest(found: Exploration) -> int | None:

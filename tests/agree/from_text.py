@@ -19,12 +19,12 @@ from pathlib import Path
 from random import Random
 from unittest.mock import patch
 
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction import witnesses
 from ballotproof.model_check.induction.prover import ProverSettings
-from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.prove import prove
 from ballotproof.spec import lang
@@ -101,7 +101,7 @@ def outcomes(seed: int) -> Iterator[str]:
             yield "refused"
             return
         yield "accepted"
-        wellformed(spec, Stage.READ)
+        check_wellformed(spec, Stage.READ)
         try:
             explored = compare(model, spec=spec, states=STATES, steps=5 * STATES)
         except Stricter:
@@ -141,7 +141,7 @@ def _search(model: Model, chance: Random) -> None:
     """Expand states in random order, which goes deeper than breadth first, and check all their
     successors. **Errors** Disagreement for a violation, SpecError for a run-time error."""
     assert all(laws_of(model.protocol, model.universe()).values())
-    python = PlainPython(model)
+    python = PlainPythonSystem(model)
     waiting = list(python.initial())
     seen = set(waiting)
     broken = [name for state in waiting for name in python.broken_invariants(state)]

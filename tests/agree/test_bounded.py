@@ -21,10 +21,15 @@ import pytest
 from ballotproof.model_check.answers.verdict import AssumptionFalse
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded
+from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded_model_check
 from ballotproof.model_check.backends.z3.circuit import FALSE, TRUE, Circuit, Literal
-from ballotproof.model_check.backends.z3.evaluate import Evaluator
-from ballotproof.model_check.backends.z3.solver import Z3, Answer, Name, solver_of
+from ballotproof.model_check.backends.z3.evaluate import ActionEncoder
+from ballotproof.model_check.backends.z3.solver import (
+    SatAnswer,
+    SolverName,
+    Z3Solver,
+    create_solver,
+)
 from ballotproof.model_check.backends.z3.unroll import Unrolling
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
@@ -74,10 +79,10 @@ class OfStates(Circuit):
     def states(self, literal: Literal) -> int:
         return literal ^ 1 ^ self.whole if literal & 1 else literal
 
-    def all(self, parts: Iterable[Literal]) -> Literal:
+    def and_all(self, parts: Iterable[Literal]) -> Literal:
         return self.literal(reduce(and_, map(self.states, parts), self.whole))
 
-    gate = all
+    intern_gate = and_all
 
 
 class InGivenStates:
@@ -88,16 +93,18 @@ class InGivenStates:
         self.system = Interpreter(spec, model)
         self.plain = inline(inline_effects(spec))
 
-    def evaluator(self, count: int) -> tuple[OfStates, Evaluator]:
+    def evaluator(self, count: int) -> tuple[OfStates, ActionEncoder]:
         circuit = OfStates(count)
-        return circuit, Evaluator(self.plain, self.system.codec, circuit)
+        return circuit, ActionEncoder(self.plain, self.system.codec, circuit)
 
-    def guarded(self, states: Sequence[State], evaluator: Evaluator) -> dict[str, object]:
+    def guarded(self, states: Sequence[State], evaluator: ActionEncoder) -> dict[str, object]:
         """The states as one, which is each of them under the condition that it is that one."""
         circuit, values = evaluator.circuit, evaluator.values
         assert isinstance(circuit, OfStates)
         conditions = [circuit.literal(1 << i) for i in range(len(states))]
-        columns = zip(*(self.system.cells.whole(cells_of(s)) for s in states), strict=True)
+        columns = zip(
+            *(self.system.cells.cells_to_fields(cells_of(s)) for s in states), strict=True
+        )
         return {
             f.name: values.mux(
                 [(c, values.constant(f.sort, v)) for c, v in zip(conditions, column, strict=True)],
@@ -112,7 +119,7 @@ class InGivenStates:
         mine: list[Counter[object]] = [Counter() for _ in states]
         before = [by_state(f, guarded, evaluator) for f in self.plain.fields]
         for a in self.plain.actions:
-            for o in evaluator.outcomes(a, guarded):
+            for o in evaluator.action_outcomes(a, guarded):
                 after = [
                     old if o.state[f.name] is guarded[f.name] else by_state(f, o.state, evaluator)
                     for f, old in zip(self.plain.fields, before, strict=True)
@@ -122,15 +129,19 @@ class InGivenStates:
         steps = [self.system.successors(s) for s in states]
         for found, taken in zip(mine, steps, strict=True):
             assert found == Counter(
-                (t.action, t.arguments, tuple(self.system.cells.whole(cells_of(t.target))))
+                (
+                    t.action,
+                    t.arguments,
+                    tuple(self.system.cells.cells_to_fields(cells_of(t.target))),
+                )
                 for t in taken
             )
         for p in self.claims(PropertyKind.INVARIANT):
-            held = evaluator.truth(value_of(p), guarded)
+            held = evaluator.encode_property(value_of(p), guarded)
             broken = [p.name in self.system.broken_invariants(s) for s in states]
             assert [i for i, b in enumerate(broken) if not b] == list(circuit.numbers(held))
         for p in self.claims(PropertyKind.REACHABLE):
-            held = evaluator.truth(value_of(p), guarded)
+            held = evaluator.encode_property(value_of(p), guarded)
             reached = [bool(self.system.reached(s, [p.name])) for s in states]
             assert [i for i, r in enumerate(reached) if r] == list(circuit.numbers(held))
         assert all(m == FALSE for m in evaluator.mistakes)
@@ -143,17 +154,17 @@ class InGivenStates:
         if steps:
             before, after = (self.guarded(x, evaluator) for x in zip(*steps, strict=True))
             for p in self.claims(PropertyKind.STEP_INVARIANT):
-                held = evaluator.truth(value_of(p), before, after)
+                held = evaluator.encode_property(value_of(p), before, after)
                 broken = [p.name in self.system.broken_step_invariants(*step) for step in steps]
                 assert [i for i, b in enumerate(broken) if not b] == list(circuit.numbers(held))
 
     def claims(self, kind: PropertyKind) -> tuple[Property, ...]:
-        return self.plain.of_kind(kind)
+        return self.plain.properties_of_kind(kind)
 
 
 def by_state(f: Any, state: dict[str, object], evaluator: Any) -> dict[int, object]:
     """The value of a field in each of the states."""
-    cases = evaluator.values.cases(f.sort, state[f.name])
+    cases = evaluator.values.to_cases(f.sort, state[f.name])
     return {i: value for value, c in cases.items() for i in evaluator.circuit.numbers(c)}
 
 
@@ -281,10 +292,14 @@ def quick_safe(f: Found) -> bool:
     return f.identity.startswith(small) and not f.model.slow
 
 
-def asked(found: Found, steps: int, properties: set[str] | None, using: Name) -> BoundedResult:
+def asked(
+    found: Found, steps: int, properties: set[str] | None, using: SolverName
+) -> BoundedResult:
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
-    result = bounded(spec, found.model, system, steps, properties=properties, using=using)
+    result = bounded_model_check(
+        spec, found.model, system, steps, properties=properties, using=using
+    )
     assert result.unknown is None
     return result
 
@@ -298,7 +313,7 @@ def test_finds_a_shipped_bug_at_its_shortest(found: Found) -> None:
     assert isinstance(expect, Violated)
     assert expect.steps is not None
     steps = deepest(found, expect.steps)
-    using = Name.Z3 if quick_bug(found) else Name.CADICAL
+    using = SolverName.Z3 if quick_bug(found) else SolverName.CADICAL
     result = asked(found, steps, {expect.property}, using)
     assert result.steps == steps
     if steps < expect.steps:
@@ -339,13 +354,13 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: Found) -
     assert finding.path is not None
     assert len(finding.path.steps) == expect.steps
     after = Path(finding.path.initial, finding.path.steps[:-LAST])
-    result = bounded(
+    result = bounded_model_check(
         spec,
         found.model,
         system,
         LAST,
         properties={expect.property},
-        using=Name.CADICAL,
+        using=SolverName.CADICAL,
         after=after,
     )
     assert result.steps == LAST
@@ -368,7 +383,7 @@ def test_finds_nothing_where_breadth_first_finds_nothing(found: Found) -> None:
         system = Interpreter(read(found.model.protocol, found.model), found.model)
         explored = breadth_first(system, Claims(system), Limits(depth=steps + 1))
         assert not explored.findings
-    result = asked(found, steps, None, Name.Z3 if quick_safe(found) else Name.CADICAL)
+    result = asked(found, steps, None, SolverName.Z3 if quick_safe(found) else SolverName.CADICAL)
     assert result.finding is None
     assert result.steps == steps
 
@@ -392,38 +407,38 @@ def test_no_shipped_model_is_left_out() -> None:
     assert {*LARGE, *WHOLE} <= {f.identity for f in EVERY}
 
 
-@pytest.mark.parametrize("name", Name)
-def test_every_gate_has_its_truth_table(name: Name) -> None:
+@pytest.mark.parametrize("name", SolverName)
+def test_every_gate_has_its_truth_table(name: SolverName) -> None:
     """Every gate over three inputs has the truth table of the Python operator, for each solver."""
     circuit = Circuit()
-    x, y, z = circuit.input(), circuit.input(), circuit.input()
+    x, y, z = circuit.new_input(), circuit.new_input(), circuit.new_input()
     gates: dict[int, Callable[[bool, bool, bool], bool]] = {
-        circuit.both(x, y): lambda a, b, c: a and b,
-        circuit.either(x, circuit.no(z)): lambda a, b, c: a or not c,
-        circuit.choose(x, y, z): lambda a, b, c: b if a else c,
-        circuit.same(y, z): lambda a, b, c: b == c,
-        circuit.all([x, y, circuit.no(z)]): lambda a, b, c: a and b and not c,
-        circuit.any([x, y, z]): lambda a, b, c: a or b or c,
+        circuit.and_(x, y): lambda a, b, c: a and b,
+        circuit.or_(x, circuit.negate(z)): lambda a, b, c: a or not c,
+        circuit.ite(x, y, z): lambda a, b, c: b if a else c,
+        circuit.iff(y, z): lambda a, b, c: b == c,
+        circuit.and_all([x, y, circuit.negate(z)]): lambda a, b, c: a and b and not c,
+        circuit.or_all([x, y, z]): lambda a, b, c: a or b or c,
     }
-    solver = solver_of(circuit, name)
+    solver = create_solver(circuit, name)
     for a, b, c in product([False, True], repeat=3):
-        inputs = [lit if v else circuit.no(lit) for lit, v in ((x, a), (y, b), (z, c))]
-        assert solver.ask(*inputs) is Answer.SATISFIABLE
+        inputs = [lit if v else circuit.negate(lit) for lit, v in ((x, a), (y, b), (z, c))]
+        assert solver.solve(*inputs) is SatAnswer.SATISFIABLE
         for gate, python in gates.items():
-            expected = Answer.SATISFIABLE if python(a, b, c) else Answer.UNSATISFIABLE
-            assert solver.ask(*inputs, gate) is expected
+            expected = SatAnswer.SATISFIABLE if python(a, b, c) else SatAnswer.UNSATISFIABLE
+            assert solver.solve(*inputs, gate) is expected
 
 
-@pytest.mark.parametrize("name", Name)
-def test_a_core_names_assumptions_that_cannot_hold_together(name: Name) -> None:
+@pytest.mark.parametrize("name", SolverName)
+def test_a_core_names_assumptions_that_cannot_hold_together(name: SolverName) -> None:
     circuit = Circuit()
-    x, y, z = (circuit.input() for _ in range(3))
-    solver = solver_of(circuit, name)
-    solver.require([[circuit.no(x), circuit.no(y)]])
-    assert solver.ask(x, y, z) is Answer.UNSATISFIABLE
-    assert solver.core() == {x, y}
-    assert solver.ask(x, circuit.no(y), z) is Answer.SATISFIABLE
-    assert [solver.true(lit) for lit in (x, y, z)] == [True, False, True]
+    x, y, z = (circuit.new_input() for _ in range(3))
+    solver = create_solver(circuit, name)
+    solver.add_clauses([[circuit.negate(x), circuit.negate(y)]])
+    assert solver.solve(x, y, z) is SatAnswer.UNSATISFIABLE
+    assert solver.unsat_core() == {x, y}
+    assert solver.solve(x, circuit.negate(y), z) is SatAnswer.SATISFIABLE
+    assert [solver.is_true(lit) for lit in (x, y, z)] == [True, False, True]
 
 
 COUNTED = """
@@ -469,9 +484,9 @@ def test_a_set_is_counted_as_far_as_it_is_compared() -> None:
     with loaded(counted(3, COMPARED)) as (model,):
         plain = inline(inline_effects(read(model.protocol, model)))
         circuit = Circuit()
-        evaluator = Evaluator(plain, Codec(plain, model), circuit)
-        solver = Z3(circuit)
-        bits = [circuit.input() for _ in range(3)]
+        evaluator = ActionEncoder(plain, Codec(plain, model), circuit)
+        solver = Z3Solver(circuit)
+        bits = [circuit.new_input() for _ in range(3)]
         for number in (-1, 0, 2, 4):
             state = {"there": dict(enumerate(bits)), "number": {number: TRUE}}
             truth = []
@@ -479,16 +494,20 @@ def test_a_set_is_counted_as_far_as_it_is_compared() -> None:
                 (returned,) = p.body
                 assert isinstance(returned, Return)
                 assert returned.value is not None
-                truth.append(evaluator.truth(returned.value, state))
+                truth.append(evaluator.encode_property(returned.value, state))
             for chosen_bits in product([False, True], repeat=3):
-                given = [b if x else circuit.no(b) for b, x in zip(bits, chosen_bits, strict=True)]
+                given = [
+                    b if x else circuit.negate(b) for b, x in zip(bits, chosen_bits, strict=True)
+                ]
                 size = sum(chosen_bits)
                 for text, lit in zip(COMPARED, truth, strict=True):
                     said = text.replace("len(self.there)", str(size))
                     expected = eval(said.replace("self.number", str(number)))
-                    asked_for = lit if expected else circuit.no(lit)
-                    assert solver.ask(*given, asked_for) is Answer.SATISFIABLE, (text, size)
-                    assert solver.ask(*given, circuit.no(asked_for)) is Answer.UNSATISFIABLE
+                    asked_for = lit if expected else circuit.negate(lit)
+                    assert solver.solve(*given, asked_for) is SatAnswer.SATISFIABLE, (text, size)
+                    assert (
+                        solver.solve(*given, circuit.negate(asked_for)) is SatAnswer.UNSATISFIABLE
+                    )
 
 
 @pytest.mark.parametrize("nodes", [20, 40])
@@ -497,13 +516,13 @@ def test_to_compare_with_a_small_number_takes_few_gates(nodes: int) -> None:
     with loaded(counted(nodes, ["len(self.there) <= 1"])) as (model,):
         plain = inline(inline_effects(read(model.protocol, model)))
         circuit = Circuit()
-        evaluator = Evaluator(plain, Codec(plain, model), circuit)
+        evaluator = ActionEncoder(plain, Codec(plain, model), circuit)
         (returned,) = plain.properties[0].body
         assert isinstance(returned, Return)
         assert returned.value is not None
-        there = {i: circuit.input() for i in range(nodes)}
+        there = {i: circuit.new_input() for i in range(nodes)}
         before = len(circuit)
-        evaluator.truth(returned.value, {"there": there, "number": {0: TRUE}})
+        evaluator.encode_property(returned.value, {"there": there, "number": {0: TRUE}})
         assert len(circuit) - before <= 8 * nodes
 
 
@@ -512,8 +531,8 @@ def test_solvers_agree_on_a_bug() -> None:
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
     results = [
-        bounded(spec, found.model, system, 12, properties={"agreement"}, using=name)
-        for name in Name
+        bounded_model_check(spec, found.model, system, 12, properties={"agreement"}, using=name)
+        for name in SolverName
     ]
     assert [(r.steps, r.finding and r.finding.name) for r in results] == [(12, "agreement")] * 2
 
@@ -521,7 +540,7 @@ def test_solvers_agree_on_a_bug() -> None:
 def test_a_limit_of_work_gives_unknown_with_a_reason() -> None:
     model = next(f.model for f in MODELS if f.identity.startswith("paxos.single_decree"))
     spec = read(model.protocol, model)
-    result = bounded(spec, model, Interpreter(spec, model), 15, resources=1)
+    result = bounded_model_check(spec, model, Interpreter(spec, model), 15, resources=1)
     assert result.finding is None
     assert result.unknown
     assert result.steps < 15
@@ -530,9 +549,9 @@ def test_a_limit_of_work_gives_unknown_with_a_reason() -> None:
 def test_every_initial_state_is_considered() -> None:
     model = next(f.model for f in MODELS if f.identity.startswith("consensus"))
     plain = inline(inline_effects(read(model.protocol, model)))
-    unrolling = Unrolling(plain, Codec(plain, model), Z3(Circuit()))
-    assert unrolling.solver.ask() is Answer.SATISFIABLE
-    assert [c.action for c in unrolling.taken()] == ["init"]
+    unrolling = Unrolling(plain, Codec(plain, model), Z3Solver(Circuit()))
+    assert unrolling.solver.solve() is SatAnswer.SATISFIABLE
+    assert [c.action for c in unrolling.selected_choices()] == ["init"]
 
 
 BEYOND = """
@@ -575,9 +594,9 @@ def test_a_step_beyond_the_bounds_of_the_model_is_a_mistake(limits: dict[str, An
         model = replace(drawn, **limits)
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
-        assert bounded(spec, model, system, 2).finding is None
+        assert bounded_model_check(spec, model, system, 2).finding is None
         for ask in (
-            lambda: bounded(spec, model, system, 3),
+            lambda: bounded_model_check(spec, model, system, 3),
             lambda: breadth_first(system, Claims(system)),
         ):
             with pytest.raises(MistakeFound, match="holds") as caught:
@@ -644,7 +663,7 @@ def test_a_constraint_bounds_formulas_as_it_bounds_a_search(claim: str, length: 
         system = Interpreter(spec, model)
         for found in (
             breadth_first(system, Claims(system)).findings[:1],
-            [f for f in [bounded(spec, model, system, 5).finding] if f is not None],
+            [f for f in [bounded_model_check(spec, model, system, 5).finding] if f is not None],
         ):
             lengths = [len(f.path.steps) for f in found if f.path is not None]
             assert lengths == ([] if length is None else [length])
@@ -654,9 +673,9 @@ def test_what_a_constraint_rules_out_is_no_case_of_later_steps() -> None:
     """Once the cases of a log doubled with each step."""
     with loaded(KEPT.format(claim="True")) as (model,):
         plain = inline(inline_effects(read(model.protocol, model)))
-        unrolling = Unrolling(plain, Codec(plain, model), Z3(Circuit()))
+        unrolling = Unrolling(plain, Codec(plain, model), Z3Solver(Circuit()))
         for _ in range(5):
-            unrolling.step()
+            unrolling.unroll_step()
         assert [len(cases) for cases in unrolling.state["turns"]] == [7, 7]
         assert len(unrolling.state["count"]) == 4
 
@@ -691,7 +710,7 @@ def test_a_counterexample_begins_where_the_claim_falls() -> None:
     with loaded(BEGUN) as (model,):
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
-        finding = bounded(spec, model, system, 2).finding
+        finding = bounded_model_check(spec, model, system, 2).finding
         assert finding is not None
         assert finding.path is not None
         assert dict(system.show(finding.path.last)) == {"count": 3, "done": True}
@@ -706,4 +725,4 @@ def test_a_mistake_before_there_is_an_initial_state_is_one() -> None:
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
         with pytest.raises(MistakeFound):
-            bounded(spec, model, system, 2)
+            bounded_model_check(spec, model, system, 2)

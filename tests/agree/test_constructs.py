@@ -14,7 +14,7 @@ from typing import get_args
 
 import pytest
 
-from ballotproof.model_check.backends.fol.signature import Style
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
@@ -22,7 +22,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.ir.walk import everything_in, statements_in
+from ballotproof.model_check.ir.walk import statements_in, subexpressions
 from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search import room
@@ -130,7 +130,7 @@ def text_of(example: str) -> str:
 def has_formulas(model: Model) -> bool:
     conditions = conditions_of(Proof(name="p", protocol=model.protocol, of=model.protocol))
     try:
-        lowering = QueryEncoder(conditions, Style())
+        lowering = QueryEncoder(conditions, EncodingOptions())
         for cell in conditions.select_obligations(["example"]):
             lowering.queries(cell)
     except Unsupported:
@@ -185,6 +185,6 @@ def test_the_table_leaves_nothing_out() -> None:
     met: set[object] = set()
     for one in (spec, inline(inline_effects(spec))):
         for part in (one.init, *one.actions, *one.properties):
-            nodes = [*statements_in(part.body), *everything_in(part.body)]
+            nodes = [*statements_in(part.body), *subexpressions(part.body)]
             met |= {*map(type, nodes), *(x.op for x in nodes if isinstance(x, n.Fold))}
     assert {*get_args(n.AnyExpr), *get_args(n.Stmt), *n.Op} - met == set()

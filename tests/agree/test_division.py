@@ -8,10 +8,10 @@ from functools import partial
 import pytest
 
 from ballotproof.model_check.backends.fol import terms as t
-from ballotproof.model_check.backends.fol.evaluate import Env, Evaluator
-from ballotproof.model_check.backends.fol.signature import Signature, Style
+from ballotproof.model_check.backends.fol.evaluate import SymbolicEnvironment, SymbolicEvaluator
+from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.z3.bounded import bounded
+from ballotproof.model_check.backends.z3.bounded import bounded_model_check
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
@@ -65,7 +65,7 @@ def test_all_engines_divide_alike() -> None:
         for code in (Interpreted, partial(Compiled, cache=False)):
             agree(model, Limits(), code)
         spec = read(model.protocol, model)
-        found = bounded(spec, model, Interpreter(spec, model), 2)
+        found = bounded_model_check(spec, model, Interpreter(spec, model), 2)
         assert (found.finding, found.steps) == (None, 2)
 
 
@@ -79,10 +79,13 @@ def test_proofs_divide_by_numbers() -> None:
     """Solvers are only asked for divisors above 0, where theirs is Python's division."""
     with loaded(module(DIVIDED.format(guard="self.right != 0"))) as (model,):
         spec = read(model.protocol, model)
-    evaluator, nothing = Evaluator(spec, Signature(Style())), Env({}, {})
+    evaluator, nothing = (
+        SymbolicEvaluator(spec, Signature(EncodingOptions())),
+        SymbolicEnvironment({}, {}),
+    )
     for a, b in itertools.product(range(-5, 6), (-3, -1, 1, 3)):
         left, right = n.Literal(a, INT), n.Literal(b, INT)
-        assert evaluator.value(n.Div(left, right), nothing) is t.number(a // b)
-        assert evaluator.value(n.Mod(left, right), nothing) is t.number(a % b)
+        assert evaluator.evaluate(n.Div(left, right), nothing) is t.int_literal(a // b)
+        assert evaluator.evaluate(n.Mod(left, right), nothing) is t.int_literal(a % b)
     with pytest.raises(Unsupported, match="other than a non-zero constant"):
-        evaluator.value(n.Div(n.Literal(1, INT), n.Literal(0, INT)), nothing)
+        evaluator.evaluate(n.Div(n.Literal(1, INT), n.Literal(0, INT)), nothing)

@@ -14,8 +14,8 @@ from functools import partial
 
 import pytest
 
-from ballotproof.model_check.backends.fol.signature import Style
-from ballotproof.model_check.backends.fol.solver import Answer, ask_z3
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.backends.fol.solver import SolverAnswer, solve_with_z3
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -187,8 +187,10 @@ def proved(lowering, cell):
     """By patterns; without tags by a search for models, which finds more instances."""
     models = not lowering.style.tags
     problems = map(lowering.named_assertions, lowering.queries(cell, ()))
-    replies = (ask_z3(lowering.signature, p, resources=20_000, models=models) for p in problems)
-    return all(reply.answer is Answer.UNSATISFIABLE for reply in replies)
+    replies = (
+        solve_with_z3(lowering.signature, p, resources=20_000, models=models) for p in problems
+    )
+    return all(reply.answer is SolverAnswer.UNSATISFIABLE for reply in replies)
 
 
 def judged(a, b, use, network=None):
@@ -205,7 +207,10 @@ def judged(a, b, use, network=None):
         conditions = conditions_of(proof)
         cells = conditions.select_obligations(["written", "unknown"])
         try:
-            for style in (replace(first_attempt_style(conditions), order="int"), Style(tags=False)):
+            for style in (
+                replace(first_attempt_style(conditions), order="int"),
+                EncodingOptions(tags=False),
+            ):
                 shown = partial(proved, QueryEncoder(conditions, style))
                 assert not [c.name for c in cells if c.property_label in false and shown(c)], (a, b)
             true = (c for c in cells if c.goal is not None and c.property_label not in false)

@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.lang.errors import InternalError
 
@@ -79,4 +79,6 @@ MODELS = [Model(name="found", protocol=Spec)]
 def test_keyword_only_fields_and_a_helper_that_returns_one_class_of_its_union() -> None:
     with loaded(FOUND) as (model,):
         assert compare(model).states == 2
-        wellformed(inline(Interpreter(read(model.protocol, model), model).spec), Stage.INLINED)
+        check_wellformed(
+            inline(Interpreter(read(model.protocol, model), model).spec), Stage.INLINED
+        )

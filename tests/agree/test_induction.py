@@ -12,7 +12,7 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.model_check.backends.z3.solver import Answer, Name
+from ballotproof.model_check.backends.z3.solver import SatAnswer, SolverName
 from ballotproof.model_check.induction.conditions import ObligationKind, conditions_of
 from ballotproof.model_check.induction.cti import replay_cti, shrink_counterexample
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
@@ -43,8 +43,8 @@ def failing(finite: FiniteInstance) -> set[str]:
 
 
 @pytest.mark.parametrize("proof", [LOCK, CARELESS, STACK, LOOSE_STACK], ids=lambda p: p.name)
-@pytest.mark.parametrize("solver", Name)
-def test_the_matrix_is_what_exhaustion_finds(proof: Proof, solver: Name) -> None:
+@pytest.mark.parametrize("solver", SolverName)
+def test_the_matrix_is_what_exhaustion_finds(proof: Proof, solver: SolverName) -> None:
     conditions = conditions_of(proof)
     (model,) = proof.instances
     assert (
@@ -120,13 +120,13 @@ def test_every_state_is_one_assignment() -> None:
         state = finite.codec.encode_state(snapshot)
         values = finite.evaluator.values
         literals = [
-            values.equal(finite.before[f.name], values.constant(f.sort, v), f.sort)
+            values.equality_literal(finite.before[f.name], values.constant(f.sort, v), f.sort)
             for f, v in zip(finite.spec.fields, state, strict=True)
         ]
-        assert finite.solver.ask(*literals) is Answer.SATISFIABLE
-        assert finite.free.read(finite.before, finite.solver.true) == state
+        assert finite.solver.solve(*literals) is SatAnswer.SATISFIABLE
+        assert finite.free.decode_state(finite.before, finite.solver.is_true) == state
         seen.add(state)
-    assert len(seen) == finite.free.count() == exhaustive.count() == 7 * 5
+    assert len(seen) == finite.free.count_states() == exhaustive.count() == 7 * 5
 
 
 def test_paxos_without_its_lemmas() -> None:

@@ -13,7 +13,7 @@ from collections import Counter
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import State, Transition
 from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
@@ -58,7 +58,7 @@ class Pair:
 
     def __init__(self, model: Model) -> None:
         self.fast = Interpreter(read(model.protocol, model), model)
-        self.plain = PlainPython(model)
+        self.plain = PlainPythonSystem(model)
         # Quorums are compared by members; one universe for both makes elements identical too.
         self.plain.execution.universe = self.plain.universe = self.fast.codec.universe
         for abstract in self.plain._abstract.values():
@@ -109,7 +109,7 @@ class Pair:
                 assert list(fast) == list(plain), f"{question} of {snapshot} -> {after}"
 
     def named(
-        self, step: Transition, target: State, system: Interpreter | PlainPython
+        self, step: Transition, target: State, system: Interpreter | PlainPythonSystem
     ) -> tuple[object, ...]:
         arguments = tuple(system.show_arguments(step).items())
         return step.action, arguments, target

@@ -203,7 +203,7 @@ def lawful(model: Model, states: int) -> None:
     memory, scratch = code.memory(source.words), code.memory(max(1, source.scratch))
 
     def words_of(state: Any) -> list[int]:
-        return source.layout.pack(system.cells.whole(cells_of(state)))
+        return source.layout.pack(system.cells.cells_to_fields(cells_of(state)))
 
     def representative(words: list[int]) -> list[int]:
         for i, word in enumerate(words):

@@ -26,7 +26,7 @@ from typing import Any, get_args
 import pytest
 
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.ir.walk import everything_in, fields_read, statements_in
+from ballotproof.model_check.ir.walk import fields_read, statements_in, subexpressions
 
 from .random_specs import from_seed
 from .soak import compare
@@ -123,7 +123,7 @@ def _nodes(spec: n.Spec) -> Iterator[n.Node]:
     bodies += [*(f.body for f in spec.functions), *(p.body for p in spec.properties)]
     for body in bodies:
         yield from statements_in(body)
-        yield from everything_in(body)
+        yield from subexpressions(body)
 
 
 def _kinds(spec: n.Spec) -> dict[str, bool]:
@@ -144,7 +144,7 @@ def _kinds(spec: n.Spec) -> dict[str, bool]:
         "quorums over changing sets": any(
             isinstance(x, n.Within | n.Intersect)
             and fields_read(x)
-            and any(isinstance(y, n.Members) for y in everything_in(x))
+            and any(isinstance(y, n.Members) for y in subexpressions(x))
             for x in nodes
         ),
     }

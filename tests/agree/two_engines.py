@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any, Protocol, TypeVar, cast
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import State, System
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
@@ -117,7 +117,7 @@ class Plain:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.system = PlainPython(model)
+        self.system = PlainPythonSystem(model)
         self.execution = self.system.execution
         self.named = cache(partial(methods_of, model.protocol))
 
@@ -151,7 +151,7 @@ class Plain:
 
         def take(method: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
             state = execution.thaw(snapshot)
-            execution._attempt(lambda: method(state, *arguments))
+            execution._run_if_enabled(lambda: method(state, *arguments))
 
         def take_all(method: Callable[..., Any]) -> None:
             for arguments in execution.choices(method, lambda: execution.thaw(snapshot)):

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ballotproof.model_check.ir import sorts as ir
-from ballotproof.model_check.ir.sorts import subsort
+from ballotproof.model_check.ir.sorts import is_subsort
 
 __all__ = [
     "Expr",
@@ -28,7 +28,7 @@ __all__ = [
 Facts = dict[str, ir.Sort]
 """What a test says of the types of names and attributes, as mypy narrows them."""
 
-fits = subsort
+fits = is_subsort
 
 
 def joined(a: ir.Sort, b: ir.Sort) -> ir.Sort:

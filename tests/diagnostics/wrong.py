@@ -15,7 +15,7 @@ from types import ModuleType
 from typing import Any
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import System
 from ballotproof.model_check.frontend.discover import find, find_proofs
 from ballotproof.model_check.frontend.read import read
@@ -65,7 +65,7 @@ def _attempts(case: str, module: ModuleType) -> Iterator[Callable[[], Any]]:
         yield lambda: (model.universe(), read(model.protocol, model))
     elif case.startswith("BP5"):
         if case not in NOT_BY_PYTHON:
-            yield lambda: explore(PlainPython(model))
+            yield lambda: explore(PlainPythonSystem(model))
         if case not in PYTHON_ONLY:
             yield lambda: explore(Interpreter(read(model.protocol, model), model))
     else:

@@ -11,10 +11,10 @@ from types import ModuleType
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
-from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
 
@@ -59,7 +59,7 @@ def test_the_text_becomes_this_ir(module: ModuleType) -> None:
     texts = []
     for model in module.MODELS:
         spec = read(model.protocol, model)
-        wellformed(spec, Stage.READ)
+        check_wellformed(spec, Stage.READ)
         texts.append(f"{model.name}\n\n{show(spec)}")
     check("\n\n".join(texts), f"frontend/{name_of(module)}.txt")
 
@@ -67,7 +67,7 @@ def test_the_text_becomes_this_ir(module: ModuleType) -> None:
 @pytest.mark.parametrize("model", models(), ids=lambda m: f"{m.protocol.__name__}, {m.name}")
 def test_the_ir_means_what_the_text_means(model: Model) -> None:
     fast = Interpreter(read(model.protocol, model), model)
-    plain = PlainPython(model)
+    plain = PlainPythonSystem(model)
     plain.execution.universe = fast.codec.universe
     mine: dict[Snapshot, object] = {fast.decode(s): s for s in fast.initial()}
     assert mine.keys() == set(plain.initial())

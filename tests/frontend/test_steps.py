@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
@@ -168,7 +168,7 @@ def model_with(body: str, folder: Path) -> Model:
 def test_an_accepted_step_means_what_python_means(body: str, folder: Path) -> None:
     model = model_with(body, folder)
     fast = Interpreter(read(model.protocol, model), model)
-    plain = PlainPython(model)
+    plain = PlainPythonSystem(model)
     plain.execution.universe = fast.codec.universe
     work = [fast.decode(s) for s in fast.initial()]
     for snapshot in work:  # grows while it is read

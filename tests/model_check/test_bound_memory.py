@@ -6,7 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.backends.z3.circuit import GATES_A_LOOK, Circuit, at_most_one
-from ballotproof.model_check.backends.z3.solver import Z3
+from ballotproof.model_check.backends.z3.solver import Z3Solver
 from ballotproof.model_check.commands.group import main
 
 
@@ -25,15 +25,15 @@ def test_the_verdict_names_the_steps_that_were_judged(solver, monkeypatch):
 def test_a_formula_stops_growing():
     circuit = Circuit(lambda: 0)
     with pytest.raises(MemoryError):
-        [circuit.both(circuit.input(), circuit.input()) for _ in range(GATES_A_LOOK)]
+        [circuit.and_(circuit.new_input(), circuit.new_input()) for _ in range(GATES_A_LOOK)]
 
 
 def test_z3_stops_within_a_question():
     """Thirty pigeons and twenty-nine holes."""
-    solver = Z3(circuit := Circuit(lambda: 1), resources=50_000_000)
-    pigeons = [[circuit.input() for _ in range(29)] for _ in range(30)]
-    solver.require(pigeons)
+    solver = Z3Solver(circuit := Circuit(lambda: 1), resources=50_000_000)
+    pigeons = [[circuit.new_input() for _ in range(29)] for _ in range(30)]
+    solver.add_clauses(pigeons)
     for hole in zip(*pigeons, strict=True):
-        solver.require(at_most_one(circuit, hole))
+        solver.add_clauses(at_most_one(circuit, hole))
     with pytest.raises(MemoryError):
-        solver.ask()
+        solver.solve()

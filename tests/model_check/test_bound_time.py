@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.backends.z3 import circuit as circuits
 from ballotproof.model_check.backends.z3.circuit import GATES_A_LOOK, Circuit, at_most_one
-from ballotproof.model_check.backends.z3.solver import Name, solver_of
+from ballotproof.model_check.backends.z3.solver import SolverName, create_solver
 from ballotproof.model_check.backends.z3.unroll import Unrolling
 from ballotproof.model_check.commands.group import main
 
@@ -20,7 +20,7 @@ MODEL = "paxos.single_decree/3-acceptors-2-ballots"
 @pytest.mark.parametrize("solver", ["z3", "cadical"])
 def test_a_step_that_is_being_encoded_is_abandoned(solver, monkeypatch):
     """Two hours pass when the encoding of the third step begins."""
-    clock, encode_step = time.monotonic, Unrolling.step
+    clock, encode_step = time.monotonic, Unrolling.unroll_step
     begun, finished = [], []
 
     def step(self):
@@ -29,7 +29,7 @@ def test_a_step_that_is_being_encoded_is_abandoned(solver, monkeypatch):
         finished.append(begun[-1])
 
     monkeypatch.setattr(time, "monotonic", lambda: clock() + 7200 * (3 in begun))
-    monkeypatch.setattr(Unrolling, "step", step)
+    monkeypatch.setattr(Unrolling, "unroll_step", step)
     monkeypatch.setattr(circuits, "GATES_A_LOOK", 16)
     arguments = ["bound", MODEL, "--depth", "5", "--time", "1h", "--solver", solver]
     result = CliRunner().invoke(main, arguments)
@@ -53,18 +53,18 @@ def test_a_formula_stops_growing():
     circuit = Circuit()
     circuit.deadline_s = time.monotonic()
     with pytest.raises(TimeoutError):
-        [circuit.both(circuit.input(), circuit.input()) for _ in range(GATES_A_LOOK)]
+        [circuit.and_(circuit.new_input(), circuit.new_input()) for _ in range(GATES_A_LOOK)]
 
 
-@pytest.mark.parametrize("name", Name)
+@pytest.mark.parametrize("name", SolverName)
 def test_the_solver_stops_within_a_query(name, monkeypatch):
     """Thirty pigeons in twenty-nine holes take far longer than any test may."""
     monkeypatch.setattr("ballotproof.model_check.backends.z3.solver.CONFLICTS_A_LOOK", 1_000)
-    solver = solver_of(circuit := Circuit(), name)
-    pigeons = [[circuit.input() for _ in range(29)] for _ in range(30)]
-    solver.require(pigeons)
+    solver = create_solver(circuit := Circuit(), name)
+    pigeons = [[circuit.new_input() for _ in range(29)] for _ in range(30)]
+    solver.add_clauses(pigeons)
     for hole in zip(*pigeons, strict=True):
-        solver.require(at_most_one(circuit, hole))
+        solver.add_clauses(at_most_one(circuit, hole))
     circuit.deadline_s = time.monotonic() + 0.2
     with pytest.raises(TimeoutError):
-        solver.ask()
+        solver.solve()

@@ -13,7 +13,7 @@ import pytest
 from ballotproof.model_check import coverage as machine
 from ballotproof.model_check.answers.summary import warnings
 from ballotproof.model_check.answers.verdict import Unknown
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.coverage import coverage_of, table, whole_coverage
@@ -117,7 +117,7 @@ def run_lines(model: Model) -> set[int]:
             lines.add(frame.f_lineno)
         return trace
 
-    system, before = PlainPython(model), sys.gettrace()
+    system, before = PlainPythonSystem(model), sys.gettrace()
     sys.settrace(trace)
     try:
         states = list(system.initial())

@@ -17,7 +17,7 @@ from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore.search import Why
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
-from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import Model, constraint
@@ -56,7 +56,7 @@ def test_the_ir_has_the_parameters() -> None:
         (Stage.EFFECTS_INLINED, inline_effects(spec)),
         (Stage.INLINED, inline(inline_effects(spec))),
     ):
-        wellformed(made, stage)
+        check_wellformed(made, stage)
 
 
 def test_the_interpreter_judges_every_state_as_python_does() -> None:

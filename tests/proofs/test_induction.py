@@ -12,7 +12,7 @@ from functools import cache
 
 import pytest
 
-from ballotproof.model_check.backends.z3.solver import Name
+from ballotproof.model_check.backends.z3.solver import SolverName
 from ballotproof.model_check.frontend.discover import shipped_proofs
 from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
@@ -48,7 +48,7 @@ SLOW = ("multi", "fast", "replication", "history")
 
 
 def cells_of(proof: Proof, model: Model) -> ObligationMatrix:
-    return check_obligations(FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL))
+    return check_obligations(FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL))
 
 
 def failing(protocol: type[Protocol], model: Model) -> set[str]:
@@ -65,7 +65,7 @@ def whole(name: str) -> FiniteInstance:
     model = INSTANCES[protocol]
     restarts = protocol is RaftProof
     proof = Proof(name="whole", protocol=protocol, of=protocol, restarts=restarts)
-    return FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL)
+    return FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -252,7 +252,7 @@ def test_raft_where_quorums_do_not_meet() -> None:
     """Asked are the cells that fail, and all of the actions that count votes or copies."""
     model = replace(SMALL_RAFT, quorums={election.Quorum: explicit({1}, {2})})
     proof = Proof(name="broken", protocol=RaftProof, of=RaftProof, instances=[model])
-    finite = FiniteInstance(conditions_of(proof), model, solver=Name.CADICAL)
+    finite = FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL)
     counting = ("become_leader", "advance_commit")
     asked = [
         c

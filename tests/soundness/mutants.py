@@ -19,12 +19,19 @@ from typing import Any, NamedTuple
 from unittest.mock import patch
 
 from ballotproof.model_check.frontend import annotations as sorts
-from ballotproof.model_check.frontend import faults, helpers, loops, method, read, reading
+from ballotproof.model_check.frontend import (
+    context,
+    dispatch,
+    faults,
+    functions,
+    loop_dependence,
+    read,
+)
 from ballotproof.model_check.frontend.constructs import (
     assignments,
-    branches,
     calls,
-    displays,
+    collections,
+    control_flow,
     names,
     operators,
     patterns,
@@ -70,20 +77,20 @@ def _second(_: object, second: object) -> object:
     return second
 
 
-def _key_by_name(d: method.Declared, function: Any, after: bool = False) -> str:
+def _key_by_name(d: context.ProtocolContext, function: Any, after: bool = False) -> str:
     return f"{function.__qualname__}{chr(39) * after}"
 
 
-def _range_by_spelling(m: method.Method, func: ast.expr, scope: object) -> bool:
+def _range_by_spelling(m: context.MethodContext, func: ast.expr, scope: object) -> bool:
     return ast.unparse(func) == "range"
 
 
-def _arguments_zipped(m: method.Method, cls: type, node: ast.Call) -> list[Any]:
+def _arguments_zipped(m: context.MethodContext, cls: type, node: ast.Call) -> list[Any]:
     return list(zip([f.name for f in dataclasses.fields(cls)], node.args, strict=False))
 
 
-def _parts_in_field_order(m: method.Method, pattern: ast.MatchClass) -> list[Any]:
-    fields = [f.name for f in dataclasses.fields(m.glob(ast.unparse(pattern.cls)))]
+def _parts_in_field_order(m: context.MethodContext, pattern: ast.MatchClass) -> list[Any]:
+    fields = [f.name for f in dataclasses.fields(m.lookup_global(ast.unparse(pattern.cls)))]
     named = zip(pattern.kwd_attrs, pattern.kwd_patterns, strict=True)
     return [*zip(fields, pattern.patterns, strict=False), *named]
 
@@ -95,23 +102,25 @@ def _without_parameters(function: ast.FunctionDef) -> frozenset[str]:
 
 _ANY_CLASS = (sorts, "check_value_class", _giving(None))
 _ANY_PROTOCOL = (read, "check_protocol_class", _giving(None))
-_DROPS_OPERANDS = (operators, "after_evaluating", _second)
+_DROPS_OPERANDS = (operators, "force_evaluation", _second)
 
 MUTANTS: dict[str, Mutant] = dict(
     [
-        _mutant("shared_set", (assignments, "live_alias", _giving(None))),
-        _mutant("made_helpers", (helpers, "_key", _key_by_name)),
-        _mutant("or_of_sets", (method.Method, "is_truth_only", _giving(False))),
-        _mutant("truth_in_loop", (reading, "result_variables", _giving(()))),
-        _mutant("named_field", (assignments, "_note_identity", _giving(None))),
+        _mutant("shared_set", (assignments, "find_live_alias", _giving(None))),
+        _mutant("made_helpers", (functions, "_unique_function_name", _key_by_name)),
+        _mutant("or_of_sets", (context.MethodContext, "is_truth_only", _giving(False))),
+        _mutant("truth_in_loop", (dispatch, "result_variables", _giving(()))),
+        _mutant("named_field", (assignments, "_track_alias_and_truthiness", _giving(None))),
         _mutant("inherited_hook", _ANY_CLASS),
-        _mutant("own_range", (displays, "_is_range", _range_by_spelling)),
-        _mutant("keyword_field", (patterns, "_parts", _parts_in_field_order)),
+        _mutant("own_range", (collections, "_is_range", _range_by_spelling)),
+        _mutant("keyword_field", (patterns, "_field_subpatterns", _parts_in_field_order)),
         _mutant("lost_index", _DROPS_OPERANDS),
-        _mutant("extra_argument", (calls, "_positional", _arguments_zipped)),
-        _mutant("captured_in_loop", (branches, "_captured", _giving(frozenset()))),
-        _mutant("guard_in_loop", (loops, "_read_by_guards", _giving(frozenset()))),
-        _mutant("called_node", (faults, "_apart_from", _second)),
+        _mutant("extra_argument", (calls, "_pair_positional_arguments", _arguments_zipped)),
+        _mutant("captured_in_loop", (control_flow, "_captured_names", _giving(frozenset()))),
+        _mutant(
+            "guard_in_loop", (loop_dependence, "_fields_read_by_effect_calls", _giving(frozenset()))
+        ),
+        _mutant("called_node", (faults, "_avoid_capture", _second)),
         _mutant("early_return", (faults, "_may_return", _giving(False))),
         _mutant("early_initial_value", (faults, "_may_return", _giving(False))),
         _mutant("assigned_eq", _ANY_CLASS),
@@ -120,25 +129,34 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("own_setattr", _ANY_PROTOCOL),
         _mutant("shared_constant", _ANY_PROTOCOL),
         _mutant("int_subclass", (names, "_is_literal", lambda x: isinstance(x, int))),
-        _mutant("member_by_spelling", (patterns, "_member", lambda _, x: [f"member {x.attr}"])),
-        _mutant("guard_binds_in_loop", (branches, "_captured_under_guard", _giving(set()))),
-        _mutant("captured_field", (patterns, "_check_subject", _giving(None))),
-        _mutant("field_twice_in_pattern", (patterns, "_check_fields", _giving(None))),
-        _mutant("super_in_generator", (calls, "_super_problem", _giving(None))),
-        _mutant("unbound_in_comprehension", (displays, "_unbound", lambda x, _: x.fork())),
+        _mutant(
+            "member_by_spelling",
+            (patterns, "_constant_enum_member", lambda _, x: [f"member {x.attr}"]),
+        ),
+        _mutant(
+            "guard_binds_in_loop", (control_flow, "_names_captured_under_guard", _giving(set()))
+        ),
+        _mutant("captured_field", (patterns, "_check_subject_aliasing", _giving(None))),
+        _mutant("field_twice_in_pattern", (patterns, "_check_pattern_fields", _giving(None))),
+        _mutant("super_in_generator", (calls, "_explain_invalid_super", _giving(None))),
+        _mutant(
+            "unbound_in_comprehension", (collections, "_comprehension_scope", lambda x, _: x.fork())
+        ),
         _mutant("parameter_hides_global", (resolution, "local_names", _without_parameters)),
-        _mutant("dead_global", (helpers, "statements_in", _giving(()))),
+        _mutant("dead_global", (functions, "statements_in", _giving(()))),
         _mutant("other_text", (source, "_is_compiled_from", _giving(True))),
-        _mutant("frozenset_in_set_field", (assignments, "_note_kind", _giving(None))),
-        _mutant("set_as_argument", (calls, "_check_place", _giving(None))),
-        _mutant("single_key", (calls, "_check_keys", _giving(None))),
+        _mutant(
+            "frozenset_in_set_field", (assignments, "_record_set_kind_mismatch", _giving(None))
+        ),
+        _mutant("set_as_argument", (calls, "_check_assigned_to_field", _giving(None))),
+        _mutant("single_key", (calls, "_check_fill_keys", _giving(None))),
         _mutant("lost_member", _DROPS_OPERANDS),
-        _mutant("lost_part", (operators, "strict_test", _second)),
-        _mutant("unhashable_element", (operators, "_check_container", _giving(None))),
+        _mutant("lost_part", (operators, "make_test_strict", _second)),
+        _mutant("unhashable_element", (operators, "_refuse_membership_type_errors", _giving(None))),
         _mutant(
             "private_parameter",
-            (helpers, "_check_name", _giving(None)),
-            (reading, "_is_consequence", reading.follows),
+            (functions, "_refuse_private_parameter", _giving(None)),
+            (dispatch, "_is_cascading_error", dispatch.depends_on_earlier_error),
         ),
     ]
 )

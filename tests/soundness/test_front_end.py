@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.frontend.read import read
@@ -87,5 +87,5 @@ def test_the_mutant_accepts_what_is_refused(name: str) -> None:
 
 
 def test_the_python_engine_runs_the_code_and_not_another_text() -> None:
-    python = PlainPython(load(CASES / "other_text.py").MODELS[0])
+    python = PlainPythonSystem(load(CASES / "other_text.py").MODELS[0])
     assert python.broken_invariants(python.initial()[0]) == ["safe"]

@@ -12,7 +12,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check import prove as proving
-from ballotproof.model_check.backends.fol import counting, evaluate, execute, terms, values
+from ballotproof.model_check.backends.fol import cardinality, evaluate, execute, terms, values
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
@@ -220,7 +220,10 @@ class Dormant(Protocol):
 @contextmanager
 def capturing():
     """Equality of sequences names its variable as the signature does."""
-    with rewritten(terms, "fresh", "?0{", "?{"), patch.object(terms, "_numbers", itertools.count()):
+    with (
+        rewritten(terms, "fresh_variable", "?0{", "?{"),
+        patch.object(terms, "_numbers", itertools.count()),
+    ):
         yield
 
 
@@ -231,52 +234,69 @@ def sequences_equal_by_length():
     return patch.object(values.SeqValue, "__eq__", same_length)
 
 
-Evaluator = evaluate.Evaluator
+Evaluator = evaluate.SymbolicEvaluator
 ENCODING = {
     "of takes all classes": (
         OnlyAsks,
-        lambda: rewritten(Evaluator, "_set", "_is_a(v, record), ", "t.TRUE, "),
+        lambda: rewritten(
+            Evaluator, "_evaluate_set_operation", "_is_record_formula(v, record), ", "t.TRUE, "
+        ),
     ),
     "sequence equality captures": (earlier.Logs, capturing),
     "sequences equal by length": (Rows, sequences_equal_by_length),
     "None has the stored value": (
         earlier.Leases,
-        lambda: rewritten(Evaluator, "_unwrapped", "known.issuperset(t.parts(given.some))", "True"),
+        lambda: rewritten(
+            Evaluator, "_evaluate_unwrap", "known.issuperset(t.conjuncts(given.some))", "True"
+        ),
     ),
     "an appended item is everywhere": (
         earlier.Beyond,
         lambda: rewritten(
             values,
-            "followed",
+            "concatenation_lookup",
             "right.at(t.add(i, left.length, -1))",
-            "right.at(t.number(0) if right.length is t.number(1) else t.add(i, left.length, -1))",
+            "right.at(t.int_literal(0) if right.length is t.int_literal(1) "
+            "else t.add(i, left.length, -1))",
         ),
     ),
     "an empty prefix is dropped": (
         earlier.Before,
         lambda: rewritten(
             Evaluator,
-            "_sequence",
+            "_evaluate_sequence_operation",
             "isinstance(e.left, n.Seq) and not e.left.items",
-            "left.length is t.number(0)",
+            "left.length is t.int_literal(0)",
         ),
     ),
     "a loop without effect is defined": (
         Silent,
-        lambda: rewritten(execute._Executor, "block", "if self.ev.collecting and", "if False and"),
+        lambda: rewritten(
+            execute._SymbolicExecutor,
+            "effects_of_block",
+            "if self.ev.collecting and",
+            "if False and",
+        ),
     ),
     "counting is off by one": (
         Crowd,
-        lambda: rewritten(counting, "compared_count", "k + isinstance(e, n.Le)", "k"),
+        lambda: rewritten(
+            cardinality, "encode_cardinality_comparison", "k + isinstance(e, n.Le)", "k"
+        ),
     ),
     "at most is strict": (
         Rounds,
-        lambda: rewritten(Evaluator, "_comparison", "if isinstance(e, n.Lt) else", "if True else"),
+        lambda: rewritten(
+            Evaluator, "_evaluate_comparison", "if isinstance(e, n.Lt) else", "if True else"
+        ),
     ),
     "a branch is dropped": (
         Dormant,
         lambda: rewritten(
-            execute._Executor, "branch", "choice(test, v, orelse.fields[f])", "orelse.fields[f]"
+            execute._SymbolicExecutor,
+            "execute_branch",
+            "ite_value(test, v, orelse.fields[f])",
+            "orelse.fields[f]",
         ),
     ),
     "framing ignores a write": (
@@ -288,13 +308,19 @@ ENCODING = {
     "the changed part of a goal is dropped": (
         Dormant,
         lambda: rewritten(
-            queries.QueryEncoder, "_changed_conjuncts", "t.renamed(f) not in before", "False"
+            queries.QueryEncoder,
+            "_changed_conjuncts",
+            "t.alpha_normalise(f) not in before",
+            "False",
         ),
     ),
     "the order axioms contradict each other": (
         Rounds,
         lambda: rewritten(
-            Signature, "_order", "every((x,), holds(x, x))", "every((x,), t.negate(holds(x, x)))"
+            Signature,
+            "_declare_order",
+            "forall_tagged((x,), holds(x, x))",
+            "forall_tagged((x,), t.negate(holds(x, x)))",
         ),
     ),
 }

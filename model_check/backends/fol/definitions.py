@@ -23,13 +23,19 @@ from functools import cache
 from ....spec.lang.classes import dataclass
 from . import terms as t
 from .terms import Function, Term
-from .triggers import Lookups, looked_up, looking, prenex, with_pattern
+from .triggers import (
+    Lookups,
+    add_lookup_triggers,
+    forall_with_triggers,
+    mark_goal_lookups,
+    split_quantifier_prefix,
+)
 
-__all__ = ["Definitions"]
+__all__ = ["NamedFormulas"]
 
 
 @dataclass
-class Definitions:
+class NamedFormulas:
     """The named formulas of one signature, whose definitions are added to ``axioms``.
 
     ``numbered`` makes fresh names. ``lookups`` are the functions whose last argument is a sequence
@@ -42,12 +48,12 @@ class Definitions:
     meanings: dict[Function, tuple[tuple[Term, ...], Term]] = field(default_factory=dict)
     _known: dict[object, Function] = field(default_factory=dict)
 
-    def named(self, found: Term, before: Term | None = None) -> Term:
+    def name_formula(self, found: Term, before: Term | None = None) -> Term:
         """Replace a formula by its name. ``before`` is the same formula in the state before the
         step."""
-        if not _alternates(found):
+        if not _is_exists_forall(found):
             return found
-        key, variables = _canonical(found)
+        key, variables = _canonical_key(found)
         if not variables:
             return found
         f = self._known.get(key)
@@ -55,25 +61,25 @@ class Definitions:
             f = Function(self.numbered("named"), tuple(x.sort for x in variables), t.BOOL)
             self._known[key] = f
             self.meanings[f] = variables, found
-            named = t.app(f, variables)
-            laws = [t.implies(named, found), t.implies(found, named), _mentioned(named)]
-            if before is not None and _alternates(before):
-                earlier = self.named(before)
+            named = t.apply_function(f, variables)
+            laws = [t.implies(named, found), t.implies(found, named), _mention_atom(named)]
+            if before is not None and _is_exists_forall(before):
+                earlier = self.name_formula(before)
                 if earlier.free <= set(variables):
-                    laws.append(_mentioned(earlier))
+                    laws.append(_mention_atom(earlier))
             self.axioms[f] = [t.forall(variables, t.TRUE, law, [(named,)]) for law in laws]
-        return t.app(f, variables)
+        return t.apply_function(f, variables)
 
     # ------------------------------------------------------------------------------ in formulas
-    def unfolded(self, f: Term, keep: bool | None = None) -> Term:
+    def unfold(self, f: Term, keep: bool | None = None) -> Term:
         """Replace named formulas by their definitions. Those of positive polarity are kept if
         ``keep`` is True, and those of negative polarity if it is False."""
         if not self.meanings:
             return f
 
         @cache
-        def go(f: Term, positive: bool | None) -> Term:
-            if f.sort != t.BOOL or not self._names(f):
+        def unfold_at_polarity(f: Term, positive: bool | None) -> Term:
+            if f.sort != t.BOOL or not self._has_named_formula(f):
                 return f
             if f.function in self.meanings:
                 if keep is not None and positive is keep:
@@ -83,37 +89,44 @@ class Definitions:
             flipped = None if positive is None else not positive
             match f.op:
                 case "not":
-                    return t.negate(go(f.args[0], flipped))
+                    return t.negate(unfold_at_polarity(f.args[0], flipped))
                 case "implies":
-                    return t.implies(go(f.args[0], flipped), go(f.args[1], positive))
+                    return t.implies(
+                        unfold_at_polarity(f.args[0], flipped),
+                        unfold_at_polarity(f.args[1], positive),
+                    )
                 case "and" | "or" | "forall" | "exists":
-                    return t.rebuild(f, lambda x: go(x, positive))
+                    return t.map_subterms(f, lambda x: unfold_at_polarity(x, positive))
                 case _:
-                    return t.rebuild(f, lambda x: go(x, None))
+                    return t.map_subterms(f, lambda x: unfold_at_polarity(x, None))
 
-        return go(f, True)
+        return unfold_at_polarity(f, True)
 
-    def hypothesis(self, f: Term) -> Term:
+    def prepare_hypothesis(self, f: Term) -> Term:
         """Prepare a hypothesis: it is instantiated on demand where a named formula is a premise."""
-        kept = self.unfolded(f, keep=False)
-        return t.both(self._on_demand(part) for part in t.parts(kept))
+        kept = self.unfold(f, keep=False)
+        return t.conjunction(self._add_mention_trigger(part) for part in t.conjuncts(kept))
 
-    def goal(self, f: Term) -> Term:
+    def prepare_goal(self, f: Term) -> Term:
         """Prepare a negated goal: keep the names that it asserts, and mark its sequence lookups."""
-        looked = t.negate(looking(t.negate(f), self.lookups)) if self._looks(f) else f
-        return self.unfolded(looked, keep=True)
+        looked = (
+            t.negate(mark_goal_lookups(t.negate(f), self.lookups))
+            if self._has_sequence_lookup(f)
+            else f
+        )
+        return self.unfold(looked, keep=True)
 
-    def _names(self, f: Term) -> bool:
+    def _has_named_formula(self, f: Term) -> bool:
         return any(g in self.meanings for g in t.functions_in(f))
 
-    def _looks(self, f: Term) -> bool:
+    def _has_sequence_lookup(self, f: Term) -> bool:
         return any(g in self.lookups for g in t.functions_in(f))
 
-    def _on_demand(self, f: Term) -> Term:
-        if not self._names(f):
-            return looked_up(f, self.lookups) if self._looks(f) else f
-        binders, guards, body = prenex(f, self._names)
-        whole = t.both((*guards, t.negate(body)))
+    def _add_mention_trigger(self, f: Term) -> Term:
+        if not self._has_named_formula(f):
+            return add_lookup_triggers(f, self.lookups) if self._has_sequence_lookup(f) else f
+        binders, guards, body = split_quantifier_prefix(f, self._has_named_formula)
+        whole = t.conjunction((*guards, t.negate(body)))
         names = [
             x
             for x in t.subterms(whole)
@@ -122,29 +135,29 @@ class Definitions:
             and len(set(x.args)) == len(x.args)
         ]
         for chosen in sorted(names, key=lambda x: -len(x.args)):
-            pattern = (_mentioned(chosen),)
-            made = with_pattern(binders, guards, body, self.lookups, pattern)
+            pattern = (_mention_atom(chosen),)
+            made = forall_with_triggers(binders, guards, body, self.lookups, pattern)
             if made is not None:
                 return made
-        return self.unfolded(f)
+        return self.unfold(f)
 
 
-def _mentioned(named: Term) -> Term:
+def _mention_atom(named: Term) -> Term:
     """Build the trigger atom that a named formula is mentioned with these arguments."""
     assert named.function is not None
     f = Function(f"mentioned.{named.name}", named.function.domain, t.BOOL)
-    return t.app(f, named.args)
+    return t.apply_function(f, named.args)
 
 
-def _alternates(f: Term) -> bool:
+def _is_exists_forall(f: Term) -> bool:
     return f.op == "exists" and any(x.op == "forall" for x in t.subterms(f))
 
 
-def _canonical(f: Term) -> tuple[object, tuple[Term, ...]]:
+def _canonical_key(f: Term) -> tuple[object, tuple[Term, ...]]:
     """Return a key that identifies a formula up to variable names, and its free variables."""
     variables: dict[Term, int] = {}
 
-    def go(f: Term, bound: dict[Term, int]) -> object:
+    def key_of(f: Term, bound: dict[Term, int]) -> object:
         if f.op == "var":
             if f in bound:
                 return "bound", bound[f]
@@ -155,6 +168,6 @@ def _canonical(f: Term) -> tuple[object, tuple[Term, ...]]:
         if f.binders:
             inner = {**bound, **{x: len(bound) + i for i, x in enumerate(f.binders)}}
         sorts = tuple(x.sort for x in f.binders)
-        return f.op, f.name, f.value, sorts, tuple(go(x, inner) for x in f.args)
+        return f.op, f.name, f.value, sorts, tuple(key_of(x, inner) for x in f.args)
 
-    return go(f, {}), tuple(variables)
+    return key_of(f, {}), tuple(variables)

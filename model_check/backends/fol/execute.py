@@ -17,33 +17,33 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort, OptionSort, SeqSort, Sort
 from . import terms as t
-from .evaluate import Env, Evaluator, Fields
+from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from .terms import Term
 from .values import (
-    Family,
+    BaseSet,
+    ElementFamily,
     MapValue,
-    Option,
-    Rec,
-    Root,
+    OptionValue,
+    RecordValue,
     SeqValue,
     SetValue,
-    Tup,
+    TupleValue,
     Value,
-    choice,
-    contains,
-    families,
-    fields_of,
-    joined,
-    one_of,
-    same,
-    union,
+    element_families,
+    ite_value,
+    merge_record_cases,
+    nest_families,
+    record_cases,
+    set_contains,
+    set_union,
+    values_equal,
 )
 
-__all__ = ["Case", "cases"]
+__all__ = ["ActionCase", "execute_symbolically"]
 
 
 @dataclass(frozen=True, slots=True)
-class Case:
+class ActionCase:
     """The symbolic execution of an action for one case of its drawn parameters.
 
     ``label`` names the case. ``parameters`` are their values in terms of the Skolem ``constants``,
@@ -60,7 +60,9 @@ class Case:
     constants: tuple[Term, ...] = ()
 
 
-def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
+def execute_symbolically(
+    evaluator: SymbolicEvaluator, action: n.Action, fields: Fields
+) -> list[ActionCase]:
     """Execute an action symbolically, once for each case of its drawn parameters.
 
     **Errors** Unsupported.
@@ -68,18 +70,20 @@ def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
     facts: list[Term] = []
     constants: list[Term] = []
     natural = (p for p in action.parameters if not p.drawn)
-    names = {p.name: _unknown(evaluator, p.name, p.sort, facts, constants) for p in natural}
+    names = {p.name: _fresh_parameter(evaluator, p.name, p.sort, facts, constants) for p in natural}
     wanted = {p.name for p in action.parameters}
-    start = _Run(Env(names, fields), (), tuple(facts), (), (), tuple(constants))
+    start = _ExecutionState(
+        SymbolicEnvironment(names, fields), (), tuple(facts), (), (), tuple(constants)
+    )
     found = []
-    for done in _Executor(evaluator).run(action.body, start):
+    for done in _SymbolicExecutor(evaluator).execute_body(action.body, start):
         tests = dict.fromkeys(x for x in done.tests if x not in (t.TRUE, t.FALSE))
         found.append(
-            Case(
+            ActionCase(
                 " ".join(done.labels),
                 {k: v for k, v in done.env.names.items() if k in wanted},
                 done.facts,
-                t.both(done.guard),
+                t.conjunction(done.guard),
                 done.env.fields,
                 tuple(tests),
                 done.constants,
@@ -88,25 +92,25 @@ def cases(evaluator: Evaluator, action: n.Action, fields: Fields) -> list[Case]:
     return found
 
 
-def _unknown(
-    evaluator: Evaluator, name: str, sort: Sort, facts: list[Term], constants: list[Term]
+def _fresh_parameter(
+    evaluator: SymbolicEvaluator, name: str, sort: Sort, facts: list[Term], constants: list[Term]
 ) -> Value:
     """Return an arbitrary value of a sort as a fresh constant, and record its tag."""
     if isinstance(sort, OptionSort):
-        some = evaluator.signature.constant(f"{name}.some", t.BOOL)
+        some = evaluator.signature.fresh_constant(f"{name}.some", t.BOOL)
         constants.append(some)
-        return Option(some, _unknown(evaluator, name, sort.of, facts, constants))
-    made = evaluator.signature.constant(name, evaluator.signature.sort(sort))
+        return OptionValue(some, _fresh_parameter(evaluator, name, sort.of, facts, constants))
+    made = evaluator.signature.fresh_constant(name, evaluator.signature.sort_name(sort))
     constants.append(made)
-    facts += evaluator.signature.tags([(made, sort)])
+    facts += evaluator.signature.tag_facts([(made, sort)])
     return made
 
 
 @dataclass(frozen=True, slots=True)
-class _Run:
+class _ExecutionState:
     """The state of a symbolic execution so far."""
 
-    env: Env
+    env: SymbolicEnvironment
     guard: tuple[Term, ...]
     facts: tuple[Term, ...]
     labels: tuple[str, ...]
@@ -115,7 +119,7 @@ class _Run:
 
 
 @dataclass(frozen=True, slots=True)
-class _Test:
+class _BranchTest:
     """A branch inside a loop is taken where ``condition`` has this value."""
 
     condition: n.Expr
@@ -123,45 +127,47 @@ class _Test:
 
 
 @dataclass(frozen=True, slots=True)
-class _Local:
+class _LocalAssignment:
     name: str
     value: n.Expr
 
 
 @dataclass(frozen=True, slots=True)
-class _Either:
+class _BranchAssignments:
     """The assignments to locals in the two blocks of a branch."""
 
     condition: n.Expr
-    then: tuple[_Local | _Either, ...]
-    orelse: tuple[_Local | _Either, ...]
+    then: tuple[_LocalAssignment | _BranchAssignments, ...]
+    orelse: tuple[_LocalAssignment | _BranchAssignments, ...]
 
 
-_Step = n.Loop | _Test | _Local | _Either
+_Step = n.Loop | _BranchTest | _LocalAssignment | _BranchAssignments
 """One step of the path to a statement inside a loop: a loop, a branch test or a local."""
 
 
-class _Executor:
-    def __init__(self, evaluator: Evaluator) -> None:
+class _SymbolicExecutor:
+    def __init__(self, evaluator: SymbolicEvaluator) -> None:
         self.ev = evaluator
 
-    def run(self, body: Sequence[n.Stmt], run: _Run) -> Iterator[_Run]:
-        with self.ev.under(t.TRUE):  # restores the path condition, also after Unsupported
+    def execute_body(
+        self, body: Sequence[n.Stmt], run: _ExecutionState
+    ) -> Iterator[_ExecutionState]:
+        with self.ev.path_condition(t.TRUE):  # restores the path condition, also after Unsupported
             for i, s in enumerate(body):
                 if isinstance(s, n.Choose):
-                    for drawn in self.drawn(s, run):
-                        with self.ev.under(drawn.guard[-1]):
-                            yield from self.run(body[i + 1 :], drawn)
+                    for drawn in self.draw_parameter(s, run):
+                        with self.ev.path_condition(drawn.guard[-1]):
+                            yield from self.execute_body(body[i + 1 :], drawn)
                     return
-                run = self.statement(s, run, t.TRUE)
+                run = self.execute_statement(s, run, t.TRUE)
         yield run
 
     # ------------------------------------------------------------------------------ drawing
-    def drawn(self, s: n.Choose, run: _Run) -> Iterator[_Run]:
+    def draw_parameter(self, s: n.Choose, run: _ExecutionState) -> Iterator[_ExecutionState]:
         """Draw a parameter from each family of the domain, Skolemising the family's variables."""
-        for family in self.ev.families_of(s.domain, run.env, s.sort):
+        for family in self.ev.element_families(s.domain, run.env, s.sort):
             name = s.name
-            values = {x: self.ev.signature.constant(name, x.sort) for x in family.binders}
+            values = {x: self.ev.signature.fresh_constant(name, x.sort) for x in family.binders}
             fixed = t.substitute(family.guard, values)
             if fixed is t.FALSE:
                 continue
@@ -170,7 +176,7 @@ class _Executor:
             shown = [p.name for p in known if p.op == "app" and p not in tags]
             yield replace(
                 run,
-                env=run.env.bound(s.name, _replaced(family.value, values)),
+                env=run.env.with_binding(s.name, _substitute_in_value(family.value, values)),
                 guard=(*run.guard, fixed),
                 facts=(*run.facts, *tags),
                 labels=(*run.labels, *shown[:1]),
@@ -178,83 +184,87 @@ class _Executor:
             )
 
     # --------------------------------------------------------------------------- statements
-    def statement(self, s: n.Stmt, run: _Run, path: Term) -> _Run:
+    def execute_statement(self, s: n.Stmt, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute a statement that is reached only if ``path`` holds."""
         env = run.env
         match s:
             case n.Require():
-                condition = self.ev.formula(s.condition, env)
+                condition = self.ev.evaluate_formula(s.condition, env)
                 self.ev.context.append(((), condition, ()))
                 return replace(run, guard=(*run.guard, t.implies(path, condition)))
             case n.Let():
-                return replace(run, env=env.bound(s.name, self.ev.value(s.value, env)))
+                return replace(run, env=env.with_binding(s.name, self.ev.evaluate(s.value, env)))
             case n.Assign():
-                fields = {**env.fields, s.field: self.ev.value(s.value, env)}
+                fields = {**env.fields, s.field: self.ev.evaluate(s.value, env)}
                 return replace(run, env=replace(env, fields=fields))
             case n.Branch():
-                return self.branch(s, run, path)
+                return self.execute_branch(s, run, path)
             case n.Loop():
-                return self.loop(s, run, path)
+                return self.execute_loop(s, run, path)
             case n.Choose() | n.Perform() | n.Return():
                 raise InternalError(f"{s.span}: a statement was not inlined")
             case _:
                 assert_never(s)
 
-    def branch(self, s: n.Branch, run: _Run, path: Term) -> _Run:
-        test = self.ev.formula(s.test, run.env)
+    def execute_branch(self, s: n.Branch, run: _ExecutionState, path: Term) -> _ExecutionState:
+        test = self.ev.evaluate_formula(s.test, run.env)
         run = replace(run, tests=(*run.tests, test))
         before = run.env
-        ends: list[Env] = []
+        ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):
             run = replace(run, env=before)
-            with self.ev.under(when):
+            with self.ev.path_condition(when):
                 for x in block:
-                    run = self.statement(x, run, t.both((path, when)))
+                    run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
         then, orelse = ends
         names = {
-            x: choice(test, v, orelse.names[x]) for x, v in then.names.items() if x in orelse.names
+            x: ite_value(test, v, orelse.names[x])
+            for x, v in then.names.items()
+            if x in orelse.names
         }
-        fields = {f: choice(test, v, orelse.fields[f]) for f, v in then.fields.items()}
+        fields = {f: ite_value(test, v, orelse.fields[f]) for f, v in then.fields.items()}
         return replace(run, env=replace(before, names=names, fields=fields))
 
     # ------------------------------------------------------------------------------- loops
-    def loop(self, s: n.Loop, run: _Run, path: Term) -> _Run:
+    def execute_loop(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute all iterations at once: each field gets their combined effect.
 
         The iterations must write different locations, and must not read what others write.
         """
-        self.check_rounds(s)
+        self.check_independent_iterations(s)
         env = run.env
         fields = dict(env.fields)
         guard = list(run.guard)
-        for steps, x in self.statements(s, (), env):
+        for steps, x in self.effects_of_statement(s, (), env):
             if isinstance(x, n.Require):
-                condition = self.every_round(steps, x.condition, env)
+                condition = self.holds_in_every_iteration(steps, x.condition, env)
                 guard.append(t.implies(path, condition))
             else:
-                fields[x.field] = self.updated(steps, x, fields[x.field], env)
+                fields[x.field] = self.field_after_loop(steps, x, fields[x.field], env)
         return replace(run, env=replace(env, fields=fields), guard=tuple(guard))
 
-    def check_rounds(self, s: n.Loop) -> None:
+    def check_independent_iterations(self, s: n.Loop) -> None:
         written: set[str] = set()
         keys: dict[str, n.Expr] = {}
         changed = walk.fields_written((s,))
-        once = all(map(_once, walk.statements_in((s,))))
+        once = all(map(_has_distinct_iterations, walk.statements_in((s,))))
         for x in walk.statements_in((s,)):
             own = None
             if isinstance(x, n.Assign):
                 match x.value:
                     case n.Put(of=n.Field(name=name), key=key) if name == x.field:
                         if keys.setdefault(name, key) != key:
-                            self.ev.cannot(x, "a loop that changes one map at two different keys")
+                            self.ev.raise_unsupported(
+                                x, "a loop that changes one map at two different keys"
+                            )
                         own, reads = (name, key) if once else None, [key, x.value.value]
                     case n.With(collection=n.Field(name=name), element=e) if name == x.field:
                         reads = [e]
                     case n.UnionOf(left=n.Field(name=name), right=e) if name == x.field:
                         reads = [e]
                     case _:
-                        self.ev.cannot(x, "this assignment in a loop, which is none of "
+                        self.ev.raise_unsupported(x, "this assignment in a loop, which is none of "
                                        "self.f[k] = e, self.s.add(e) and self.s |= e")  # fmt: skip
             else:
                 reads = list(walk.expressions_of(x))
@@ -275,12 +285,12 @@ class _Executor:
                 ):
                     work.append(key)
                 case n.Field(name=name) if name in changed:
-                    self.ev.cannot(x, "a loop that reads what its iterations change")
+                    self.ev.raise_unsupported(x, "a loop that reads what its iterations change")
                 case _:
                     work.extend(walk.children(x))
 
-    def statements(
-        self, s: n.Stmt, steps: tuple[_Step, ...], env: Env
+    def effects_of_statement(
+        self, s: n.Stmt, steps: tuple[_Step, ...], env: SymbolicEnvironment
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         """Yield the statements that have an effect, each with the path to it."""
         match s:
@@ -289,152 +299,172 @@ class _Executor:
             case n.Branch():
                 for block, holds in ((s.then, True), (s.orelse, False)):
                     if block or holds:
-                        yield from self.block(block, (*steps, _Test(s.test, holds)), env)
+                        yield from self.effects_of_block(
+                            block, (*steps, _BranchTest(s.test, holds)), env
+                        )
             case n.Loop():
-                yield from self.block(s.body, (*steps, s), env)
+                yield from self.effects_of_block(s.body, (*steps, s), env)
             case n.Let() | n.Choose() | n.Perform() | n.Return():
                 raise InternalError(f"{s.span}: not here")
             case _:
                 assert_never(s)
 
-    def block(
-        self, body: Sequence[n.Stmt], steps: tuple[_Step, ...], env: Env
+    def effects_of_block(
+        self, body: Sequence[n.Stmt], steps: tuple[_Step, ...], env: SymbolicEnvironment
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         for s in body:
             if isinstance(s, n.Let):
-                steps = (*steps, self.local(s, steps, env))
+                steps = (*steps, self.local_assignment(s, steps, env))
             else:
-                yield from self.statements(s, steps, env)
+                yield from self.effects_of_statement(s, steps, env)
             if isinstance(s, n.Branch):
-                steps = (*steps, self.either(s, steps, env))
+                steps = (*steps, self.branch_assignments(s, steps, env))
         if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
-            list(self.rounds(steps, env))  # statements without effect can still raise
+            list(self.symbolic_iterations(steps, env))  # statements without effect can still raise
 
-    def local(self, s: n.Let, steps: Sequence[_Step], env: Env) -> _Local:
+    def local_assignment(
+        self, s: n.Let, steps: Sequence[_Step], env: SymbolicEnvironment
+    ) -> _LocalAssignment:
         """Accept a local that belongs to one iteration, and refuse a loop-carried one."""
         rounds = [i for i, step in enumerate(steps) if isinstance(step, n.Loop)]
         outside = set(env.names)
         for step in steps[: rounds[-1] + 1 if rounds else 0]:
-            outside |= _bound(step)
+            outside |= _bound_names(step)
         if s.name in outside:
-            self.ev.cannot(s, "a local that is carried from one iteration to the next")
-        return _Local(s.name, s.value)
+            self.ev.raise_unsupported(s, "a local that is carried from one iteration to the next")
+        return _LocalAssignment(s.name, s.value)
 
-    def either(self, s: n.Branch, steps: tuple[_Step, ...], env: Env) -> _Either:
+    def branch_assignments(
+        self, s: n.Branch, steps: tuple[_Step, ...], env: SymbolicEnvironment
+    ) -> _BranchAssignments:
         """Collect the assignments to locals in a branch."""
 
-        def locals_of(block: Sequence[n.Stmt]) -> tuple[_Local | _Either, ...]:
-            made: list[_Local | _Either] = []
+        def locals_of(block: Sequence[n.Stmt]) -> tuple[_LocalAssignment | _BranchAssignments, ...]:
+            made: list[_LocalAssignment | _BranchAssignments] = []
             for x in block:
                 if isinstance(x, n.Let):
-                    made.append(self.local(x, steps, env))
+                    made.append(self.local_assignment(x, steps, env))
                 elif isinstance(x, n.Branch):
-                    made.append(self.either(x, steps, env))
+                    made.append(self.branch_assignments(x, steps, env))
             return tuple(made)
 
-        return _Either(s.test, locals_of(s.then), locals_of(s.orelse))
+        return _BranchAssignments(s.test, locals_of(s.then), locals_of(s.orelse))
 
-    def after(self, step: _Local | _Either, env: Env) -> Env:
+    def apply_assignments(
+        self, step: _LocalAssignment | _BranchAssignments, env: SymbolicEnvironment
+    ) -> SymbolicEnvironment:
         """Return the environment after a step that only assigns locals."""
-        if isinstance(step, _Local):
-            return env.bound(step.name, self.ev.value(step.value, env))
-        test = self.ev.formula(step.condition, env)
+        if isinstance(step, _LocalAssignment):
+            return env.with_binding(step.name, self.ev.evaluate(step.value, env))
+        test = self.ev.evaluate_formula(step.condition, env)
         ends = []
         for block, when in ((step.then, test), (step.orelse, t.negate(test))):
             end = env
-            with self.ev.under(when):
+            with self.ev.path_condition(when):
                 for x in block:
-                    end = self.after(x, end)
+                    end = self.apply_assignments(x, end)
             ends.append(end)
         then, orelse = ends
-        changed = _bound(step)
+        changed = _bound_names(step)
         names = {
-            x: choice(test, v, orelse.names[x]) if x in changed else v
+            x: ite_value(test, v, orelse.names[x]) if x in changed else v
             for x, v in then.names.items()
             if x in orelse.names
         }
         return replace(env, names=names)
 
-    def rounds(self, steps: Sequence[_Step], env: Env) -> Iterator[tuple[Family, Env]]:
+    def symbolic_iterations(
+        self, steps: Sequence[_Step], env: SymbolicEnvironment
+    ) -> Iterator[tuple[ElementFamily, SymbolicEnvironment]]:
         """Yield every way of reaching a statement, as variables with a guard, and an
         environment."""
         if not steps:
-            yield Family((), t.TRUE, t.TRUE), env
+            yield ElementFamily((), t.TRUE, t.TRUE), env
             return
         first, rest = steps[0], steps[1:]
         match first:
-            case _Local() | _Either():
-                yield from self.rounds(rest, self.after(first, env))
-            case _Test():
-                test = self.ev.formula(first.condition, env)
+            case _LocalAssignment() | _BranchAssignments():
+                yield from self.symbolic_iterations(rest, self.apply_assignments(first, env))
+            case _BranchTest():
+                test = self.ev.evaluate_formula(first.condition, env)
                 when = test if first.holds else t.negate(test)
-                with self.ev.under(when):
-                    for f, inner in self.rounds(rest, env):
-                        yield replace(f, guard=t.both((when, f.guard))), inner
+                with self.ev.path_condition(when):
+                    for f, inner in self.symbolic_iterations(rest, env):
+                        yield replace(f, guard=t.conjunction((when, f.guard))), inner
             case n.Loop():
-                for f in self.ev.families_of(first.domain, env, first.sort):
-                    with self.ev.under(f.guard, f.binders, f.patterns):
-                        for g, inner in self.rounds(rest, env.bound(first.name, f.value)):
-                            yield joined(f, g), inner
+                for f in self.ev.element_families(first.domain, env, first.sort):
+                    with self.ev.path_condition(f.guard, f.binders, f.patterns):
+                        for g, inner in self.symbolic_iterations(
+                            rest, env.with_binding(first.name, f.value)
+                        ):
+                            yield nest_families(f, g), inner
             case _:
                 assert_never(first)
 
-    def every_round(self, steps: Sequence[_Step], condition: n.Expr, env: Env) -> Term:
+    def holds_in_every_iteration(
+        self, steps: Sequence[_Step], condition: n.Expr, env: SymbolicEnvironment
+    ) -> Term:
         made = []
-        for f, inner in self.rounds(steps, env):
-            made.append(t.forall(f.binders, f.guard, self.ev.formula(condition, inner), f.patterns))
-        return t.both(made)
+        for f, inner in self.symbolic_iterations(steps, env):
+            made.append(
+                t.forall(f.binders, f.guard, self.ev.evaluate_formula(condition, inner), f.patterns)
+            )
+        return t.conjunction(made)
 
-    def updated(self, steps: tuple[_Step, ...], s: n.Assign, old: Value, env: Env) -> Value:
+    def field_after_loop(
+        self, steps: tuple[_Step, ...], s: n.Assign, old: Value, env: SymbolicEnvironment
+    ) -> Value:
         match s.value:
             case n.Put():
                 assert isinstance(old, MapValue)
-                return self.put(steps, s.value, old, env)
+                return self.map_after_loop(steps, s.value, old, env)
             case n.With():
                 element = s.value.element
 
-                def one_each() -> list[Family]:
+                def added_elements() -> list[ElementFamily]:
                     return [
-                        replace(f, value=self.ev.value(element, inner))
-                        for f, inner in self.rounds(steps, env)
+                        replace(f, value=self.ev.evaluate(element, inner))
+                        for f, inner in self.symbolic_iterations(steps, env)
                     ]
 
-                return self.united(old, one_each)
+                return self.add_elements(old, added_elements)
             case n.UnionOf():
                 right = s.value.right
 
-                def all_each() -> list[Family]:
+                def united_elements() -> list[ElementFamily]:
                     return [
-                        joined(f, g)
-                        for f, inner in self.rounds(steps, env)
-                        for g in self.ev.families_of(right, inner)
+                        nest_families(f, g)
+                        for f, inner in self.symbolic_iterations(steps, env)
+                        for g in self.ev.element_families(right, inner)
                     ]
 
-                return self.united(old, all_each)
+                return self.add_elements(old, united_elements)
             case _:
                 raise InternalError(f"{s.span}: not here")
 
-    def united(self, old: Value, elements: Callable[[], list[Family]]) -> Value:
+    def add_elements(self, old: Value, elements: Callable[[], list[ElementFamily]]) -> Value:
         assert isinstance(old, SetValue)
-        return union(old, self.ev.gathered(elements))
+        return set_union(old, self.ev.lazy_set(elements))
 
-    def put(self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: Env) -> Value:
+    def map_after_loop(
+        self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: SymbolicEnvironment
+    ) -> Value:
         """Return the map with the entries that the loop writes. The key determines the
         iteration."""
         parts = e.key.items if isinstance(e.key, n.Tuple) else (e.key,)
         place = {p.name: i for i, p in enumerate(parts) if isinstance(p, n.Var)}
         for s in steps:
             if isinstance(s, n.Loop) and s.name not in place:
-                self.ev.cannot(
+                self.ev.raise_unsupported(
                     e, f"a key that does not determine the iteration: `{s.name}` is not part of it"
                 )
         if self.ev.collecting:
-            for _, inner in self.rounds(steps, env):
-                self.ev.value(e.key, inner)
-                self.ev.value(e.value, inner)
+            for _, inner in self.symbolic_iterations(steps, env):
+                self.ev.evaluate(e.key, inner)
+                self.ev.evaluate(e.value, inner)
 
         def at(key: Value) -> Value:
-            given = key.parts if isinstance(key, Tup) and len(parts) > 1 else (key,)
+            given = key.parts if isinstance(key, TupleValue) and len(parts) > 1 else (key,)
             inner = env
             conditions: list[Term] = []
             told: set[int] = set()
@@ -443,86 +473,99 @@ class _Executor:
                     case n.Loop():
                         value = given[place[s.name]]
                         told.add(place[s.name])
-                        conditions.append(self.inside(s, value, inner))
-                        inner = inner.bound(s.name, value)
-                    case _Test():
-                        test = self.ev.formula(s.condition, inner)
+                        conditions.append(self.in_domain_formula(s, value, inner))
+                        inner = inner.with_binding(s.name, value)
+                    case _BranchTest():
+                        test = self.ev.evaluate_formula(s.condition, inner)
                         conditions.append(test if s.holds else t.negate(test))
-                    case _Local() | _Either():
-                        inner = self.after(s, inner)
+                    case _LocalAssignment() | _BranchAssignments():
+                        inner = self.apply_assignments(s, inner)
                     case _:
                         assert_never(s)
             for i, p in enumerate(parts):
                 if i not in told:
-                    conditions.append(same(self.ev.value(p, inner), given[i]))
-            return choice(t.both(conditions), self.ev.value(e.value, inner), old.at(key))
+                    conditions.append(values_equal(self.ev.evaluate(p, inner), given[i]))
+            return ite_value(
+                t.conjunction(conditions), self.ev.evaluate(e.value, inner), old.at(key)
+            )
 
-        return MapValue(self.ev.later(at))
+        return MapValue(self.ev.without_obligations(at))
 
-    def inside(self, s: n.Loop, value: Value, env: Env) -> Term:
+    def in_domain_formula(self, s: n.Loop, value: Value, env: SymbolicEnvironment) -> Term:
         """Build the formula that a value is in the loop's domain."""
-        return t.TRUE if isinstance(s.domain, n.All) else self.ev.is_in(value, s.domain, env)
+        return (
+            t.TRUE
+            if isinstance(s.domain, n.All)
+            else self.ev.membership_formula(value, s.domain, env)
+        )
 
 
-def _once(s: n.Stmt) -> bool:
+def _has_distinct_iterations(s: n.Stmt) -> bool:
     """Return whether no two iterations of a loop have the same element."""
     if not isinstance(s, n.Loop) or isinstance(s.domain, n.All | n.Range):
         return True
     return not isinstance(s.domain.sort, SeqSort | BagSort)
 
 
-def _bound(step: _Step) -> frozenset[str]:
+def _bound_names(step: _Step) -> frozenset[str]:
     """Return the names that a step binds."""
     match step:
-        case _Local() | n.Loop():
+        case _LocalAssignment() | n.Loop():
             return frozenset({step.name})
-        case _Either():
-            return frozenset[str]().union(*map(_bound, (*step.then, *step.orelse)))
-        case _Test():
+        case _BranchAssignments():
+            return frozenset[str]().union(*map(_bound_names, (*step.then, *step.orelse)))
+        case _BranchTest():
             return frozenset()
         case _:
             assert_never(step)
 
 
-def _replaced(v: Value, values: Mapping[Term, Term]) -> Value:
+def _substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
     """Substitute terms for the variables of a symbolic value."""
 
-    def closed(f: Term) -> Term:
+    def substitute_term(f: Term) -> Term:
         return t.substitute(f, values)
 
-    def go(v: Value) -> Value:
+    def substitute_value(v: Value) -> Value:
         match v:
             case Term():
-                return closed(v)
-            case Option():
-                return Option(closed(v.some), None if v.value is None else go(v.value))
-            case Rec():
-                return Rec(v.sort, tuple(map(go, v.parts)))
-            case Tup():
-                return Tup(tuple(map(go, v.parts)))
+                return substitute_term(v)
+            case OptionValue():
+                return OptionValue(
+                    substitute_term(v.some), None if v.value is None else substitute_value(v.value)
+                )
+            case RecordValue():
+                return RecordValue(v.sort, tuple(map(substitute_value, v.parts)))
+            case TupleValue():
+                return TupleValue(tuple(map(substitute_value, v.parts)))
             case SeqValue():
-                return SeqValue(closed(v.length), lambda i: go(v.at(i)))
+                return SeqValue(substitute_term(v.length), lambda i: substitute_value(v.at(i)))
             case MapValue():
-                return MapValue(lambda k: go(v.at(k)))
+                return MapValue(lambda k: substitute_value(v.at(k)))
             case SetValue():
-                return SetValue(Root(lambda x: closed(contains(v, x)), lambda: there(v)))
+                return SetValue(
+                    BaseSet(
+                        lambda x: substitute_term(set_contains(v, x)),
+                        lambda: substitute_families(v),
+                    )
+                )
             case _:
                 made = []
-                for when, r in fields_of(v):
-                    rec = go(r)
-                    assert isinstance(rec, Rec)
-                    made.append((closed(when), rec))
-                return one_of(made)
+                for when, r in record_cases(v):
+                    rec = substitute_value(r)
+                    assert isinstance(rec, RecordValue)
+                    made.append((substitute_term(when), rec))
+                return merge_record_cases(made)
 
-    def there(v: SetValue) -> list[Family]:
+    def substitute_families(v: SetValue) -> list[ElementFamily]:
         return [
-            Family(
+            ElementFamily(
                 f.binders,
-                closed(f.guard),
-                go(f.value),
-                tuple(tuple(map(closed, ps)) for ps in f.patterns),
+                substitute_term(f.guard),
+                substitute_value(f.value),
+                tuple(tuple(map(substitute_term, ps)) for ps in f.patterns),
             )
-            for f in families(v)
+            for f in element_families(v)
         ]
 
-    return go(v)
+    return substitute_value(v)

@@ -14,14 +14,14 @@ from collections.abc import Iterable, Mapping
 
 from ....spec.lang.classes import dataclass
 from . import terms as t
-from .signature import plain
+from .signature import display_name
 from .terms import Term
 
-__all__ = ["Fragment", "fragment_of"]
+__all__ = ["LogicFragment", "fragment_of"]
 
 
 @dataclass(frozen=True, slots=True)
-class Fragment:
+class LogicFragment:
     """The alternation graph: ``edges`` by sort, and as ``circle`` a shortest cycle, if any, with
     its first sort repeated at the end."""
 
@@ -29,31 +29,31 @@ class Fragment:
     circle: tuple[str, ...]
     integers: bool
 
-    def text(self) -> str:
+    def describe(self) -> str:
         """Describe the fragment in words."""
         beside = ", with integer arithmetic" if self.integers else ""
         if self.circle:
-            return f"not stratified{beside}: {' -> '.join(map(plain, self.circle))}"
-        order = list(map(plain, _layers(self.edges)))
+            return f"not stratified{beside}: {' -> '.join(map(display_name, self.circle))}"
+        order = list(map(display_name, _topological_order(self.edges)))
         return f"stratified{beside}: {' -> '.join(order)}" if order else f"no alternation{beside}"
 
 
-def fragment_of(formulas: Iterable[Term]) -> Fragment:
+def fragment_of(formulas: Iterable[Term]) -> LogicFragment:
     """Determine the fragment of the asserted formulas, ignoring tags."""
     edges: dict[str, set[str]] = {}
     integers = False
     for f in formulas:
-        _alternations(f, True, (), edges, set())
+        _add_alternation_edges(f, True, (), edges, set())
         for g in t.functions_in(f):
             if g.range != t.BOOL and not g.name.startswith("tag."):
                 for sort in g.domain:
                     edges.setdefault(sort, set()).add(g.range)
         integers = integers or any(x.op in ("+", "-", "<=", "<") for x in t.subterms(f))
     frozen = {a: frozenset(bs) for a, bs in sorted(edges.items())}
-    return Fragment(frozen, _circle(frozen), integers)
+    return LogicFragment(frozen, _shortest_cycle(frozen), integers)
 
 
-def _alternations(
+def _add_alternation_edges(
     f: Term,
     positive: bool,
     universal: tuple[str, ...],
@@ -67,10 +67,10 @@ def _alternations(
     seen.add(key)
     match f.op:
         case "not":
-            _alternations(f.args[0], not positive, universal, edges, seen)
+            _add_alternation_edges(f.args[0], not positive, universal, edges, seen)
         case "implies":
-            _alternations(f.args[0], not positive, universal, edges, seen)
-            _alternations(f.args[1], positive, universal, edges, seen)
+            _add_alternation_edges(f.args[0], not positive, universal, edges, seen)
+            _add_alternation_edges(f.args[1], positive, universal, edges, seen)
         case "forall" | "exists":
             sorts = tuple(sorted({x.sort for x in f.binders}))
             if (f.op == "forall") == positive:
@@ -79,17 +79,17 @@ def _alternations(
                 inner = universal
                 for sort in universal:
                     edges.setdefault(sort, set()).update(sorts)
-            _alternations(f.args[0], positive, inner, edges, seen)
+            _add_alternation_edges(f.args[0], positive, inner, edges, seen)
         case "ite" | "=":
             for a in f.args:
-                _alternations(a, True, universal, edges, seen)
-                _alternations(a, False, universal, edges, seen)
+                _add_alternation_edges(a, True, universal, edges, seen)
+                _add_alternation_edges(a, False, universal, edges, seen)
         case _:
             for a in f.args:
-                _alternations(a, positive, universal, edges, seen)
+                _add_alternation_edges(a, positive, universal, edges, seen)
 
 
-def _circle(edges: Mapping[str, frozenset[str]]) -> tuple[str, ...]:
+def _shortest_cycle(edges: Mapping[str, frozenset[str]]) -> tuple[str, ...]:
     """Return a shortest cycle, or the empty tuple."""
     best: tuple[str, ...] = ()
     for start in edges:
@@ -106,7 +106,7 @@ def _circle(edges: Mapping[str, frozenset[str]]) -> tuple[str, ...]:
     return best
 
 
-def _layers(edges: Mapping[str, frozenset[str]]) -> list[str]:
+def _topological_order(edges: Mapping[str, frozenset[str]]) -> list[str]:
     """Return the sorts in topological order."""
     order: list[str] = []
     done: set[str] = set()

@@ -17,14 +17,14 @@ from itertools import count
 from . import terms as t
 from .terms import BOOL, Function, Term
 
-__all__ = ["closed"]
+__all__ = ["abstract_shared_subformulas"]
 
 Problem = list[tuple[str, Term]]
 
 _numbers = count()
 
 
-def closed(
+def abstract_shared_subformulas(
     problem: Iterable[tuple[str, Term]],
     sorts: frozenset[str] | None = None,
     meanings: dict[Function, tuple[tuple[Term, ...], Term]] | None = None,
@@ -37,14 +37,19 @@ def closed(
     """
     formulas = list(problem)
 
-    def wanted(part: Term) -> bool:
+    def is_candidate(part: Term) -> bool:
         return sorts is None or any(x.sort in sorts for x in part.binders)
 
     said: dict[Term, set[str]] = {}
     for name, f in formulas:
         for part in t.subterms(f):
-            if part.binders and (part is not f) and wanted(part) and _leaves(part):
-                said.setdefault(_key(part), set()).add(name)
+            if (
+                part.binders
+                and (part is not f)
+                and is_candidate(part)
+                and _subformula_arguments(part)
+            ):
+                said.setdefault(_subformula_key(part), set()).add(name)
     shared = [k for k, names in said.items() if len(names) > 1]
     if not shared:
         return None
@@ -54,37 +59,37 @@ def closed(
         relations = {k: known.get(k) or f"closed.{next(_numbers)}" for k in shared}
 
     @cache
-    def go(x: Term) -> Term:
-        if x.binders and wanted(x):
-            name = relations.get(_key(x))
-            leaves = _leaves(x)
+    def replace_subformulas(x: Term) -> Term:
+        if x.binders and is_candidate(x):
+            name = relations.get(_subformula_key(x))
+            leaves = _subformula_arguments(x)
             if name is not None and leaves:
                 relation = Function(name, tuple(a.sort for a in leaves), BOOL)
                 if meanings is not None:
-                    meanings[relation] = _variables(leaves), _key(x)
-                return t.app(relation, leaves)
-        return t.rebuild(x, go) if x.args else x
+                    meanings[relation] = _placeholder_variables(leaves), _subformula_key(x)
+                return t.apply_function(relation, leaves)
+        return t.map_subterms(x, replace_subformulas) if x.args else x
 
-    return [(name, go(f)) for name, f in formulas]
+    return [(name, replace_subformulas(f)) for name, f in formulas]
 
 
-def _variables(leaves: Iterable[Term]) -> tuple[Term, ...]:
+def _placeholder_variables(leaves: Iterable[Term]) -> tuple[Term, ...]:
     """Return the placeholder variables for the leaves in a key."""
     return tuple(t.variable(f"leaf!{i}", x.sort) for i, x in enumerate(leaves))
 
 
-def _key(part: Term) -> Term:
+def _subformula_key(part: Term) -> Term:
     """Return the subformula with its leaves numbered, so that it is equal for all instances."""
-    return _taken_apart(part)[0]
+    return _split_key_and_arguments(part)[0]
 
 
-def _leaves(part: Term) -> tuple[Term, ...]:
+def _subformula_arguments(part: Term) -> tuple[Term, ...]:
     """Return the free variables and constants of a subformula, in order of occurrence."""
-    return _taken_apart(part)[1]
+    return _split_key_and_arguments(part)[1]
 
 
 @cache
-def _taken_apart(part: Term) -> tuple[Term, tuple[Term, ...]]:
+def _split_key_and_arguments(part: Term) -> tuple[Term, tuple[Term, ...]]:
     numbered: dict[Term, Term] = {}
 
     def visit(x: Term) -> None:
@@ -94,8 +99,8 @@ def _taken_apart(part: Term) -> tuple[Term, tuple[Term, ...]]:
             visit(a)
 
     @cache
-    def put(x: Term) -> Term:
-        return numbered.get(x) or (t.rebuild(x, put) if x.args else x)
+    def replace_leaves(x: Term) -> Term:
+        return numbered.get(x) or (t.map_subterms(x, replace_leaves) if x.args else x)
 
     visit(part)
-    return t.renamed(put(part)), tuple(numbered)
+    return t.alpha_normalise(replace_leaves(part)), tuple(numbered)

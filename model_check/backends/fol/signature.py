@@ -50,33 +50,39 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
-from .smtlib import assertion, declarations, renumbered, sorts_in, symbol
+from .smtlib import (
+    format_declarations,
+    format_with_sharing,
+    quote_symbol,
+    renumber_fresh_names,
+    sorts_in,
+)
 from .terms import Function, Pattern, Term
 from .values import (
-    Family,
+    BaseSet,
+    ElementFamily,
     MapValue,
-    Option,
-    Rec,
-    Root,
+    OptionValue,
+    RecordValue,
     SeqValue,
     SetValue,
-    Tup,
-    Union,
+    TupleValue,
+    UnionValue,
     Value,
-    fields_of,
-    of_families,
-    scalar,
+    as_term,
+    record_cases,
+    set_from_families,
 )
 
-__all__ = ["Shape", "Signature", "Style", "Unlowerable", "plain"]
+__all__ = ["EncodingOptions", "FlatShape", "Signature", "UnsupportedEncoding", "display_name"]
 
 
-class Unlowerable(Exception):
+class UnsupportedEncoding(Exception):
     """A sort or expression has no first-order encoding. It is caught where its span is known."""
 
 
 @dataclass(frozen=True, slots=True)
-class Style:
+class EncodingOptions:
     """Options for encoding a proof obligation. None of them makes a false obligation provable.
 
     ``order`` is axioms or int. ``tags`` says whether quantifiers are relativised. ``integers``
@@ -99,13 +105,13 @@ class Style:
     sealed: bool = False
 
     @property
-    def by_place(self) -> bool:
+    def instantiates_indices_only(self) -> bool:
         """Whether only sequence indices instantiate integer quantifiers."""
         return self.integers in ("looked up", "places")
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class FlatShape:
     """One way to flatten a value to terms: which optionals are present, and which record it is.
 
     ``build`` makes the value from the terms. ``match`` returns the condition under which a value
@@ -126,7 +132,7 @@ class Signature:
     ``constants`` those that :meth:`fresh_constant` has made, in order.
     """
 
-    style: Style
+    style: EncodingOptions
     enums: dict[str, tuple[str, ...]] = field(default_factory=dict)
     axioms: dict[Function, list[Term]] = field(default_factory=dict)
     laws: dict[Function, list[Term]] = field(default_factory=dict)
@@ -138,10 +144,10 @@ class Signature:
     _functions: dict[str, Function] = field(default_factory=dict)
     _counter: Iterator[int] = field(default_factory=itertools.count)
     _ordered: set[str] = field(default_factory=set)
-    _shapes: dict[Sort, tuple[Shape, ...]] = field(default_factory=dict)
+    _shapes: dict[Sort, tuple[FlatShape, ...]] = field(default_factory=dict)
 
     # ------------------------------------------------------------------------------- sorts
-    def sort(self, sort: Sort) -> str:
+    def sort_name(self, sort: Sort) -> str:
         """Return the first-order sort of values that are single terms."""
         match sort:
             case BoolSort():
@@ -149,47 +155,47 @@ class Signature:
             case IntSort():
                 return t.INT
             case EnumSort():
-                name = _marked(sort)
+                name = _prefixed_sort_name(sort)
                 self.enums.setdefault(name, tuple(f"{name}.{m}" for m in sort.members))
                 return name
             case ElementSort():
                 if sort.ordered and self.style.order == "int":
                     return t.INT
-                return _marked(sort)
+                return _prefixed_sort_name(sort)
             case SubsetSort():
-                return _marked(sort)
+                return _prefixed_sort_name(sort)
             case _:
-                raise Unlowerable(f"a value of sort {sort} where a single term is needed")
+                raise UnsupportedEncoding(f"a value of sort {sort} where a single term is needed")
 
-    def fresh(self, name: str, sort: str) -> Term:
+    def fresh_variable(self, name: str, sort: str) -> Term:
         """Return a fresh variable."""
         return t.variable(f"{name}?{next(self._counter)}", sort)
 
-    def constant(self, name: str, sort: str) -> Term:
+    def fresh_constant(self, name: str, sort: str) -> Term:
         """Return a fresh uninterpreted constant."""
-        self.constants.append(Function(self.numbered(name), (), sort))
-        return t.app(self.constants[-1])
+        self.constants.append(Function(self.fresh_name(name), (), sort))
+        return t.apply_function(self.constants[-1])
 
-    def numbered(self, name: str) -> str:
+    def fresh_name(self, name: str) -> str:
         """Return a fresh name."""
         return f"{name}!{next(self._counter)}"
 
     # --------------------------------------------------------------------------- functions
-    def function(
+    def declare_function(
         self, name: str, domain: Sequence[Sort], range_: Sort, *, total: bool = True
     ) -> Function:
         """Return the function with this name, declaring it and its tag axioms on first use."""
-        names, own = tuple(map(self.sort, domain)), self.sort(range_)
+        names, own = tuple(map(self.sort_name, domain)), self.sort_name(range_)
         found = self._functions.get(name)
         while found is not None and (found.domain, found.range) != (names, own):
             name += "/more"  # such as the lengths of nested sequences
             found = self._functions.get(name)
         if found is None:
             found = self._functions[name] = Function(name, names, own)
-            self._tag_function(found, domain, range_, relation=not total)
+            self._add_tag_axiom(found, domain, range_, relation=not total)
         return found
 
-    def _tag_function(
+    def _add_tag_axiom(
         self,
         f: Function,
         domain: Sequence[Sort],
@@ -206,30 +212,30 @@ class Signature:
         if not self.style.tags:
             return
         variables = tuple(t.variable(f"x{i}", s) for i, s in enumerate(f.domain))
-        applied = t.app(f, variables)
+        applied = t.apply_function(f, variables)
         given: list[Term] = []
         known: list[Term] = []
         for x, s in zip(variables, domain, strict=True):
-            carried = self._carrier(s) and not relation
-            if not (relation and s == INT and self.style.by_place):
-                (given if carried else known).extend(self.tags([(x, s)]))
-        if f.range != t.BOOL and not (range_ == INT and self.style.by_place):
-            known.extend(self.tags([(applied, range_)]))
-        fact = t.both(known)
+            carried = self._is_integer_order(s) and not relation
+            if not (relation and s == INT and self.style.instantiates_indices_only):
+                (given if carried else known).extend(self.tag_facts([(x, s)]))
+        if f.range != t.BOOL and not (range_ == INT and self.style.instantiates_indices_only):
+            known.extend(self.tag_facts([(applied, range_)]))
+        fact = t.conjunction(known)
         if relation:
             fact = t.implies(applied, fact)
         elif given:
-            fact = t.implies(t.both(given), fact)
+            fact = t.implies(t.conjunction(given), fact)
         if fact is t.TRUE:
             return
         if variables:
             fact = t.forall(variables, t.TRUE, fact, [(applied,)])
         self.axioms.setdefault(f, []).append(fact)
 
-    def _carrier(self, s: Sort) -> bool:
+    def _is_integer_order(self, s: Sort) -> bool:
         return isinstance(s, ElementSort) and s.ordered and self.style.order == "int"
 
-    def tags(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
+    def tag_facts(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
         """Return the facts that these terms are tagged."""
         made = []
         for x, s in tagged:
@@ -237,228 +243,260 @@ class Signature:
                 continue
             if s == INT and self.style.integers == "untagged":
                 continue
-            made.append(t.app(Function(f"tag.{_marked(s)}", (x.sort,), t.BOOL), (x,)))
+            made.append(
+                t.apply_function(Function(f"tag.{_prefixed_sort_name(s)}", (x.sort,), t.BOOL), (x,))
+            )
         return made
 
     # --------------------------------------------------------------------------- quantifiers
-    def all_of(self, sort: Sort, name: str = "x") -> list[Family]:
+    def families_of_sort(self, sort: Sort, name: str = "x") -> list[ElementFamily]:
         """Return all values of a sort that is finite in every instance, as families."""
         match sort:
             case BoolSort():
-                return [Family((), t.TRUE, t.TRUE), Family((), t.TRUE, t.FALSE)]
+                return [ElementFamily((), t.TRUE, t.TRUE), ElementFamily((), t.TRUE, t.FALSE)]
             case EnumSort():
-                self.sort(sort)
-                return [Family((), t.TRUE, self.member(sort, i)) for i in range(len(sort.members))]
+                self.sort_name(sort)
+                return [
+                    ElementFamily((), t.TRUE, self.enum_member(sort, i))
+                    for i in range(len(sort.members))
+                ]
             case OptionSort():
                 inner = [
-                    Family(f.binders, f.guard, Option(t.TRUE, f.value), f.patterns)
-                    for f in self.all_of(sort.of, name)
+                    ElementFamily(f.binders, f.guard, OptionValue(t.TRUE, f.value), f.patterns)
+                    for f in self.families_of_sort(sort.of, name)
                 ]
-                return [Family((), t.TRUE, Option(t.FALSE, None)), *inner]
+                return [ElementFamily((), t.TRUE, OptionValue(t.FALSE, None)), *inner]
             case ElementSort() | SubsetSort():
-                return [self.family(name, sort, lambda _: t.TRUE)]
+                return [self.make_family(name, sort, lambda _: t.TRUE)]
             case _:
-                raise Unlowerable(f"all values of {sort}")
+                raise UnsupportedEncoding(f"all values of {sort}")
 
-    def member(self, sort: EnumSort, index: int) -> Term:
+    def enum_member(self, sort: EnumSort, index: int) -> Term:
         """Return the term for a member of an enumeration."""
-        return t.member(f"{_marked(sort)}.{sort.members[index]}", self.sort(sort))
+        return t.enum_member(
+            f"{_prefixed_sort_name(sort)}.{sort.members[index]}", self.sort_name(sort)
+        )
 
-    def family(self, name: str, sort: Sort, guard: Callable[[Term], Term]) -> Family:
+    def make_family(self, name: str, sort: Sort, guard: Callable[[Term], Term]) -> ElementFamily:
         """Return the family of the values of a scalar sort that satisfy ``guard``."""
-        x = self.fresh(name, self.sort(sort))
-        tags = self.tags([(x, sort)])
+        x = self.fresh_variable(name, self.sort_name(sort))
+        tags = self.tag_facts([(x, sort)])
         patterns: tuple[Pattern, ...] = (tuple(tags),) if tags else ()
-        return Family((x,), t.both((*tags, guard(x))), x, patterns)
+        return ElementFamily((x,), t.conjunction((*tags, guard(x))), x, patterns)
 
     # -------------------------------------------------------------------------------- orders
-    def at_most(self, sort: Sort, left: Term, right: Term) -> Term:
+    def less_or_equal(self, sort: Sort, left: Term, right: Term) -> Term:
         """Encode ``left <= right`` in a total order or the integers."""
         if sort == INT or self.style.order == "int":
             return t.compare("<=", left, right)
         assert isinstance(sort, ElementSort)
-        return t.TRUE if left is right else t.app(self._order(sort), (left, right))
+        return (
+            t.TRUE if left is right else t.apply_function(self._declare_order(sort), (left, right))
+        )
 
-    def less(self, sort: Sort, left: Term, right: Term) -> Term:
+    def less_than(self, sort: Sort, left: Term, right: Term) -> Term:
         """Encode ``left < right``."""
         if sort == INT or self.style.order == "int":
             return t.compare("<", left, right)
-        return t.negate(self.at_most(sort, right, left))
+        return t.negate(self.less_or_equal(sort, right, left))
 
-    def _order(self, sort: ElementSort) -> Function:
-        name = self.sort(sort)
+    def _declare_order(self, sort: ElementSort) -> Function:
+        name = self.sort_name(sort)
         le = Function(f"{name}.<=", (name, name), t.BOOL)
         if name not in self._ordered:
             self._ordered.add(name)
             x, y, z = (t.variable(f"{v}", name) for v in "xyz")
 
             def holds(a: Term, b: Term) -> Term:
-                return t.app(le, (a, b))
+                return t.apply_function(le, (a, b))
 
-            def every(variables: tuple[Term, ...], body: Term, pattern: Pattern = ()) -> Term:
-                tags = self.tags([(v, sort) for v in variables])
+            def forall_tagged(
+                variables: tuple[Term, ...], body: Term, pattern: Pattern = ()
+            ) -> Term:
+                tags = self.tag_facts([(v, sort) for v in variables])
                 if not tags:
                     return t.forall(variables, t.TRUE, body)
                 return t.forall(variables, t.TRUE, body, [pattern or tuple(tags)])
 
             self.laws[le] = [
-                every((x,), holds(x, x)),
-                every((x, y), t.either((holds(x, y), holds(y, x)))),
-                every(
+                forall_tagged((x,), holds(x, x)),
+                forall_tagged((x, y), t.disjunction((holds(x, y), holds(y, x)))),
+                forall_tagged(
                     (x, y),
-                    t.implies(t.both((holds(x, y), holds(y, x))), t.equal(x, y)),
+                    t.implies(t.conjunction((holds(x, y), holds(y, x))), t.equal(x, y)),
                     (holds(x, y), holds(y, x)),
                 ),
-                every(
+                forall_tagged(
                     (x, y, z),
-                    t.implies(t.both((holds(x, y), holds(y, z))), holds(x, z)),
+                    t.implies(t.conjunction((holds(x, y), holds(y, z))), holds(x, z)),
                     (holds(x, y), holds(y, z)),
                 ),
             ]
         return le
 
-    def first(self, sort: ElementSort) -> Term:
+    def least_element(self, sort: ElementSort) -> Term:
         """Return the least element of a total order."""
-        f = Function(f"{_marked(sort)}.first", (), self.sort(sort))
-        made = t.app(f)
+        f = Function(f"{_prefixed_sort_name(sort)}.first", (), self.sort_name(sort))
+        made = t.apply_function(f)
         if f not in self.axioms:
-            family = self.family("x", sort, lambda _: t.TRUE)
-            least = self.at_most(sort, made, scalar(family.value))
+            family = self.make_family("x", sort, lambda _: t.TRUE)
+            least = self.less_or_equal(sort, made, as_term(family.value))
             law = t.forall(family.binders, family.guard, least, family.patterns)
-            self.axioms[f] = [law, *self.tags([(made, sort)])]
+            self.axioms[f] = [law, *self.tag_facts([(made, sort)])]
         return made
 
     # ------------------------------------------------------------------------------- quorums
-    def is_member(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
+    def quorum_membership(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
         """Encode that a node is in a quorum. The quorum's sort supplies the intersection axiom."""
-        name = f"{_marked(sort)}.member"
-        self.subsets.add(self.sort(sort))
-        f = Function(name, (self.sort(sort.of), self.sort(sort)), t.BOOL)
+        name = f"{_prefixed_sort_name(sort)}.member"
+        self.subsets.add(self.sort_name(sort))
+        f = Function(name, (self.sort_name(sort.of), self.sort_name(sort)), t.BOOL)
         if f not in self.laws:
-            some = t.app(Function(f"{_marked(sort)}.some", (), self.sort(sort)))
-            self.laws[f] = self.tags([(some, sort)])  # there is at least one
+            some = t.apply_function(
+                Function(f"{_prefixed_sort_name(sort)}.some", (), self.sort_name(sort))
+            )
+            self.laws[f] = self.tag_facts([(some, sort)])  # there is at least one
             if sort.intersecting and not self.style.laws:
                 self.unsaid.add(f)
             elif sort.intersecting:
-                a = self.family("q", sort, lambda _: t.TRUE)
-                b = self.family("r", sort, lambda _: t.TRUE)
-                q, r = scalar(a.value), scalar(b.value)
-                common = self.family(
-                    "a", sort.of, lambda x: t.both((t.app(f, (x, q)), t.app(f, (x, r))))
+                a = self.make_family("q", sort, lambda _: t.TRUE)
+                b = self.make_family("r", sort, lambda _: t.TRUE)
+                q, r = as_term(a.value), as_term(b.value)
+                common = self.make_family(
+                    "a",
+                    sort.of,
+                    lambda x: t.conjunction(
+                        (t.apply_function(f, (x, q)), t.apply_function(f, (x, r)))
+                    ),
                 )
                 meet = t.exists(common.binders, common.guard, t.TRUE, common.patterns)
-                guard = t.both((a.guard, b.guard))
+                guard = t.conjunction((a.guard, b.guard))
                 pattern = [tuple(p for ps in (*a.patterns, *b.patterns) for p in ps)]
                 binders = (*a.binders, *b.binders)
                 self.laws[f].append(t.forall(binders, guard, meet, pattern if pattern[0] else ()))
-        return t.app(f, (node, quorum))
+        return t.apply_function(f, (node, quorum))
 
     # ------------------------------------------------------------------------------- shapes
-    def shapes(self, sort: Sort) -> tuple[Shape, ...]:
+    def flat_shapes(self, sort: Sort) -> tuple[FlatShape, ...]:
         """Return the ways to flatten a value of this sort to terms. **Errors**
         UnsupportedEncoding."""
         found = self._shapes.get(sort)
         if found is None:
-            found = self._shapes[sort] = tuple(self._shapes_of(sort))
+            found = self._shapes[sort] = tuple(self._compute_shapes(sort))
         return found
 
-    def _shapes_of(self, sort: Sort) -> Iterator[Shape]:
+    def _compute_shapes(self, sort: Sort) -> Iterator[FlatShape]:
         match sort:
             case OptionSort():
-                yield Shape("-", (), lambda _: Option(t.FALSE, None), _when_none)
-                for s in self.shapes(sort.of):
-                    yield Shape("+" + s.suffix, s.sorts, _some(s), _when_some(s))
+                yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), _match_none)
+                for s in self.flat_shapes(sort.of):
+                    yield FlatShape("+" + s.suffix, s.sorts, _some_builder(s), _some_matcher(s))
             case RecordSort():
-                parts = [self.shapes(x) for _, x in sort.fields]
+                parts = [self.flat_shapes(x) for _, x in sort.fields]
                 names = [name for name, _ in sort.fields]
                 for combination in itertools.product(*parts):
                     suffix = "".join(
-                        _named(name, s.suffix) for name, s in zip(names, combination, strict=True)
+                        _field_suffix(name, s.suffix)
+                        for name, s in zip(names, combination, strict=True)
                     )
-                    yield _composed(suffix, combination, sort)
+                    yield _product_shape(suffix, combination, sort)
             case TupleSort():
-                for combination in itertools.product(*(self.shapes(x) for x in sort.items)):
-                    yield _composed("".join(s.suffix for s in combination), combination, None)
+                for combination in itertools.product(*(self.flat_shapes(x) for x in sort.items)):
+                    yield _product_shape("".join(s.suffix for s in combination), combination, None)
             case UnionSort():
                 for record in sort.records:
-                    for s in self.shapes(record):
-                        yield Shape(f".{record.name}{s.suffix}", s.sorts, s.build, s.match)
+                    for s in self.flat_shapes(record):
+                        yield FlatShape(f".{record.name}{s.suffix}", s.sorts, s.build, s.match)
             case SeqSort() | SetSort() | MapSort():
-                raise Unlowerable(f"{sort} inside an element of a set")
+                raise UnsupportedEncoding(f"{sort} inside an element of a set")
             case _:
-                self.sort(sort)
-                yield Shape("", (sort,), lambda xs: xs[0], lambda v: (t.TRUE, (scalar(v),)))
+                self.sort_name(sort)
+                yield FlatShape("", (sort,), lambda xs: xs[0], lambda v: (t.TRUE, (as_term(v),)))
 
-    def _flat(self, sort: Sort) -> bool:
+    def _can_flatten(self, sort: Sort) -> bool:
         try:
-            self.shapes(sort)
-        except Unlowerable:
+            self.flat_shapes(sort)
+        except UnsupportedEncoding:
             return False
         return True
 
     # ---------------------------------------------------------------------------- base values
-    def base(self, name: str, sort: Sort, keys: tuple[tuple[Term, Sort], ...] = ()) -> Value:
+    def uninterpreted_value(
+        self, name: str, sort: Sort, keys: tuple[tuple[Term, Sort], ...] = ()
+    ) -> Value:
         """Return the uninterpreted value of a field or constant, under the keys of enclosing
         maps."""
         domain = [s for _, s in keys]
         args = tuple(x for x, _ in keys)
         match sort:
             case OptionSort():
-                some = t.app(self.function(f"{name}/some", domain, BOOL), args)
-                return Option(some, self.base(name, sort.of, keys))
+                some = t.apply_function(self.declare_function(f"{name}/some", domain, BOOL), args)
+                return OptionValue(some, self.uninterpreted_value(name, sort.of, keys))
             case RecordSort():
-                parts = (self.base(f"{name}.{x}", s, keys) for x, s in sort.fields)
-                return Rec(sort, tuple(parts))
+                parts = (self.uninterpreted_value(f"{name}.{x}", s, keys) for x, s in sort.fields)
+                return RecordValue(sort, tuple(parts))
             case UnionSort():
-                return self._base_union(name, sort, keys)
+                return self._uninterpreted_union(name, sort, keys)
             case TupleSort():
-                parts = (self.base(f"{name}.{i}", s, keys) for i, s in enumerate(sort.items))
-                return Tup(tuple(parts))
+                parts = (
+                    self.uninterpreted_value(f"{name}.{i}", s, keys)
+                    for i, s in enumerate(sort.items)
+                )
+                return TupleValue(tuple(parts))
             case SeqSort():
-                size = self.function(f"{name}/len", domain, INT)
-                self._natural(size)
+                size = self.declare_function(f"{name}/len", domain, INT)
+                self._add_nonnegative_axiom(size)
                 self._sequences.add(name)
                 element = sort.of
                 return SeqValue(
-                    t.app(size, args), lambda i: self.base(name, element, (*keys, (i, INT)))
+                    t.apply_function(size, args),
+                    lambda i: self.uninterpreted_value(name, element, (*keys, (i, INT))),
                 )
             case MapSort():
                 value, key = sort.value, sort.key
-                return MapValue(lambda k: self.base(name, value, (*keys, *self.key_terms(k, key))))
+                return MapValue(
+                    lambda k: self.uninterpreted_value(
+                        name, value, (*keys, *self.key_terms(k, key))
+                    )
+                )
             case SetSort():
-                return SetValue(self._base_set(name, sort.of, keys))
+                return SetValue(self._uninterpreted_set(name, sort.of, keys))
             case BoolSort() | IntSort() | EnumSort() | ElementSort() | SubsetSort():
-                f = self.function(name, domain, sort)
+                f = self.declare_function(name, domain, sort)
                 if domain and domain[-1] == INT and self.style.integers == "looked up":
-                    self._looks_up(f)
-                return t.app(f, args)
+                    self._add_lookup_axiom(f)
+                return t.apply_function(f, args)
             case _:
-                raise Unlowerable(f"a value of sort {sort}")
+                raise UnsupportedEncoding(f"a value of sort {sort}")
 
-    def _base_union(self, name: str, sort: UnionSort, keys: tuple[tuple[Term, Sort], ...]) -> Value:
+    def _uninterpreted_union(
+        self, name: str, sort: UnionSort, keys: tuple[tuple[Term, Sort], ...]
+    ) -> Value:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
-        cases: list[tuple[Term, Rec]] = []
+        cases: list[tuple[Term, RecordValue]] = []
         left = t.TRUE
         for record in sort.records:
-            rec = self.base(f"{name}.{record.name}", record, keys)
-            assert isinstance(rec, Rec)
+            rec = self.uninterpreted_value(f"{name}.{record.name}", record, keys)
+            assert isinstance(rec, RecordValue)
             if record is sort.records[-1]:
                 is_one = t.TRUE
             else:
-                is_one = t.app(self.function(f"{name}/is.{record.name}", domain, BOOL), args)
-            cases.append((t.both((left, is_one)), rec))
-            left = t.both((left, t.negate(is_one)))
-        return Union(tuple(cases))
+                is_one = t.apply_function(
+                    self.declare_function(f"{name}/is.{record.name}", domain, BOOL), args
+                )
+            cases.append((t.conjunction((left, is_one)), rec))
+            left = t.conjunction((left, t.negate(is_one)))
+        return UnionValue(tuple(cases))
 
     def key_terms(self, key: Value, sort: Sort) -> tuple[tuple[Term, Sort], ...]:
         """Flatten a map key to its terms."""
-        if isinstance(key, Tup):
+        if isinstance(key, TupleValue):
             assert isinstance(sort, TupleSort)
             pairs = zip(key.parts, sort.items, strict=True)
             return tuple(x for part, s in pairs for x in self.key_terms(part, s))
-        return ((scalar(key), sort),)
+        return ((as_term(key), sort),)
 
-    def _looks_up(self, f: Function) -> None:
+    def _add_lookup_axiom(self, f: Function) -> None:
         """Add the axiom that reading a sequence marks that sequence and index as looked up."""
         if f in self.lookups:
             return
@@ -469,93 +507,99 @@ class Signature:
             looked = Function(f"looked.{max(inside, key=len)}", f.domain, t.BOOL)
             self.lookups[f] = looked
             xs = tuple(t.variable(f"x{i}", s) for i, s in enumerate(f.domain))
-            law = t.forall(xs, t.TRUE, t.app(looked, xs), [(t.app(f, xs),)])
+            law = t.forall(xs, t.TRUE, t.apply_function(looked, xs), [(t.apply_function(f, xs),)])
             self.axioms.setdefault(f, []).append(law)
 
-    def _natural(self, size: Function) -> None:
+    def _add_nonnegative_axiom(self, size: Function) -> None:
         """Add the axiom that a length is not negative."""
         variables = tuple(t.variable(f"x{i}", s) for i, s in enumerate(size.domain))
-        applied = t.app(size, variables)
-        fact = t.compare("<=", t.number(0), applied)
+        applied = t.apply_function(size, variables)
+        fact = t.compare("<=", t.int_literal(0), applied)
         if variables:
             fact = t.forall(variables, t.TRUE, fact, [(applied,)])
         facts = self.axioms.setdefault(size, [])
         if fact not in facts:
             facts.append(fact)
 
-    def _base_set(self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]) -> Root:
+    def _uninterpreted_set(
+        self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
+    ) -> BaseSet:
         """Encode a set as relations, whose first arguments are the keys of enclosing maps."""
         records = element.records if isinstance(element, UnionSort) else (element,)
         named = isinstance(element, UnionSort)
         roots = []
         for record in records:
             own = f"{name}.{record}" if named else name
-            flat = self._flat(record)
-            make = self._flat_set if flat else self._set_of_objects
+            flat = self._can_flatten(record)
+            make = self._set_as_relations if flat else self._set_of_objects
             roots.append((record, make(own, record, keys)))
 
         def contained(v: Value) -> Term:
             if not named:
                 return roots[0][1].contains(v)
             by_sort = dict(roots)
-            cases = fields_of(v)
+            cases = record_cases(v)
             found = [
-                t.both((when, by_sort[rec.sort].contains(rec)))
+                t.conjunction((when, by_sort[rec.sort].contains(rec)))
                 for when, rec in cases
                 if rec.sort in by_sort
             ]
-            return t.either(found)
+            return t.disjunction(found)
 
-        def all_families() -> Iterator[Family]:
+        def all_families() -> Iterator[ElementFamily]:
             for _, root in roots:
                 yield from root.families()
 
-        return Root(contained, all_families, dict(roots))
+        return BaseSet(contained, all_families, dict(roots))
 
-    def _flat_set(self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]) -> Root:
+    def _set_as_relations(
+        self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
+    ) -> BaseSet:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
 
-        def relation(s: Shape) -> Function:
-            return self.function(name + s.suffix, [*domain, *s.sorts], BOOL, total=False)
+        def relation(s: FlatShape) -> Function:
+            return self.declare_function(name + s.suffix, [*domain, *s.sorts], BOOL, total=False)
 
         def contained(v: Value) -> Term:
             found = []
-            for s in self.shapes(element):
+            for s in self.flat_shapes(element):
                 matched = s.match(v)
                 if matched is not None:
                     when, xs = matched
-                    found.append(t.both((when, t.app(relation(s), (*args, *xs)))))
-            return t.either(found)
+                    found.append(t.conjunction((when, t.apply_function(relation(s), (*args, *xs)))))
+            return t.disjunction(found)
 
-        def all_families() -> Iterator[Family]:
-            for s in self.shapes(element):
-                xs = tuple(self.fresh("e", self.sort(x)) for x in s.sorts)
-                applied = t.app(relation(s), (*args, *xs))
-                yield Family(xs, applied, s.build(xs), ((applied,),) if xs else ())
+        def all_families() -> Iterator[ElementFamily]:
+            for s in self.flat_shapes(element):
+                xs = tuple(self.fresh_variable("e", self.sort_name(x)) for x in s.sorts)
+                applied = t.apply_function(relation(s), (*args, *xs))
+                yield ElementFamily(xs, applied, s.build(xs), ((applied,),) if xs else ())
 
-        return Root(contained, all_families)
+        return BaseSet(contained, all_families)
 
     def _set_of_objects(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
-    ) -> Root:
+    ) -> BaseSet:
         """Encode a set whose elements cannot be flattened: each is an object of a new sort."""
         own = ElementSort(f"{name}/object")
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
-        there = self.function(name, [*domain, own], BOOL, total=False)
+        there = self.declare_function(name, [*domain, own], BOOL, total=False)
 
-        def objects() -> Iterator[Family]:
-            x = self.fresh("o", self.sort(own))
-            applied = t.app(there, (*args, x))
-            yield Family((x,), applied, self._object(name, element, x, own), ((applied,),))
+        def objects() -> Iterator[ElementFamily]:
+            x = self.fresh_variable("o", self.sort_name(own))
+            applied = t.apply_function(there, (*args, x))
+            yield ElementFamily(
+                (x,), applied, self._object_contents(name, element, x, own), ((applied,),)
+            )
 
-        return of_families(objects).root
+        return set_from_families(objects).root
 
-    def _object(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
+    def _object_contents(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
         """Return the contents of an object, as functions of it."""
-        return self.base(f"{name}/of", element, ((x, own),))
+        return self.uninterpreted_value(f"{name}/of", element, ((x, own),))
 
     # ----------------------------------------------------------------------------- a problem
-    def relevant(self, formulas: Iterable[Term]) -> list[Term]:
+    def relevant_axioms(self, formulas: Iterable[Term]) -> list[Term]:
         """Return the axioms about the functions that the formulas mention, transitively."""
         seen: set[Function] = set()
         made: dict[Term, None] = {}
@@ -571,7 +615,9 @@ class Signature:
                         work.append(law)
         return list(made)
 
-    def declared(self, formulas: Iterable[Term], renamed: Callable[[str], str]) -> list[str]:
+    def smtlib_declarations(
+        self, formulas: Iterable[Term], renamed: Callable[[str], str]
+    ) -> list[str]:
         """Return the SMT-LIB declarations of all symbols that the formulas mention."""
         functions: set[Function] = set()
         sorts: dict[str, None] = {}
@@ -581,9 +627,9 @@ class Signature:
         for g in functions:
             sorts.update(dict.fromkeys((*g.domain, g.range)))
         used = (Function(renamed(g.name), g.domain, g.range) for g in functions)
-        return declarations(sorted(sorts), self.enums, sorted(used, key=lambda g: g.name))
+        return format_declarations(sorted(sorts), self.enums, sorted(used, key=lambda g: g.name))
 
-    def text(self, formulas: Sequence[tuple[str, Term]]) -> str:
+    def to_smtlib(self, formulas: Sequence[tuple[str, Term]]) -> str:
         """Format a query as SMT-LIB, each formula with its name.
 
         Fresh names are renumbered in order of occurrence, and variables in each formula. The text,
@@ -592,67 +638,70 @@ class Signature:
         lines: list[str] = []
         numbers: dict[str, int] = {}
         for name, f in formulas:
-            lines.append(f"(assert (! {renumbered(assertion(f), numbers)} :named {symbol(name)}))")
-        made = self.declared((f for _, f in formulas), lambda x: renumbered(x, numbers))
+            text = renumber_fresh_names(format_with_sharing(f), numbers)
+            lines.append(f"(assert (! {text} :named {quote_symbol(name)}))")
+        made = self.smtlib_declarations(
+            (f for _, f in formulas), lambda x: renumber_fresh_names(x, numbers)
+        )
         return "\n".join([*made, *lines]) + "\n"
 
 
 # -------------------------------------------------------------------------------------- names
-def _marked(sort: Sort) -> str:
+def _prefixed_sort_name(sort: Sort) -> str:
     """Return the name of a sort, with a prefix if the specification defines it."""
     if isinstance(sort, EnumSort | ElementSort | SubsetSort):
         return f"%{sort.name}"
     return str(sort)
 
 
-def plain(name: str) -> str:
+def display_name(name: str) -> str:
     """Remove the prefixes from a name, for display."""
     return name.replace("%", "").replace("$", "").removesuffix("/whole")
 
 
 # ------------------------------------------------------------------------------------- shapes
-def _named(name: str, suffix: str) -> str:
+def _field_suffix(name: str, suffix: str) -> str:
     """Insert the name of an optional field into the suffix that marks it present or absent."""
     return suffix[:1] + name + suffix[1:] if suffix[:1] in ("+", "-") else suffix
 
 
-def _when_none(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
-    assert isinstance(v, Option)
+def _match_none(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
+    assert isinstance(v, OptionValue)
     return None if v.some is t.TRUE else (t.negate(v.some), ())
 
 
-def _some(shape: Shape) -> Callable[[Sequence[Term]], Value]:
-    return lambda xs: Option(t.TRUE, shape.build(xs))
+def _some_builder(shape: FlatShape) -> Callable[[Sequence[Term]], Value]:
+    return lambda xs: OptionValue(t.TRUE, shape.build(xs))
 
 
-def _when_some(shape: Shape) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
+def _some_matcher(shape: FlatShape) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
-        assert isinstance(v, Option)
+        assert isinstance(v, OptionValue)
         if v.some is t.FALSE or v.value is None:
             return None
         matched = shape.match(v.value)
-        return None if matched is None else (t.both((v.some, matched[0])), matched[1])
+        return None if matched is None else (t.conjunction((v.some, matched[0])), matched[1])
 
     return match
 
 
-def _composed(suffix: str, parts: tuple[Shape, ...], sort: RecordSort | None) -> Shape:
+def _product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | None) -> FlatShape:
     def build(xs: Sequence[Term]) -> Value:
         made, at = [], 0
         for s in parts:
             made.append(s.build(xs[at : at + len(s.sorts)]))
             at += len(s.sorts)
-        return Tup(tuple(made)) if sort is None else Rec(sort, tuple(made))
+        return TupleValue(tuple(made)) if sort is None else RecordValue(sort, tuple(made))
 
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
         if sort is not None:
-            cases = [(when, r) for when, r in fields_of(v) if r.sort == sort]
+            cases = [(when, r) for when, r in record_cases(v) if r.sort == sort]
             if not cases:
                 return None
             ((when, given),) = cases
             values = given.parts
         else:
-            assert isinstance(v, Tup)
+            assert isinstance(v, TupleValue)
             when, values = t.TRUE, v.parts
         conditions = [when]
         xs: list[Term] = []
@@ -662,6 +711,6 @@ def _composed(suffix: str, parts: tuple[Shape, ...], sort: RecordSort | None) ->
                 return None
             conditions.append(matched[0])
             xs += matched[1]
-        return t.both(conditions), tuple(xs)
+        return t.conjunction(conditions), tuple(xs)
 
-    return Shape(suffix, tuple(x for s in parts for x in s.sorts), build, match)
+    return FlatShape(suffix, tuple(x for s in parts for x in s.sorts), build, match)

@@ -9,7 +9,14 @@ from functools import lru_cache
 
 from .terms import BOOL, INT, Function, Term, subterms
 
-__all__ = ["assertion", "declarations", "renumbered", "sorts_in", "symbol", "written"]
+__all__ = [
+    "format_declarations",
+    "format_term",
+    "format_with_sharing",
+    "quote_symbol",
+    "renumber_fresh_names",
+    "sorts_in",
+]
 
 SIMPLE = re.compile(r"[A-Za-z~!@$%^&*_+=<>.?/-][A-Za-z0-9~!@$%^&*_+=<>.?/-]*\Z")
 NUMBERED = re.compile(r"(?<![^\s()|])([^\s()|]*)([!?])(\d+)\b")
@@ -19,52 +26,56 @@ KEPT = 1 << 11
 """The number of formulas whose text is cached: lemmas and axioms occur in many queries."""
 
 
-def symbol(name: str) -> str:
+def quote_symbol(name: str) -> str:
     """Quote a name with bars if SMT-LIB needs it. Bars do not change a symbol (``|log|`` is
     ``log``), so :mod:`.signature` makes sure that no name is reserved by SMT-LIB or a solver."""
     return name if SIMPLE.match(name) else f"|{name}|"
 
 
-def written(t: Term, names: Mapping[Term, str] | None = None) -> str:
+def format_term(t: Term, names: Mapping[Term, str] | None = None) -> str:
     """Format a term, printing the subterms in ``names`` by their name."""
     memo: dict[Term, str] = {}
 
-    def go(t: Term) -> str:
+    def format_memoised(t: Term) -> str:
         if names is not None and t in names:
             return names[t]
         found = memo.get(t)
         if found is None:
-            found = memo[t] = one(t)
+            found = memo[t] = format_node(t)
         return found
 
-    def one(t: Term) -> str:
+    def format_node(t: Term) -> str:
         match t.op:
             case "true" | "false":
                 return t.op
             case "number":
                 return str(t.value) if t.value >= 0 else f"(- {-t.value})"
             case "var" | "member":
-                return symbol(t.name)
+                return quote_symbol(t.name)
             case "app":
-                shown = symbol(t.name)
-                return f"({shown} {' '.join(map(go, t.args))})" if t.args else shown
+                shown = quote_symbol(t.name)
+                return f"({shown} {' '.join(map(format_memoised, t.args))})" if t.args else shown
             case "forall" | "exists":
-                binders = " ".join(f"({symbol(x.name)} {symbol(x.sort)})" for x in t.binders)
-                inner = go(t.args[0])
+                binders = " ".join(
+                    f"({quote_symbol(x.name)} {quote_symbol(x.sort)})" for x in t.binders
+                )
+                inner = format_memoised(t.args[0])
                 if t.patterns:
-                    marks = " ".join(f":pattern ({' '.join(map(go, ps))})" for ps in t.patterns)
+                    marks = " ".join(
+                        f":pattern ({' '.join(map(format_memoised, ps))})" for ps in t.patterns
+                    )
                     inner = f"(! {inner} {marks})"
                 return f"({t.op} ({binders}) {inner})"
             case "implies":
-                return f"(=> {go(t.args[0])} {go(t.args[1])})"
+                return f"(=> {format_memoised(t.args[0])} {format_memoised(t.args[1])})"
             case _:
-                return f"({t.op} {' '.join(map(go, t.args))})"
+                return f"({t.op} {' '.join(map(format_memoised, t.args))})"
 
-    return go(t)
+    return format_memoised(t)
 
 
 @lru_cache(KEPT)
-def assertion(t: Term) -> str:
+def format_with_sharing(t: Term) -> str:
     """Format a formula, binding its large, repeated, closed subterms with ``let``."""
     counts: Counter[Term] = Counter()
     for x in subterms(t):
@@ -72,15 +83,15 @@ def assertion(t: Term) -> str:
     shared = [x for x, k in counts.items() if k > 1 and not x.free and x.op not in SMALL]
     shared = [x for x in shared if any(a.args for a in x.args)]
     if not shared:
-        return written(t)
-    order = sorted(shared, key=_depth)
+        return format_term(t)
+    order = sorted(shared, key=_term_depth)
     names: dict[Term, str] = {}
     opened = []
     for i, x in enumerate(order):
-        text = written(x, names)
+        text = format_term(x, names)
         names[x] = f"?{i}"
         opened.append(f"(let ((?{i} {text})) ")
-    return "".join(opened) + written(t, names) + ")" * len(opened)
+    return "".join(opened) + format_term(t, names) + ")" * len(opened)
 
 
 SMALL = {"var", "member", "number", "true", "false"}
@@ -88,37 +99,37 @@ SMALL = {"var", "member", "number", "true", "false"}
 _depths: dict[Term, int] = {}
 
 
-def _depth(t: Term) -> int:
+def _term_depth(t: Term) -> int:
     found = _depths.get(t)
     if found is None:
-        found = _depths[t] = 1 + max(map(_depth, t.args), default=0)
+        found = _depths[t] = 1 + max(map(_term_depth, t.args), default=0)
     return found
 
 
-def renumbered(text: str, numbers: dict[str, int]) -> str:
+def renumber_fresh_names(text: str, numbers: dict[str, int]) -> str:
     """Renumber the fresh names in a text by ``numbers``, which is extended in order of occurrence.
     Variables are numbered from 0 in each text.
 
-    >>> renumbered("(f!7 x?9 g!3 x?4 x?9)", {"g!3": 0})
+    >>> renumber_fresh_names("(f!7 x?9 g!3 x?4 x?9)", {"g!3": 0})
     '(f!1 x?0 g!0 x?1 x?0)'
     """
-    form, names = _form(text)
+    form, names = _renumbering_template(text)
     return form.format(*[numbers.setdefault(name, len(numbers)) for name in names])
 
 
 @lru_cache(KEPT)
-def _form(text: str) -> tuple[str, tuple[str, ...]]:
+def _renumbering_template(text: str) -> tuple[str, tuple[str, ...]]:
     """Return the text with a placeholder for the number of each fresh symbol, and those symbols."""
     names: dict[str, int] = {}
     variables: dict[str, int] = {}
 
-    def again(m: re.Match[str]) -> str:
+    def replace_number(m: re.Match[str]) -> str:
         key = m[0].removeprefix("mentioned.")
         if m[2] == "?":
             return f"{m[1]}?{variables.setdefault(key, len(variables))}"
         return f"{m[1]}!{{{names.setdefault(key, len(names))}}}"
 
-    return NUMBERED.sub(again, text.replace("{", "{{").replace("}", "}}")), tuple(names)
+    return NUMBERED.sub(replace_number, text.replace("{", "{{").replace("}", "}}")), tuple(names)
 
 
 @lru_cache(KEPT)
@@ -126,7 +137,7 @@ def sorts_in(t: Term) -> frozenset[str]:
     return frozenset(y.sort for x in subterms(t) for y in (x, *x.binders))
 
 
-def declarations(
+def format_declarations(
     sorts: Iterable[str], enums: Mapping[str, tuple[str, ...]], functions: Iterable[Function]
 ) -> list[str]:
     """Format the declarations of sorts, enumerations and functions, each before its use."""
@@ -135,11 +146,11 @@ def declarations(
         if sort in (BOOL, INT):
             continue
         if sort in enums:
-            members = " ".join(f"({symbol(m)})" for m in enums[sort])
-            lines.append(f"(declare-datatypes (({symbol(sort)} 0)) (({members})))")
+            members = " ".join(f"({quote_symbol(m)})" for m in enums[sort])
+            lines.append(f"(declare-datatypes (({quote_symbol(sort)} 0)) (({members})))")
         else:
-            lines.append(f"(declare-sort {symbol(sort)} 0)")
+            lines.append(f"(declare-sort {quote_symbol(sort)} 0)")
     for f in functions:
-        domain = " ".join(map(symbol, f.domain))
-        lines.append(f"(declare-fun {symbol(f.name)} ({domain}) {symbol(f.range)})")
+        domain = " ".join(map(quote_symbol, f.domain))
+        lines.append(f"(declare-fun {quote_symbol(f.name)} ({domain}) {quote_symbol(f.range)})")
     return lines

@@ -19,13 +19,20 @@ from ....spec.lang.classes import dataclass
 from .signature import Signature
 from .terms import Term
 
-__all__ = ["Answer", "Reply", "ask_cvc5", "ask_z3", "cvc5_version", "z3_version"]
+__all__ = [
+    "SolverAnswer",
+    "SolverResult",
+    "cvc5_version",
+    "solve_with_cvc5",
+    "solve_with_z3",
+    "z3_version",
+]
 
 Problem = Sequence[tuple[str, Term]]
 """Named formulas; those called ``lemma.x`` are reported when they were needed."""
 
 
-class Answer(Enum):
+class SolverAnswer(Enum):
     """UNSATISFIABLE proves an obligation, SATISFIABLE refutes it, and UNKNOWN has a reason."""
 
     UNSATISFIABLE = "unsat"
@@ -34,27 +41,27 @@ class Answer(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Reply:
+class SolverResult:
     """A solver's result. ``used`` are the lemmas in the unsat core; ``work`` is in resource
     units."""
 
-    answer: Answer
+    answer: SolverAnswer
     reason: str = ""
     used: tuple[str, ...] = ()
     work: int = 0
 
 
 # ------------------------------------------------------------------------------------------ Z3
-def ask_z3(
+def solve_with_z3(
     signature: Signature, problem: Problem, *, resources: int, seed: int = 0, models: bool = False
-) -> Reply:
+) -> SolverResult:
     """Run a query on Z3. Without ``models`` it uses only E-matching, and never answers sat."""
-    text = signature.text(problem)
+    text = signature.to_smtlib(problem)
     key = hashlib.sha256(text.encode()).digest(), seed, models
     most, reply = _answered.get(key, (0, None))
-    if reply is not None and (resources == most or _is_settled(reply, most, resources)):
+    if reply is not None and (resources == most or _is_reusable_result(reply, most, resources)):
         return reply
-    reply = _by_z3(text, problem, resources, seed, models)
+    reply = _run_z3(text, problem, resources, seed, models)
     if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # not interrupted
         if len(_answered) >= MOST_ANSWERS:
             _answered.clear()
@@ -68,17 +75,17 @@ BY_RELEVANCE = {"auto_config": False, "case_split": 5}
 MOST_ANSWERS = 10_000
 NO_INSTANCE = "no contradiction found, and no further instance to try: a lemma may be missing"
 
-_answered: dict[tuple[bytes, int, bool], tuple[int, Reply]] = {}
+_answered: dict[tuple[bytes, int, bool], tuple[int, SolverResult]] = {}
 """The last answer to each query text, with its limit. Different options often give the same
 text."""
 
 
-def _is_settled(reply: Reply, most: int, resources: int) -> bool:
+def _is_reusable_result(reply: SolverResult, most: int, resources: int) -> bool:
     """Return whether a cached reply is valid for another limit: the solver finished below both
     limits, or gave up at a higher one."""
     if reply.work < most:
         return reply.work < resources
-    return reply.answer is Answer.UNKNOWN and 0 < resources < most
+    return reply.answer is SolverAnswer.UNKNOWN and 0 < resources < most
 
 
 @cache
@@ -92,7 +99,7 @@ def keep_freed_memory() -> None:
     bytes(30 << 20)
 
 
-def _by_z3(text: str, problem: Problem, resources: int, seed: int, models: bool) -> Reply:
+def _run_z3(text: str, problem: Problem, resources: int, seed: int, models: bool) -> SolverResult:
     keep_freed_memory()
     context = z3.Context()
     solver = z3.SimpleSolver(ctx=context)
@@ -106,18 +113,18 @@ def _by_z3(text: str, problem: Problem, resources: int, seed: int, models: bool)
         else:
             z3.Z3_solver_assert(context.ref(), solver.solver, formula.as_ast())  # add() is slow
     answer = str(solver.check())
-    work = _statistic(solver, "rlimit count")
+    work = _read_statistic(solver, "rlimit count")
     if answer == "unsat":
         core = {x.decl().name() for x in cast("Any", solver.unsat_core())}
         used = tuple(short for name, short in names.items() if name in core)
-        return Reply(Answer.UNSATISFIABLE, used=used, work=work)
+        return SolverResult(SolverAnswer.UNSATISFIABLE, used=used, work=work)
     if answer == "sat" and models:
-        return Reply(Answer.SATISFIABLE, work=work)
+        return SolverResult(SolverAnswer.SATISFIABLE, work=work)
     reason = str(solver.reason_unknown()) if answer == "unknown" else "incomplete quantifiers"
-    return Reply(Answer.UNKNOWN, reason=_plainly(reason), work=work)
+    return SolverResult(SolverAnswer.UNKNOWN, reason=_explain_unknown(reason), work=work)
 
 
-def _plainly(reason: str) -> str:
+def _explain_unknown(reason: str) -> str:
     """Translate Z3's reason for "unknown" into words for the user."""
     if "quantifiers" in reason:
         return NO_INSTANCE
@@ -126,7 +133,7 @@ def _plainly(reason: str) -> str:
     return reason
 
 
-def _statistic(solver: Any, name: str) -> int:
+def _read_statistic(solver: Any, name: str) -> int:
     statistics = solver.statistics()
     return int(statistics.get_key_value(name)) if name in statistics.keys() else 0  # noqa: SIM118  # Z3's own class
 
@@ -145,14 +152,14 @@ def cvc5_version() -> str | None:
         return None
 
 
-def ask_cvc5(
+def solve_with_cvc5(
     signature: Signature,
     problem: Problem,
     *,
     resources: int,
     seed: int = 0,
     options: Sequence[tuple[str, str]] = (),
-) -> Reply:
+) -> SolverResult:
     """Run a query on cvc5, which must be installed."""
     cvc5 = importlib.import_module("cvc5")
     solver = cvc5.Solver(cvc5.TermManager())
@@ -161,15 +168,15 @@ def ask_cvc5(
     for name, value in options:
         solver.setOption(name, value)
     parser = cvc5.InputParser(solver)
-    text = "(set-logic ALL)\n" + signature.text(problem)
+    text = "(set-logic ALL)\n" + signature.to_smtlib(problem)
     parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, text, "condition")
     symbols = parser.getSymbolManager()
     while not (command := parser.nextCommand()).isNull():
         command.invoke(solver, symbols)
     result = solver.checkSat()
     if result.isUnsat():
-        return Reply(Answer.UNSATISFIABLE)
+        return SolverResult(SolverAnswer.UNSATISFIABLE)
     if result.isSat():
-        return Reply(Answer.SATISFIABLE)
+        return SolverResult(SolverAnswer.SATISFIABLE)
     reason = str(result.getUnknownExplanation()).rpartition(".")[2].lower().replace("out", " out")
-    return Reply(Answer.UNKNOWN, reason=reason)
+    return SolverResult(SolverAnswer.UNKNOWN, reason=reason)

@@ -36,24 +36,24 @@ __all__ = [
     "Pattern",
     "Term",
     "add",
-    "app",
-    "both",
+    "alpha_normalise",
+    "apply_function",
     "compare",
-    "either",
+    "conjunction",
+    "conjuncts",
+    "disjunction",
     "equal",
     "exists",
     "forall",
-    "fresh",
+    "fresh_variable",
     "functions_in",
     "implies",
+    "int_literal",
     "ite",
+    "multiply",
     "negate",
-    "number",
-    "parts",
-    "renamed",
     "substitute",
     "subterms",
-    "times",
     "variable",
 ]  # fmt: skip
 
@@ -90,7 +90,7 @@ Pattern = tuple[Term, ...]
 _known: dict[tuple[object, ...], Term] = {}
 
 
-def _make(
+def _intern_term(
     op: str,
     args: tuple[Term, ...],
     sort: str,
@@ -116,33 +116,33 @@ def _make(
     return found
 
 
-TRUE = _make("true", (), BOOL)
-FALSE = _make("false", (), BOOL)
+TRUE = _intern_term("true", (), BOOL)
+FALSE = _intern_term("false", (), BOOL)
 
 
 def variable(name: str, sort: str) -> Term:
     """Build a variable, to be bound by a quantifier."""
-    return _make("var", (), sort, name=name)
+    return _intern_term("var", (), sort, name=name)
 
 
 _numbers = itertools.count()
 
 
-def fresh(name: str, sort: str) -> Term:
+def fresh_variable(name: str, sort: str) -> Term:
     """Build a fresh variable. The leading 0 distinguishes it from those that a signature numbers,
     which its quantifier would otherwise capture."""
     return variable(f"{name}?0{next(_numbers)}", sort)
 
 
-def number(value: int) -> Term:
+def int_literal(value: int) -> Term:
     """Build an integer literal."""
-    return _make("number", (), INT, value=value)
+    return _intern_term("number", (), INT, value=value)
 
 
-def app(function: Function, args: Sequence[Term] = ()) -> Term:
+def apply_function(function: Function, args: Sequence[Term] = ()) -> Term:
     """Build a function application, or a constant."""
     assert tuple([a.sort for a in args]) == function.domain, (function, [str(a) for a in args])
-    return _make("app", tuple(args), function.range, name=function.name, function=function)
+    return _intern_term("app", tuple(args), function.range, name=function.name, function=function)
 
 
 # -------------------------------------------------------------------------------- connectives
@@ -151,20 +151,20 @@ def negate(f: Term) -> Term:
         return FALSE
     if f is FALSE:
         return TRUE
-    return f.args[0] if f.op == "not" else _make("not", (f,), BOOL)
+    return f.args[0] if f.op == "not" else _intern_term("not", (f,), BOOL)
 
 
-def both(formulas: Iterable[Term]) -> Term:
+def conjunction(formulas: Iterable[Term]) -> Term:
     """Build a conjunction."""
-    return _joined("and", formulas, TRUE, FALSE)
+    return _build_connective("and", formulas, TRUE, FALSE)
 
 
-def either(formulas: Iterable[Term]) -> Term:
+def disjunction(formulas: Iterable[Term]) -> Term:
     """Build a disjunction."""
-    return _joined("or", formulas, FALSE, TRUE)
+    return _build_connective("or", formulas, FALSE, TRUE)
 
 
-def _joined(op: str, formulas: Iterable[Term], neutral: Term, absorbing: Term) -> Term:
+def _build_connective(op: str, formulas: Iterable[Term], neutral: Term, absorbing: Term) -> Term:
     found: dict[Term, None] = {}
     for f in formulas:
         for part in f.args if f.op == op else (f,):
@@ -177,7 +177,7 @@ def _joined(op: str, formulas: Iterable[Term], neutral: Term, absorbing: Term) -
     args = tuple(found)
     if not args:
         return neutral
-    return args[0] if len(args) == 1 else _make(op, args, BOOL)
+    return args[0] if len(args) == 1 else _intern_term(op, args, BOOL)
 
 
 def implies(left: Term, right: Term) -> Term:
@@ -188,8 +188,8 @@ def implies(left: Term, right: Term) -> Term:
     if right is FALSE:
         return negate(left)
     if right.op == "implies":
-        return implies(both((left, right.args[0])), right.args[1])
-    return TRUE if left is right else _make("implies", (left, right), BOOL)
+        return implies(conjunction((left, right.args[0])), right.args[1])
+    return TRUE if left is right else _intern_term("implies", (left, right), BOOL)
 
 
 def ite(test: Term, then: Term, orelse: Term) -> Term:
@@ -200,12 +200,12 @@ def ite(test: Term, then: Term, orelse: Term) -> Term:
         return orelse
     if then.sort == BOOL:
         if then is TRUE or orelse is FALSE:
-            return either((test, orelse)) if then is TRUE else both((test, then))
+            return disjunction((test, orelse)) if then is TRUE else conjunction((test, then))
         if then is FALSE or orelse is TRUE:
-            return both((negate(test), orelse)) if then is FALSE else implies(test, then)
+            return conjunction((negate(test), orelse)) if then is FALSE else implies(test, then)
     if test.op == "not":
         return ite(test.args[0], orelse, then)
-    return _make("ite", (test, then, orelse), then.sort)
+    return _intern_term("ite", (test, then, orelse), then.sort)
 
 
 def equal(left: Term, right: Term) -> Term:
@@ -217,19 +217,19 @@ def equal(left: Term, right: Term) -> Term:
             return y
         if x is FALSE:
             return negate(y)
-    if _is_value(left) and _is_value(right):
+    if _is_literal(left) and _is_literal(right):
         return FALSE
-    return _make("=", (left, right), BOOL)
+    return _intern_term("=", (left, right), BOOL)
 
 
-def _is_value(t: Term) -> bool:
+def _is_literal(t: Term) -> bool:
     """Return whether a term is a literal, so that different terms have different values."""
     return t.op in ("number", "member")
 
 
-def member(name: str, sort: str) -> Term:
+def enum_member(name: str, sort: str) -> Term:
     """Build a member of an enumeration."""
-    return _make("member", (), sort, name=name)
+    return _intern_term("member", (), sort, name=name)
 
 
 # ----------------------------------------------------------------------------------- integers
@@ -240,7 +240,7 @@ def compare(op: str, left: Term, right: Term) -> Term:
         return TRUE if holds else FALSE
     if left is right:
         return TRUE if op == "<=" else FALSE
-    return _make(op, (left, right), BOOL)
+    return _intern_term(op, (left, right), BOOL)
 
 
 def add(left: Term, right: Term, sign: int = 1) -> Term:
@@ -250,36 +250,36 @@ def add(left: Term, right: Term, sign: int = 1) -> Term:
             return left
         step = sign * right.value
         if left.op == "number":
-            return number(left.value + step)
+            return int_literal(left.value + step)
         if left.op in ("+", "-") and left.args[1].op == "number":
             before = left.args[1].value
-            return add(left.args[0], number(step + (before if left.op == "+" else -before)))
+            return add(left.args[0], int_literal(step + (before if left.op == "+" else -before)))
         if step < 0:
-            return _make("-", (left, number(-step)), INT)
-        return _make("+", (left, number(step)), INT)
+            return _intern_term("-", (left, int_literal(-step)), INT)
+        return _intern_term("+", (left, int_literal(step)), INT)
     if left.op == "number" and sign == 1:
         return add(right, left)
-    return _make("+" if sign == 1 else "-", (left, right), INT)
+    return _intern_term("+" if sign == 1 else "-", (left, right), INT)
 
 
-def times(left: Term, right: Term) -> Term:
+def multiply(left: Term, right: Term) -> Term:
     if left.op == "number" and right.op == "number":
-        return number(left.value * right.value)
-    return _make("*", (left, right), INT)
+        return int_literal(left.value * right.value)
+    return _intern_term("*", (left, right), INT)
 
 
 def quotient(left: Term, right: Term) -> Term:
     """Build a floor division by a positive literal."""
     if left.op == "number":
-        return number(left.value // right.value)
-    return _make("div", (left, right), INT)
+        return int_literal(left.value // right.value)
+    return _intern_term("div", (left, right), INT)
 
 
 def remainder(left: Term, right: Term) -> Term:
     """Build the remainder of :func:`quotient`."""
     if left.op == "number":
-        return number(left.value % right.value)
-    return _make("mod", (left, right), INT)
+        return int_literal(left.value % right.value)
+    return _intern_term("mod", (left, right), INT)
 
 
 # -------------------------------------------------------------------------------- quantifiers
@@ -287,17 +287,17 @@ def forall(
     binders: Sequence[Term], guard: Term, body: Term, patterns: Sequence[Pattern] = ()
 ) -> Term:
     """Build ``forall binders. guard => body``."""
-    return negate(_quantified(binders, guard, negate(body), patterns, universal=True))
+    return negate(_build_quantifier(binders, guard, negate(body), patterns, universal=True))
 
 
 def exists(
     binders: Sequence[Term], guard: Term, body: Term, patterns: Sequence[Pattern] = ()
 ) -> Term:
     """Build ``exists binders. guard and body``."""
-    return _quantified(binders, guard, body, patterns, universal=False)
+    return _build_quantifier(binders, guard, body, patterns, universal=False)
 
 
-def _quantified(
+def _build_quantifier(
     binders: Sequence[Term],
     guard: Term,
     body: Term,
@@ -311,8 +311,8 @@ def _quantified(
     found = True
     while found:
         found = False
-        for part in parts(both((guard, body))):
-            solved = _solution(part, left)
+        for part in conjuncts(conjunction((guard, body))):
+            solved = _solve_for_variable(part, left)
             if solved is not None:
                 x, value = solved
                 left.remove(x)
@@ -320,23 +320,23 @@ def _quantified(
                 patterns = [tuple(substitute(p, {x: value}) for p in ps) for ps in patterns]
                 found = True
                 break
-    whole = both((guard, body))
+    whole = conjunction((guard, body))
     left = [x for x in left if x in whole.free]
     if not left or whole in (TRUE, FALSE):
         return whole
     kept = tuple(
         q
         for ps in patterns
-        if (q := tuple(p for p in ps if not p.free.isdisjoint(left))) and _fits(q, left)
+        if (q := tuple(p for p in ps if not p.free.isdisjoint(left))) and _is_valid_pattern(q, left)
     )
     left += [x for x in binders if x not in left and any(x in p.free for q in kept for p in q)]
     if universal:
         inner = implies(guard, negate(body))
-        return negate(_make("forall", (inner,), BOOL, binders=tuple(left), patterns=kept))
-    return _make("exists", (whole,), BOOL, binders=tuple(left), patterns=kept)
+        return negate(_intern_term("forall", (inner,), BOOL, binders=tuple(left), patterns=kept))
+    return _intern_term("exists", (whole,), BOOL, binders=tuple(left), patterns=kept)
 
 
-def parts(f: Term) -> tuple[Term, ...]:
+def conjuncts(f: Term) -> tuple[Term, ...]:
     """Split a formula into conjuncts, also through negated disjunctions and implications."""
     if f.op == "and":
         return f.args
@@ -345,11 +345,11 @@ def parts(f: Term) -> tuple[Term, ...]:
         if inner.op == "or":
             return tuple(negate(a) for a in inner.args)
         if inner.op == "implies":
-            return (*parts(inner.args[0]), *parts(negate(inner.args[1])))
+            return (*conjuncts(inner.args[0]), *conjuncts(negate(inner.args[1])))
     return (f,)
 
 
-def _solution(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
+def _solve_for_variable(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
     """Return a variable and the term that this conjunct equates it with, or None."""
     if part in binders:
         return part, TRUE
@@ -364,7 +364,7 @@ def _solution(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
     return None
 
 
-def _fits(pattern: Pattern, binders: Sequence[Term]) -> bool:
+def _is_valid_pattern(pattern: Pattern, binders: Sequence[Term]) -> bool:
     """Return whether a pattern is a valid trigger: it mentions all variables and has no connective,
     comparison or ``ite``, which the one-point rule may have substituted into it."""
     mentioned = frozenset[Term]().union(*(p.free for p in pattern))
@@ -381,55 +381,55 @@ def substitute(t: Term, values: Mapping[Term, Term]) -> Term:
     """Substitute terms for variables. Bound variables have unique names, so none is captured."""
     memo: dict[Term, Term] = {}
 
-    def go(t: Term) -> Term:
+    def substitute_in(t: Term) -> Term:
         if t.op == "var":
             return values.get(t, t)
         if t.free.isdisjoint(values):
             return t
         found = memo.get(t)
         if found is None:
-            found = memo[t] = rebuild(t, go)
+            found = memo[t] = map_subterms(t, substitute_in)
         return found
 
-    return go(t)
+    return substitute_in(t)
 
 
 @cache
-def renamed(t: Term) -> Term:
+def alpha_normalise(t: Term) -> Term:
     """Drop the patterns and name bound variables by their binding depth (de Bruijn levels), so that
     alpha-equivalent terms become identical."""
     memo: dict[tuple[Term, int, frozenset[tuple[Term, Term]]], Term] = {}
 
-    def go(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
+    def normalise_memoised(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
         if t.op == "var":
             return names.get(t, t)
         key = (t, depth, frozenset((x, names[x]) for x in t.free if x in names))
         found = memo.get(key)
         if found is None:
-            found = memo[key] = bound(t, names, depth)
+            found = memo[key] = normalise_node(t, names, depth)
         return found
 
-    def bound(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
+    def normalise_node(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
         if not t.binders:
-            return rebuild(t, lambda x: go(x, names, depth))
+            return map_subterms(t, lambda x: normalise_memoised(x, names, depth))
         made = tuple(variable(f"bound!{depth + i}", x.sort) for i, x in enumerate(t.binders))
         inner = {**names, **dict(zip(t.binders, made, strict=True))}
-        body = go(t.args[0], inner, depth + len(made))
-        return _make(t.op, (body,), BOOL, binders=made)
+        body = normalise_memoised(t.args[0], inner, depth + len(made))
+        return _intern_term(t.op, (body,), BOOL, binders=made)
 
-    return go(t, {}, 0)
+    return normalise_memoised(t, {}, 0)
 
 
-def rebuild(t: Term, go: Callable[[Term], Term]) -> Term:
+def map_subterms(t: Term, go: Callable[[Term], Term]) -> Term:
     """Rebuild a term with ``go`` applied to each child."""
     args = tuple(map(go, t.args))
     match t.op:
         case "not":
             return negate(args[0])
         case "and":
-            return both(args)
+            return conjunction(args)
         case "or":
-            return either(args)
+            return disjunction(args)
         case "implies":
             return implies(*args)
         case "ite":
@@ -443,15 +443,15 @@ def rebuild(t: Term, go: Callable[[Term], Term]) -> Term:
         case "-":
             return add(args[0], args[1], -1)
         case "*":
-            return times(*args)
+            return multiply(*args)
         case "forall" | "exists":
             patterns = tuple(tuple(map(go, ps)) for ps in t.patterns)
-            kept = tuple(ps for ps in patterns if _fits(ps, t.binders))
+            kept = tuple(ps for ps in patterns if _is_valid_pattern(ps, t.binders))
             if args[0] in (TRUE, FALSE):
                 return args[0]
-            return _make(t.op, args, BOOL, binders=t.binders, patterns=kept)
+            return _intern_term(t.op, args, BOOL, binders=t.binders, patterns=kept)
         case _:
-            return _make(t.op, args, t.sort, name=t.name, value=t.value, function=t.function)
+            return _intern_term(t.op, args, t.sort, name=t.name, value=t.value, function=t.function)
 
 
 def subterms(t: Term) -> Iterator[Term]:

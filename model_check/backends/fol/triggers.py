@@ -18,41 +18,48 @@ from .terms import INT, Function, Pattern, Term
 Lookups = Mapping[Function, Function]
 """Maps each function that reads a sequence at an index to the predicate that marks the lookup."""
 
-__all__ = ["Lookups", "is_tag", "looked_up", "looking", "prenex", "with_pattern"]
+__all__ = [
+    "Lookups",
+    "add_lookup_triggers",
+    "forall_with_triggers",
+    "is_tag",
+    "mark_goal_lookups",
+    "split_quantifier_prefix",
+]
 
 
-def looked_up(f: Term, lookups: Lookups) -> Term:
+def add_lookup_triggers(f: Term, lookups: Lookups) -> Term:
     """Give a hypothesis triggers on its sequence lookups."""
-    return t.both(_one(part, lookups) for part in t.parts(f))
+    return t.conjunction(_add_triggers_to_conjunct(part, lookups) for part in t.conjuncts(f))
 
 
-def _one(f: Term, lookups: Lookups) -> Term:
+def _add_triggers_to_conjunct(f: Term, lookups: Lookups) -> Term:
     if not any(x.sort == INT for y in t.subterms(f) for x in y.binders):
         return f
-    binders, guards, body = prenex(f, _quantified)
-    return with_pattern(binders, guards, body, lookups) or f
+    binders, guards, body = split_quantifier_prefix(f, _has_universal_quantifier)
+    return forall_with_triggers(binders, guards, body, lookups) or f
 
 
-def _quantified(f: Term) -> bool:
+def _has_universal_quantifier(f: Term) -> bool:
     return any(x.op == "forall" for x in t.subterms(f))
 
 
-def looking(goal: Term, lookups: Lookups) -> Term:
+def mark_goal_lookups(goal: Term, lookups: Lookups) -> Term:
     """Mark the sequence lookups of a goal as looked up, whichever part of it is false."""
     made = []
-    for part in t.parts(goal):
-        binders, guards, body = prenex(part, _quantified)
-        whole = t.both((*guards, t.negate(body)))
+    for part in t.conjuncts(goal):
+        binders, guards, body = split_quantifier_prefix(part, _has_universal_quantifier)
+        whole = t.conjunction((*guards, t.negate(body)))
         seen = {
-            t.app(lookups[x.function], x.args): None
+            t.apply_function(lookups[x.function], x.args): None
             for x in t.subterms(whole)
             if x.function is not None and x.function in lookups and x.free <= set(binders)
         }
-        made.append(t.forall(binders, t.both((*guards, *seen)), body))
-    return t.both(made)
+        made.append(t.forall(binders, t.conjunction((*guards, *seen)), body))
+    return t.conjunction(made)
 
 
-def with_pattern(
+def forall_with_triggers(
     binders: list[Term],
     guards: list[Term],
     body: Term,
@@ -61,17 +68,17 @@ def with_pattern(
 ) -> Term | None:
     """Build a universal formula whose pattern is ``chosen``, plus lookups for the indices that it
     does not mention and tags for other variables. Return None if that gives no valid pattern."""
-    premise = t.both(guards)
-    whole = t.both((premise, t.negate(body)))
+    premise = t.conjunction(guards)
+    whole = t.conjunction((premise, t.negate(body)))
     patterns = [list(chosen)]
     covered = {x for p in chosen for x in p.free}
     for x in binders:
         if x.sort == INT and x not in covered:
-            found = _looks(whole, x, set(binders), lookups)
+            found = _lookups_at_index(whole, x, set(binders), lookups)
             if found:
                 patterns = [[*p, y] for p in patterns for y in found]
                 covered |= frozenset().union(*(y.free for y in found[:1]))
-    tags = {g.args[0]: g for g in t.parts(premise) if is_tag(g)}
+    tags = {g.args[0]: g for g in t.conjuncts(premise) if is_tag(g)}
     made: list[Pattern] = []
     for p in patterns[:MOST]:
         known = frozenset().union(*(y.free for y in p)) if p else frozenset()
@@ -87,7 +94,7 @@ MOST = 4
 """The maximum number of alternative patterns for one formula."""
 
 
-def _looks(f: Term, x: Term, binders: set[Term], lookups: Lookups) -> list[Term]:
+def _lookups_at_index(f: Term, x: Term, binders: set[Term], lookups: Lookups) -> list[Term]:
     """Return the lookups of a formula at the index ``x``, one for each sequence."""
     found: dict[Term, None] = {}
     for y in t.subterms(f):
@@ -95,16 +102,18 @@ def _looks(f: Term, x: Term, binders: set[Term], lookups: Lookups) -> list[Term]
             continue
         plain = all(z.op in ("app", "var", "member") for z in t.subterms(y))
         if plain and y.free <= binders:  # a pattern cannot contain arithmetic or `ite`
-            found[t.app(lookups[y.function], y.args)] = None
-    order = sorted(found, key=lambda y: (_depth(y), y.name))
-    return [y for y in order if _depth(y) == _depth(order[0])]
+            found[t.apply_function(lookups[y.function], y.args)] = None
+    order = sorted(found, key=lambda y: (_term_depth(y), y.name))
+    return [y for y in order if _term_depth(y) == _term_depth(order[0])]
 
 
-def _depth(f: Term) -> int:
-    return 1 + max(map(_depth, f.args), default=0)
+def _term_depth(f: Term) -> int:
+    return 1 + max(map(_term_depth, f.args), default=0)
 
 
-def prenex(f: Term, wanted: Callable[[Term], bool]) -> tuple[list[Term], list[Term], Term]:
+def split_quantifier_prefix(
+    f: Term, wanted: Callable[[Term], bool]
+) -> tuple[list[Term], list[Term], Term]:
     """Strip the leading universal quantifiers and premises of a formula while the rest is
     ``wanted``. Return the variables, the premises and the rest."""
     binders: list[Term] = []
@@ -117,7 +126,7 @@ def prenex(f: Term, wanted: Callable[[Term], bool]) -> tuple[list[Term], list[Te
             guards.append(f.args[0])
             f = f.args[1]
         else:
-            parts = t.parts(t.negate(f))
+            parts = t.conjuncts(t.negate(f))
             inside = [x for x in parts if x.op == "not" and wanted(x)]
             inside = [x for x in inside if x.args[0].op in ("forall", "implies")]
             if len(inside) != 1 or t.negate(f) is inside[0]:

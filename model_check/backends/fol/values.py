@@ -27,14 +27,35 @@ from . import terms as t
 from .terms import Term
 
 __all__ = [
-    "Family", "MapValue", "Option", "Rec", "Root", "SeqValue", "SetValue", "Tup", "Union", "Value",
-    "choice", "contains", "families", "fields_of", "filtered", "followed", "joined", "of_class",
-    "of_families", "one_of", "same", "scalar", "union", "within",
+    "BaseSet",
+    "ElementFamily",
+    "MapValue",
+    "OptionValue",
+    "RecordValue",
+    "SeqValue",
+    "SetValue",
+    "TupleValue",
+    "UnionValue",
+    "Value",
+    "as_term",
+    "concatenation_lookup",
+    "element_families",
+    "filter_by_class",
+    "filter_set",
+    "ite_value",
+    "merge_record_cases",
+    "nest_families",
+    "record_cases",
+    "set_contains",
+    "set_from_families",
+    "set_union",
+    "subset_formula",
+    "values_equal",
 ]  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
-class Option:
+class OptionValue:
     """A symbolic optional value. ``value`` is None if it is never present."""
 
     some: Term
@@ -42,20 +63,20 @@ class Option:
 
 
 @dataclass(frozen=True, slots=True)
-class Rec:
+class RecordValue:
     sort: RecordSort
     parts: tuple[Value, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Union:
+class UnionValue:
     """One of several records; exactly one of the conditions holds."""
 
-    cases: tuple[tuple[Term, Rec], ...]
+    cases: tuple[tuple[Term, RecordValue], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Tup:
+class TupleValue:
     parts: tuple[Value, ...]
 
 
@@ -71,7 +92,7 @@ class MapValue:
 
 
 @dataclass(frozen=True, slots=True)
-class Family:
+class ElementFamily:
     """The values ``{value | binders, guard}``. ``patterns`` are used if they cover the variables;
     otherwise the solver infers its own."""
 
@@ -82,67 +103,67 @@ class Family:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Root:
+class BaseSet:
     """The base of a symbolic set: its membership test, and its families with fresh variables.
     ``classes`` has the same for each record class, if they are stored separately."""
 
     contains: Callable[[Value], Term]
-    families: Callable[[], Iterable[Family]]
-    classes: Mapping[Sort, Root] | None = None
+    families: Callable[[], Iterable[ElementFamily]]
+    classes: Mapping[Sort, BaseSet] | None = None
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class SetValue:
     """A symbolic set: a base set plus single elements, each added under a condition."""
 
-    root: Root
+    root: BaseSet
     added: tuple[tuple[Term, Value], ...] = ()
 
 
-Value = Term | Option | Rec | Union | Tup | SeqValue | SetValue | MapValue
+Value = Term | OptionValue | RecordValue | UnionValue | TupleValue | SeqValue | SetValue | MapValue
 
-NOTHING = Root(lambda _: t.FALSE, lambda: ())
+NOTHING = BaseSet(lambda _: t.FALSE, lambda: ())
 
 
-def scalar(v: Value) -> Term:
+def as_term(v: Value) -> Term:
     """Return a value that must be a single term."""
     if not isinstance(v, Term):
         raise InternalError(f"{type(v).__name__} where a term is expected")
     return v
 
 
-def fields_of(v: Value) -> tuple[tuple[Term, Rec], ...]:
+def record_cases(v: Value) -> tuple[tuple[Term, RecordValue], ...]:
     """Return a record or union value as (condition, record) cases."""
     match v:
-        case Rec():
+        case RecordValue():
             return ((t.TRUE, v),)
-        case Union():
+        case UnionValue():
             return v.cases
         case _:
             raise InternalError(f"{type(v).__name__} where a record is expected")
 
 
-def one_of(cases: Sequence[tuple[Term, Rec]]) -> Value:
+def merge_record_cases(cases: Sequence[tuple[Term, RecordValue]]) -> Value:
     """Build a record or union value from (condition, record) cases."""
-    merged: dict[RecordSort, tuple[Term, Rec]] = {}
+    merged: dict[RecordSort, tuple[Term, RecordValue]] = {}
     for when, rec in cases:
         if when is t.FALSE:
             continue
         if rec.sort in merged:
             before, other = merged[rec.sort]
-            joined = choice(when, rec, other)
-            assert isinstance(joined, Rec)
-            merged[rec.sort] = (t.either((before, when)), joined)
+            joined = ite_value(when, rec, other)
+            assert isinstance(joined, RecordValue)
+            merged[rec.sort] = (t.disjunction((before, when)), joined)
         else:
             merged[rec.sort] = (when, rec)
     if len(merged) == 1:
         ((_, rec),) = merged.values()
         return rec
-    return Union(tuple(merged.values()))
+    return UnionValue(tuple(merged.values()))
 
 
 # -------------------------------------------------------------------------------------- choice
-def choice(test: Term, a: Value, b: Value) -> Value:
+def ite_value(test: Term, a: Value, b: Value) -> Value:
     """Build the symbolic value ``a`` if ``test``, else ``b``."""
     if test is t.TRUE or a is b:
         return a
@@ -151,57 +172,59 @@ def choice(test: Term, a: Value, b: Value) -> Value:
     match a, b:
         case Term(), Term():
             return t.ite(test, a, b)
-        case Option(), Option():
+        case OptionValue(), OptionValue():
             some = t.ite(test, a.some, b.some)
             if a.value is None or b.value is None:
-                return Option(some, b.value if a.value is None else a.value)
-            return Option(some, choice(test, a.value, b.value))
-        case Rec(), Rec() if a.sort == b.sort:
+                return OptionValue(some, b.value if a.value is None else a.value)
+            return OptionValue(some, ite_value(test, a.value, b.value))
+        case RecordValue(), RecordValue() if a.sort == b.sort:
             pairs = zip(a.parts, b.parts, strict=True)
-            return Rec(a.sort, tuple(choice(test, x, y) for x, y in pairs))
-        case Rec() | Union(), Rec() | Union():
-            cases = [(t.both((test, c)), r) for c, r in fields_of(a)]
-            cases += [(t.both((t.negate(test), c)), r) for c, r in fields_of(b)]
-            return one_of(cases)
-        case Tup(), Tup():
+            return RecordValue(a.sort, tuple(ite_value(test, x, y) for x, y in pairs))
+        case RecordValue() | UnionValue(), RecordValue() | UnionValue():
+            cases = [(t.conjunction((test, c)), r) for c, r in record_cases(a)]
+            cases += [(t.conjunction((t.negate(test), c)), r) for c, r in record_cases(b)]
+            return merge_record_cases(cases)
+        case TupleValue(), TupleValue():
             pairs = zip(a.parts, b.parts, strict=True)
-            return Tup(tuple(choice(test, x, y) for x, y in pairs))
+            return TupleValue(tuple(ite_value(test, x, y) for x, y in pairs))
         case SeqValue(), SeqValue():
             length = t.ite(test, a.length, b.length)
-            return SeqValue(length, lambda i: choice(test, a.at(i), b.at(i)))
+            return SeqValue(length, lambda i: ite_value(test, a.at(i), b.at(i)))
         case MapValue(), MapValue():
-            return MapValue(lambda k: choice(test, a.at(k), b.at(k)))
+            return MapValue(lambda k: ite_value(test, a.at(k), b.at(k)))
         case SetValue(), SetValue():
-            return _set_choice(test, a, b)
+            return _ite_set(test, a, b)
         case _:
             raise InternalError(f"{type(a).__name__} or {type(b).__name__}")
 
 
-def _set_choice(test: Term, a: SetValue, b: SetValue) -> SetValue:
+def _ite_set(test: Term, a: SetValue, b: SetValue) -> SetValue:
     if a.root is b.root:
         shared = 0
         while shared < min(len(a.added), len(b.added)) and a.added[shared] == b.added[shared]:
             shared += 1
-        extra = [(t.both((test, c)), v) for c, v in a.added[shared:]]
-        extra += [(t.both((t.negate(test), c)), v) for c, v in b.added[shared:]]
+        extra = [(t.conjunction((test, c)), v) for c, v in a.added[shared:]]
+        extra += [(t.conjunction((t.negate(test), c)), v) for c, v in b.added[shared:]]
         return SetValue(a.root, (*a.added[:shared], *extra))
 
-    def all_families() -> Iterator[Family]:
+    def all_families() -> Iterator[ElementFamily]:
         for when, one in ((test, a), (t.negate(test), b)):
-            for f in families(one):
-                yield Family(f.binders, t.both((when, f.guard)), f.value, f.patterns)
+            for f in element_families(one):
+                yield ElementFamily(f.binders, t.conjunction((when, f.guard)), f.value, f.patterns)
 
-    return SetValue(Root(lambda v: t.ite(test, contains(a, v), contains(b, v)), all_families))
+    return SetValue(
+        BaseSet(lambda v: t.ite(test, set_contains(a, v), set_contains(b, v)), all_families)
+    )
 
 
 # --------------------------------------------------------------------------------- sets
-def contains(s: SetValue, v: Value) -> Term:
+def set_contains(s: SetValue, v: Value) -> Term:
     """Build the formula that a value is in the set."""
-    added = (t.both((when, same(v, x))) for when, x in s.added)
-    return t.either((s.root.contains(v), *added))
+    added = (t.conjunction((when, values_equal(v, x))) for when, x in s.added)
+    return t.disjunction((s.root.contains(v), *added))
 
 
-def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
+def element_families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[ElementFamily]:
     """Yield the families of a set's elements, with fresh variables on each call. Those of other
     classes than ``wanted`` may be omitted."""
     root = s.root
@@ -209,108 +232,118 @@ def families(s: SetValue, wanted: RecordSort | None = None) -> Iterator[Family]:
         root = root.classes.get(wanted, root)
     yield from root.families()
     for when, v in s.added:
-        yield Family((), when, v)
+        yield ElementFamily((), when, v)
 
 
 # ------------------------------------------------------------------------------------- equality
-def same(a: Value, b: Value) -> Term:
+def values_equal(a: Value, b: Value) -> Term:
     """Build the formula that two values are equal."""
     match a, b:
         case Term(), Term():
             return t.equal(a, b)
-        case Option(), Option():
+        case OptionValue(), OptionValue():
             if a.value is None or b.value is None:
-                return t.both((t.negate(a.some), t.negate(b.some)))
+                return t.conjunction((t.negate(a.some), t.negate(b.some)))
             if a.some is t.TRUE and b.some is t.TRUE:
-                return same(a.value, b.value)
-            there = t.both((a.some, b.some, same(a.value, b.value)))
-            return t.either((t.both((t.negate(a.some), t.negate(b.some))), there))
-        case Rec(), Rec():
+                return values_equal(a.value, b.value)
+            there = t.conjunction((a.some, b.some, values_equal(a.value, b.value)))
+            return t.disjunction((t.conjunction((t.negate(a.some), t.negate(b.some))), there))
+        case RecordValue(), RecordValue():
             if a.sort != b.sort:
                 return t.FALSE
-            return t.both(same(x, y) for x, y in zip(a.parts, b.parts, strict=True))
-        case Rec() | Union(), Rec() | Union():
-            return t.either(
-                t.both((c, d, same(r, s)))
-                for c, r in fields_of(a)
-                for d, s in fields_of(b)
+            return t.conjunction(values_equal(x, y) for x, y in zip(a.parts, b.parts, strict=True))
+        case RecordValue() | UnionValue(), RecordValue() | UnionValue():
+            return t.disjunction(
+                t.conjunction((c, d, values_equal(r, s)))
+                for c, r in record_cases(a)
+                for d, s in record_cases(b)
                 if r.sort == s.sort
             )
-        case Tup(), Tup():
-            return t.both(same(x, y) for x, y in zip(a.parts, b.parts, strict=True))
+        case TupleValue(), TupleValue():
+            return t.conjunction(values_equal(x, y) for x, y in zip(a.parts, b.parts, strict=True))
         case SeqValue(), SeqValue():
-            i = t.fresh("i", t.INT)
-            inside = t.both((t.compare("<=", t.number(0), i), t.compare("<", i, a.length)))
-            elements = t.forall((i,), inside, same(a.at(i), b.at(i)))
-            return t.both((t.equal(a.length, b.length), elements))
+            i = t.fresh_variable("i", t.INT)
+            inside = t.conjunction(
+                (t.compare("<=", t.int_literal(0), i), t.compare("<", i, a.length))
+            )
+            elements = t.forall((i,), inside, values_equal(a.at(i), b.at(i)))
+            return t.conjunction((t.equal(a.length, b.length), elements))
         case SetValue(), SetValue():
-            return t.both((within(a, b), within(b, a)))
+            return t.conjunction((subset_formula(a, b), subset_formula(b, a)))
         case _:
             raise InternalError(f"{type(a).__name__} == {type(b).__name__}")
 
 
-def within(a: SetValue, b: SetValue) -> Term:
+def subset_formula(a: SetValue, b: SetValue) -> Term:
     """Build the formula that ``a`` is a subset of ``b``."""
-    return t.both(
-        t.forall(f.binders, f.guard, contains(b, f.value), f.patterns) for f in families(a)
+    return t.conjunction(
+        t.forall(f.binders, f.guard, set_contains(b, f.value), f.patterns)
+        for f in element_families(a)
     )
 
 
-def joined(outer: Family, inner: Family) -> Family:
+def nest_families(outer: ElementFamily, inner: ElementFamily) -> ElementFamily:
     """Nest the family ``inner`` in ``outer``. The result has the value of ``inner``."""
     patterns: tuple[t.Pattern, ...] = ()
     if not outer.binders or not inner.binders:
         patterns = (*outer.patterns, *inner.patterns)
     elif outer.patterns and inner.patterns:
         patterns = ((*outer.patterns[0], *inner.patterns[0]),)
-    guard = t.both((outer.guard, inner.guard))
-    return Family((*outer.binders, *inner.binders), guard, inner.value, patterns)
+    guard = t.conjunction((outer.guard, inner.guard))
+    return ElementFamily((*outer.binders, *inner.binders), guard, inner.value, patterns)
 
 
-def followed(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
+def concatenation_lookup(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
     def at(i: Term) -> Value:
         second = right.at(t.add(i, left.length, -1))
-        return choice(t.compare("<", i, left.length), left.at(i), second)
+        return ite_value(t.compare("<", i, left.length), left.at(i), second)
 
     return at
 
 
-def of_families(found: Callable[[], Iterable[Family]]) -> SetValue:
+def set_from_families(found: Callable[[], Iterable[ElementFamily]]) -> SetValue:
     """Build the set of the values of some families."""
 
     def contained(v: Value) -> Term:
-        return t.either(t.exists(f.binders, f.guard, same(v, f.value), f.patterns) for f in found())
+        return t.disjunction(
+            t.exists(f.binders, f.guard, values_equal(v, f.value), f.patterns) for f in found()
+        )
 
-    return SetValue(Root(contained, found))
+    return SetValue(BaseSet(contained, found))
 
 
-def union(a: SetValue, b: SetValue) -> SetValue:
+def set_union(a: SetValue, b: SetValue) -> SetValue:
     if b.root is NOTHING:
         return SetValue(a.root, (*a.added, *b.added))
     return SetValue(
-        Root(
-            lambda v: t.either((contains(a, v), contains(b, v))),
-            lambda: [*families(a), *families(b)],
+        BaseSet(
+            lambda v: t.disjunction((set_contains(a, v), set_contains(b, v))),
+            lambda: [*element_families(a), *element_families(b)],
         )
     )
 
 
-def filtered(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
+def filter_set(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
     return SetValue(
-        Root(
-            lambda v: t.both((contains(s, v), keep(v))),
-            lambda: [replace(f, guard=t.both((f.guard, keep(f.value)))) for f in families(s)],
+        BaseSet(
+            lambda v: t.conjunction((set_contains(s, v), keep(v))),
+            lambda: [
+                replace(f, guard=t.conjunction((f.guard, keep(f.value))))
+                for f in element_families(s)
+            ],
         )
     )
 
 
-def of_class(found: Iterable[Family], records: tuple[RecordSort, ...]) -> Iterator[Family]:
+def filter_by_class(
+    found: Iterable[ElementFamily], records: tuple[RecordSort, ...]
+) -> Iterator[ElementFamily]:
     """Restrict families to the records of these classes."""
     for f in found:
-        if isinstance(f.value, Rec) and f.value.sort in records:
+        if isinstance(f.value, RecordValue) and f.value.sort in records:
             yield f
             continue
-        cases = [(when, r) for when, r in fields_of(f.value) if r.sort in records]
+        cases = [(when, r) for when, r in record_cases(f.value) if r.sort in records]
         if cases:
-            there = t.either(when for when, _ in cases)
-            yield replace(f, guard=t.both((f.guard, there)), value=one_of(cases))
+            there = t.disjunction(when for when, _ in cases)
+            yield replace(f, guard=t.conjunction((f.guard, there)), value=merge_record_cases(cases))

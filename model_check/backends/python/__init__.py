@@ -7,8 +7,8 @@ meaning:
 - sorts are numbered, so sizes, quorums, constants and keys of maps are literals;
 - parameters are bound by loops, each opened just before the first statement that mentions it, so
   that a guard on the first parameter is tested before the second is enumerated;
-- a state is a tuple of cells (:mod:`..cells`), and a statement makes a new version of a cell, so
-  that nothing has to be undone between two choices.
+- a state is a tuple of cells (:mod:`..state_layout`), and a statement makes a new version of a
+  cell, so that nothing has to be undone between two choices.
 
 **Order of evaluation** is that of the IR, from left to right and lazily: what a guard protects is
 evaluated only if the guard holds, so generated code fails in the states in which Python does.
@@ -19,6 +19,6 @@ evaluated only if the guard holds, so generated code fails in the states in whic
 :mod:`.values` or :mod:`.collections`.
 """
 
-from .module import Emitted, Routine, emit
+from .module import GeneratedFunction, GeneratedModule, emit_module
 
-__all__ = ["Emitted", "Routine", "emit"]
+__all__ = ["GeneratedFunction", "GeneratedModule", "emit_module"]

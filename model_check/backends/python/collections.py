@@ -19,130 +19,143 @@ from ...ir.sorts import (
     TupleSort,
     records_of,
 )
-from .function import Domain, Function, python
-from .text import joined, row
+from .function import EmittedIterable, FunctionBuilder, emit_expression
+from .text import format_connective, format_tuple
 
-__all__ = ["conditions_outwards", "conjuncts", "domain_of", "is_emptiness", "universe", "updated"]
+__all__ = [
+    "conjuncts",
+    "emit_add_or_remove",
+    "emit_all_values",
+    "emit_iterable",
+    "hoist_filters",
+    "is_emptiness_test",
+]
 
 LITERAL_UP_TO = 64
 """Domains up to this size are emitted as literals, which iterate faster than a range."""
 
 
 # ---------------------------------------------------------------------- membership and size
-@python.register
-def _(e: n.In, f: Function) -> str:
-    c, x = e.collection, python(e.of, f)
+@emit_expression.register
+def _(e: n.In, f: FunctionBuilder) -> str:
+    c, x = e.collection, emit_expression(e.of, f)
     bag = isinstance(c.sort, BagSort)
-    split = f.split(c)
+    split = f.split_field(c)
     if split is not None:
-        names = split.names(records_of(e.of.sort))
+        names = split.cell_variables(records_of(e.of.sort))
         if len(names) == 1:
-            return _held(x, names[0], bag)
-        return f.once(x, lambda x: joined("or", [_held(x, name, bag) for name in names]))
+            return _emit_membership(x, names[0], bag)
+        return f.evaluate_once(
+            x, lambda x: format_connective("or", [_emit_membership(x, name, bag) for name in names])
+        )
     match c:
         case n.Of(collection=inner, record=record) if records_of(e.of.sort) == (record,):
-            return python(n.In(e.of, inner, span=e.span), f)
+            return emit_expression(n.In(e.of, inner, span=e.span), f)
         case n.Range():
-            return f"({x} in range({python(c.low, f)}, {python(c.high, f)}))"
+            return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
         case n.All() if not isinstance(e.of.sort, OptionSort):
             return "True"
         case n.SetOf() if c.items and not bag:
-            return f"({x} in {row([python(i, f) for i in c.items])})"
+            return f"({x} in {format_tuple([emit_expression(i, f) for i in c.items])})"
         case n.Members() | n.Fold(op=n.Op.SET):
-            return f"({x} in {domain_of(c, f).text})"
+            return f"({x} in {emit_iterable(c, f).text})"
         case _ if isinstance(c.sort, SubsetSort):
-            return f"({x} in {domain_of(c, f).text})"
+            return f"({x} in {emit_iterable(c, f).text})"
         case _:
-            return _held(x, python(c, f), bag)
+            return _emit_membership(x, emit_expression(c, f), bag)
 
 
-def _held(x: str, collection: str, bag: bool) -> str:
+def _emit_membership(x: str, collection: str, bag: bool) -> str:
     return f"(bag_count({collection}, {x}) > 0)" if bag else f"({x} in {collection})"
 
 
-@python.register
-def _(e: n.Count, f: Function) -> str:
-    split, x = f.split(e.bag), python(e.element, f)
-    names = [python(e.bag, f)] if split is None else split.names(records_of(e.element.sort))
+@emit_expression.register
+def _(e: n.Count, f: FunctionBuilder) -> str:
+    split, x = f.split_field(e.bag), emit_expression(e.element, f)
+    names = (
+        [emit_expression(e.bag, f)]
+        if split is None
+        else split.cell_variables(records_of(e.element.sort))
+    )
     if len(names) == 1:
         return f"bag_count({names[0]}, {x})"
-    return f.once(x, lambda x: f"({' + '.join(f'bag_count({s}, {x})' for s in names)})")
+    return f.evaluate_once(x, lambda x: f"({' + '.join(f'bag_count({s}, {x})' for s in names)})")
 
 
-@python.register
-def _(e: n.Size, f: Function) -> str:
-    split = f.split(e.of)
+@emit_expression.register
+def _(e: n.Size, f: FunctionBuilder) -> str:
+    split = f.split_field(e.of)
     if isinstance(e.of.sort, BagSort):
-        names = [python(e.of, f)] if split is None else split.names()
-        return f"{f.module.operation('bag_size')}[{', '.join(names)},]"
+        names = [emit_expression(e.of, f)] if split is None else split.cell_variables()
+        return f"{f.module.memo_table('bag_size')}[{', '.join(names)},]"
     if split is not None:
-        return f"({' + '.join(f'len({name})' for name in split.names())})"
+        return f"({' + '.join(f'len({name})' for name in split.cell_variables())})"
     match e.of:
         case n.All():
-            return str(f.codec.size(e.of.of))
+            return str(f.codec.sort_size(e.of.of))
         case _:
-            return f"len({domain_of(e.of, f).text})"
+            return f"len({emit_iterable(e.of, f).text})"
 
 
 # --------------------------------------------------------------------------- sets and bags
-@python.register
-def _(e: n.With | n.Without, f: Function) -> str:
-    text = python(e.collection, f)
-    return updated(e, text, python(e.element, f), f)
+@emit_expression.register
+def _(e: n.With | n.Without, f: FunctionBuilder) -> str:
+    text = emit_expression(e.collection, f)
+    return emit_add_or_remove(e, text, emit_expression(e.element, f), f)
 
 
-def updated(e: n.With | n.Without, text: str, x: str, f: Function) -> str:
+def emit_add_or_remove(e: n.With | n.Without, text: str, x: str, f: FunctionBuilder) -> str:
     """Emit one set or bag with ``x`` added or removed."""
     if isinstance(e.sort, BagSort):
         operation = "bag_add" if isinstance(e, n.With) else "bag_remove"
     else:
         operation = "add" if isinstance(e, n.With) else "discard"
-    return f"{f.module.operation(operation)}[{text}, {x}]"
+    return f"{f.module.memo_table(operation)}[{text}, {x}]"
 
 
-@python.register
-def _(e: n.SetOf, f: Function) -> str:
+@emit_expression.register
+def _(e: n.SetOf, f: FunctionBuilder) -> str:
     if not e.items:
         return "frozenset()"
     made = "bag_of" if isinstance(e.sort, BagSort) else "frozenset"
-    return f"{made}({row([python(x, f) for x in e.items])})"
+    return f"{made}({format_tuple([emit_expression(x, f) for x in e.items])})"
 
 
-@python.register
-def _(e: n.All, f: Function) -> str:
-    values = f"frozenset({f.codec.values(e.of)!r})"
-    return f.module.table(("all", e.of), f"ALL_{e.of}".upper(), values)
+@emit_expression.register
+def _(e: n.All, f: FunctionBuilder) -> str:
+    values = f"frozenset({f.codec.all_values(e.of)!r})"
+    return f.module.define_table(("all", e.of), f"ALL_{e.of}".upper(), values)
 
 
-@python.register
-def _(e: n.Members, f: Function) -> str:
+@emit_expression.register
+def _(e: n.Members, f: FunctionBuilder) -> str:
     assert isinstance(e.of.sort, SubsetSort)
-    return f"{f.module.member_sets(e.of.sort)}[{python(e.of, f)}]"
+    return f"{f.module.member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
 
 
-@python.register
-def _(e: n.Of, f: Function) -> str:
-    domain = domain_of(e, f)
-    if f.split(e.collection) is not None and not domain.pairs:
+@emit_expression.register
+def _(e: n.Of, f: FunctionBuilder) -> str:
+    domain = emit_iterable(e, f)
+    if f.split_field(e.collection) is not None and not domain.pairs:
         return domain.text
-    return f"frozenset([x for {domain.target('x')} in {domain.text}])"
+    return f"frozenset([x for {domain.loop_target('x')} in {domain.text}])"
 
 
 # -------------------------------------------------------------------------------- sequences
-@python.register
-def _(e: n.At, f: Function) -> str:
-    return f"{python(e.of, f)}[{_natural(e.index, f)}]"
+@emit_expression.register
+def _(e: n.At, f: FunctionBuilder) -> str:
+    return f"{emit_expression(e.of, f)}[{_emit_checked_index(e.index, f)}]"
 
 
-@python.register
-def _(e: n.Slice, f: Function) -> str:
-    low, high = ("" if x is None else _natural(x, f) for x in (e.low, e.high))
-    return f"{python(e.of, f)}[{low}:{high}]"
+@emit_expression.register
+def _(e: n.Slice, f: FunctionBuilder) -> str:
+    low, high = ("" if x is None else _emit_checked_index(x, f) for x in (e.low, e.high))
+    return f"{emit_expression(e.of, f)}[{low}:{high}]"
 
 
-def _natural(e: n.Expr, f: Function) -> str:
+def _emit_checked_index(e: n.Expr, f: FunctionBuilder) -> str:
     """Emit an index or slice bound, with a check that it is not negative."""
-    text = python(e, f)
+    text = emit_expression(e, f)
     if text.isdigit():
         return text
     return (
@@ -152,92 +165,95 @@ def _natural(e: n.Expr, f: Function) -> str:
     )
 
 
-@python.register
-def _(e: n.Range, f: Function) -> str:
-    return f"tuple({domain_of(e, f).text})"
+@emit_expression.register
+def _(e: n.Range, f: FunctionBuilder) -> str:
+    return f"tuple({emit_iterable(e, f).text})"
 
 
 # ----------------------------------------------------------------------------------- domains
-def universe(sort: Sort, f: Function) -> str:
+def emit_all_values(sort: Sort, f: FunctionBuilder) -> str:
     """Emit all values of a finite sort, in order."""
-    values = f.codec.values(sort)
+    values = f.codec.all_values(sort)
     if len(values) <= LITERAL_UP_TO:
         return repr(values)
     if values == tuple(range(len(values))):
         return f"range({len(values)})"
-    return f.module.table(("universe", sort), f"ALL_{sort}", repr(values))
+    return f.module.define_table(("universe", sort), f"ALL_{sort}", repr(values))
 
 
-def domain_of(e: n.Expr, f: Function) -> Domain:
+def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
     """Emit the iterable for a loop over a finite domain; each element of a set or bag comes
     once."""
-    split = f.split(e)
+    split = f.split_field(e)
     bag = isinstance(e.sort, BagSort)
     if split is not None:
-        return Domain(f"({', '.join(f'*{x}' for x in split.names())},)", bag)
+        return EmittedIterable(f"({', '.join(f'*{x}' for x in split.cell_variables())},)", bag)
     match e:
         case n.All():
-            return Domain(universe(e.of, f))
+            return EmittedIterable(emit_all_values(e.of, f))
         case n.Range():
-            return Domain(f"range({python(e.low, f)}, {python(e.high, f)})")
+            return EmittedIterable(
+                f"range({emit_expression(e.low, f)}, {emit_expression(e.high, f)})"
+            )
         case n.Members():
-            return domain_of(e.of, f)
+            return emit_iterable(e.of, f)
         case n.Of():
-            return _of_class(e, f)
+            return _emit_class_filter(e, f)
         case n.Fold(op=n.Op.SET):
-            return Domain(f"{{{comprehension(e, f)}}}")
+            return EmittedIterable(f"{{{emit_comprehension(e, f)}}}")
         case n.Fold(op=n.Op.SEQ):
-            return Domain(f"[{comprehension(e, f)}]")
+            return EmittedIterable(f"[{emit_comprehension(e, f)}]")
         case _ if isinstance(e.sort, SubsetSort):
-            return Domain(f"{f.module.members(e.sort)}[{python(e, f)}]")
+            return EmittedIterable(f"{f.module.members_table(e.sort)}[{emit_expression(e, f)}]")
         case _:
-            return Domain(python(e, f), bag)
+            return EmittedIterable(emit_expression(e, f), bag)
 
 
-def _of_class(e: n.Of, f: Function) -> Domain:
+def _emit_class_filter(e: n.Of, f: FunctionBuilder) -> EmittedIterable:
     """Emit the iterable of the elements of one record class."""
     bag = isinstance(e.collection.sort, BagSort)
-    split = f.split(e.collection)
+    split = f.split_field(e.collection)
     if split is not None:
-        (name,) = split.names((e.record,))
-        return Domain(name, bag)
-    inner = domain_of(e.collection, f)
+        (name,) = split.cell_variables((e.record,))
+        return EmittedIterable(name, bag)
+    inner = emit_iterable(e.collection, f)
     assert isinstance(e.collection.sort, SetSort | BagSort)
     if records_of(e.collection.sort.of) == (e.record,):
         return inner
     test = f"x{'[0]' * inner.pairs}[0] == {f.codec.tags[e.record]}"
-    return Domain(f"[x for x in {inner.text} if {test}]", inner.pairs)
+    return EmittedIterable(f"[x for x in {inner.text} if {test}]", inner.pairs)
 
 
 # ---------------------------------------------------------------------------- comprehensions
-@python.register
-def _(e: n.Fold, f: Function) -> str:
+@emit_expression.register
+def _(e: n.Fold, f: FunctionBuilder) -> str:
     match e.op:
-        case n.Op.ALL | n.Op.ANY if is_emptiness(e):
-            domain = domain_of(e.generators[0].domain, f).text
+        case n.Op.ALL | n.Op.ANY if is_emptiness_test(e):
+            domain = emit_iterable(e.generators[0].domain, f).text
             return f"(len({domain}) {'>' if e.op is n.Op.ANY else '=='} 0)"
         case n.Op.ALL | n.Op.ANY:
-            return f"{e.op.value}({comprehension(e, f)})"
+            return f"{e.op.value}({emit_comprehension(e, f)})"
         case n.Op.LOOP:
-            name, first, rounds = walk.loop_of(e)
-            start, over = python(first, f), domain_of(rounds.domain, f)
-            elements = f"[x for {over.target('x')} in {over.text}]"
+            name, first, rounds = walk.loop_components(e)
+            start, over = emit_expression(first, f), emit_iterable(rounds.domain, f)
+            elements = f"[x for {over.loop_target('x')} in {over.text}]"
             with f.scope():
-                step = f"lambda {f.bound(name)}, {f.bound(rounds.name)}: {python(e.body, f)}"
+                parameters = f"{f.bind_local(name)}, {f.bind_local(rounds.name)}"
+                step = f"lambda {parameters}: {emit_expression(e.body, f)}"
             return f"reduce({step}, {elements}, {start})"
         case n.Op.SUM:
-            return f"sum([{comprehension(e, f)}])"
+            return f"sum([{emit_comprehension(e, f)}])"
         case n.Op.MIN | n.Op.MAX:
-            default = "" if e.default is None else f", default={python(e.default, f)}"
-            return f"{e.op.value}([{comprehension(e, f)}]{default})"
+            default = "" if e.default is None else f", default={emit_expression(e.default, f)}"
+            return f"{e.op.value}([{emit_comprehension(e, f)}]{default})"
         case n.Op.SET:
-            return f"frozenset({domain_of(e, f).text})"
+            return f"frozenset({emit_iterable(e, f).text})"
         case n.Op.SEQ:
-            return f"tuple({domain_of(e, f).text})"
+            return f"tuple({emit_iterable(e, f).text})"
 
 
-@python.register
-def _(e: n.MapOf, f: Function) -> str:
+@emit_expression.register
+def _(e: n.MapOf, f: FunctionBuilder) -> str:
     assert isinstance(e.sort, MapSort)
     keys = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
     generators = tuple(
@@ -245,26 +261,26 @@ def _(e: n.MapOf, f: Function) -> str:
         for name, sort in zip(e.names, keys, strict=True)
     )
     listed = n.Fold(n.Op.SEQ, e.value, generators, SeqSort(e.value.sort), span=e.span)
-    return python(listed, f)
+    return emit_expression(listed, f)
 
 
-def is_emptiness(e: n.Fold) -> bool:
+def is_emptiness_test(e: n.Fold) -> bool:
     """Return whether a quantifier only tests for emptiness: ``any(True for _ in votes)``."""
     (g, *rest) = e.generators
     value = e.op is n.Op.ANY
     return not rest and g.where is None and isinstance(e.body, n.Literal) and e.body.value is value
 
 
-def comprehension(e: n.Fold, f: Function) -> str:
+def emit_comprehension(e: n.Fold, f: FunctionBuilder) -> str:
     """Emit ``body for x in domain if where ...``."""
     with f.scope():
         loops = []
-        for g in conditions_outwards(e.generators):
-            domain = domain_of(g.domain, f)
-            loops.append(f"for {domain.target(f.bound(g.name))} in {domain.text}")
+        for g in hoist_filters(e.generators):
+            domain = emit_iterable(g.domain, f)
+            loops.append(f"for {domain.loop_target(f.bind_local(g.name))} in {domain.text}")
             if g.where is not None:
-                loops.append(f"if {python(g.where, f)}")
-        return " ".join([python(e.body, f), *loops])
+                loops.append(f"if {emit_expression(g.where, f)}")
+        return " ".join([emit_expression(e.body, f), *loops])
 
 
 def conjuncts(e: n.Expr | None) -> list[n.Expr]:
@@ -279,7 +295,7 @@ def _conjunction(parts: list[n.Expr]) -> n.Expr | None:
     return n.And(tuple(parts), BOOL, span=parts[0].span)
 
 
-def conditions_outwards(generators: Sequence[n.Generator]) -> list[n.Generator]:
+def hoist_filters(generators: Sequence[n.Generator]) -> list[n.Generator]:
     """Hoist each filter to the outermost generator in which it can be evaluated.
 
     Only leading conjuncts move, and only out of a loop over a whole sort. A sort is not empty, so
@@ -292,7 +308,7 @@ def conditions_outwards(generators: Sequence[n.Generator]) -> list[n.Generator]:
         while (
             parts
             and isinstance(made[i].domain, n.All)
-            and made[i].name not in walk.variables(parts[0])
+            and made[i].name not in walk.variable_names(parts[0])
         ):
             moved.append(parts.pop(0))
         if moved:

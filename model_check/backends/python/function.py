@@ -15,18 +15,25 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.show import show_stmt
 from ...ir.sorts import RecordSort, records_of
-from ..cells import Cell
-from .tables import Tables
-from .text import identifier, is_atom, unused
+from ..state_layout import StateCell
+from .tables import ModuleTables
+from .text import is_atom, to_identifier, unique_name
 
 __all__ = [
-    "CONTINUE", "NEVER", "RETURN", "Domain", "Fail", "Function", "Slot", "Split",
-    "python",
+    "CONTINUE",
+    "NEVER",
+    "RETURN",
+    "EmittedIterable",
+    "FunctionBuilder",
+    "GuardFailure",
+    "SplitField",
+    "VariableVersion",
+    "emit_expression",
 ]  # fmt: skip
 
 
 @dataclass(frozen=True)
-class Slot:
+class VariableVersion:
     """The Python variable that currently holds a local or cell.
 
     ``level`` is the number of parameter loops that were open when it was created. At the same level
@@ -44,65 +51,65 @@ UNSET = -2
 
 
 @dataclass(frozen=True)
-class Fail:
+class GuardFailure:
     """The code to run when a guard fails; ``leaves`` says that it works from inside any loop."""
 
     lines: tuple[str, ...]
     leaves: bool = False
 
 
-CONTINUE = Fail(("continue",))
-RETURN = Fail(("return",), leaves=True)
+CONTINUE = GuardFailure(("continue",))
+RETURN = GuardFailure(("return",), leaves=True)
 
 
 @dataclass(frozen=True)
-class Domain:
+class EmittedIterable:
     """The source of an iterable; ``pairs`` says that its elements come with a number of copies."""
 
     text: str
     pairs: bool = False
 
-    def target(self, name: str) -> str:
+    def loop_target(self, name: str) -> str:
         return f"{name}, _" if self.pairs else name
 
 
 @dataclass(frozen=True)
-class Split:
+class SplitField:
     """The cells of a field that is split by record class. Asking for a name marks the cell as
     read."""
 
-    cells: tuple[Cell, ...]
-    named: Callable[[Cell], str]
+    cells: tuple[StateCell, ...]
+    named: Callable[[StateCell], str]
 
     @property
     def records(self) -> list[RecordSort | None]:
         return [c.record for c in self.cells]
 
-    def names(self, records: Iterable[RecordSort] | None = None) -> list[str]:
+    def cell_variables(self, records: Iterable[RecordSort] | None = None) -> list[str]:
         """Return the names of the cells of these classes, or of all."""
         wanted = None if records is None else set(records)
         return [self.named(c) for c in self.cells if wanted is None or c.record in wanted]
 
 
 @singledispatch
-def python(e: n.Expr, f: Function) -> str:
+def emit_expression(e: n.Expr, f: FunctionBuilder) -> str:
     """Emit the Python expression for ``e`` at the current point of the function ``f``."""
     raise Unsupported(f"{e.span}: the interpreter does not support {type(e).__name__}")
 
 
 @dataclass
-class Function:
+class FunctionBuilder:
     """Builds the source of one generated function."""
 
-    module: Tables
+    module: ModuleTables
     blank: bool = False  # in init: no cell has a value yet
     counting: bool = False
     unguarded: bool = False  # may run on values that the enclosing guards exclude
     lines: list[str] = field(default_factory=list)
     depth: int = 1
     level: int = 0
-    fail: Fail = RETURN
-    locals: dict[str, Slot] = field(default_factory=dict)
+    fail: GuardFailure = RETURN
+    locals: dict[str, VariableVersion] = field(default_factory=dict)
     unbound: dict[str, n.Parameter] = field(default_factory=dict)
     read: set[int] = field(default_factory=set)
     read_after: set[int] = field(default_factory=set)
@@ -112,13 +119,18 @@ class Function:
         self.codec = self.module.codec
         self.names = set(self.module.names)
         first = UNSET if self.blank else NEVER
-        self.before = {c.number: Slot(self.new(c.name), first) for c in self.module.cells.all}
+        self.before = {
+            c.number: VariableVersion(self.fresh_name(c.name), first)
+            for c in self.module.cells.all_cells
+        }
         self.now = dict(self.before)
-        self.after = {c.number: self.new(f"after_{c.name}") for c in self.module.cells.all}
+        self.after = {
+            c.number: self.fresh_name(f"after_{c.name}") for c in self.module.cells.all_cells
+        }
         self.commented: Span | None = None
 
     # ---------------------------------------------------------------------------- writing
-    def write(self, line: str) -> None:
+    def write_line(self, line: str) -> None:
         self.lines.append("    " * self.depth + line)
 
     @contextlib.contextmanager
@@ -127,20 +139,20 @@ class Function:
         start = len(self.lines)
         yield
         if all(line.lstrip().startswith("#") for line in self.lines[start:]):
-            self.write("pass")
+            self.write_line("pass")
         self.depth -= 1
 
-    def unless(self, text: str, fail: Fail) -> None:
+    def emit_unless(self, text: str, fail: GuardFailure) -> None:
         """Emit ``if not text:`` followed by ``fail``."""
-        self.write(f"if (not {text}):")
-        self.do(fail)
+        self.write_line(f"if (not {text}):")
+        self.emit_failure(fail)
 
-    def do(self, fail: Fail) -> None:
+    def emit_failure(self, fail: GuardFailure) -> None:
         with self.indented():
             for line in fail.lines:
-                self.write(line)
+                self.write_line(line)
 
-    def comment(self, s: n.Stmt) -> None:
+    def comment_statement(self, s: n.Stmt) -> None:
         """Emit a statement's line of the specification as a comment, once."""
         if s.span == self.commented and s.span.line:
             return
@@ -156,16 +168,16 @@ class Function:
             self.lines.append("    " * self.depth + f"# {where} {d.name}")
 
     # ------------------------------------------------------------------------------ names
-    def new(self, wanted: str) -> str:
+    def fresh_name(self, wanted: str) -> str:
         """Return a Python name that the function does not use yet."""
-        made = unused(identifier(wanted), self.names)
+        made = unique_name(to_identifier(wanted), self.names)
         self.names.add(made)
         return made
 
-    def bound(self, name: str) -> str:
+    def bind_local(self, name: str) -> str:
         """Allocate the Python name of an immutable local: a parameter or a loop variable."""
-        made = self.new(name)
-        self.locals[name] = Slot(made, NEVER)
+        made = self.fresh_name(name)
+        self.locals[name] = VariableVersion(made, NEVER)
         return made
 
     @contextlib.contextmanager
@@ -175,93 +187,97 @@ class Function:
         yield
         self.names, self.locals = names, known
 
-    def once(self, text: str, use: Callable[[str], str]) -> str:
+    def evaluate_once(self, text: str, use: Callable[[str], str]) -> str:
         """Emit an expression that uses the value of ``text`` several times but evaluates it
         once."""
         if is_atom(text):
             return use(text)
         with self.scope():
-            name = self.new("x")
+            name = self.fresh_name("x")
             return f"(lambda {name}: {use(name)})({text})"
 
-    def named(self, text: str, wanted: str) -> str:
+    def assign_temporary(self, text: str, wanted: str) -> str:
         """Assign ``text`` to a temporary, unless it is a name or number, and return that."""
         if is_atom(text):
             return text
-        name = self.new(wanted)
-        self.write(f"{name} = {text}")
+        name = self.fresh_name(wanted)
+        self.write_line(f"{name} = {text}")
         return name
 
     # ------------------------------------------------------------------------------- cells
-    def cell(self, cell: Cell) -> str:
+    def read_cell(self, cell: StateCell) -> str:
         """Return the variable that currently holds a cell, and mark the cell as read."""
         self.read.add(cell.number)
         return self.now[cell.number].name
 
-    def cell_after(self, cell: Cell) -> str:
+    def read_next_cell(self, cell: StateCell) -> str:
         self.read_after.add(cell.number)
         return self.after[cell.number]
 
-    def state(self) -> str:
-        return f"({', '.join(self.now[c.number].name for c in self.module.cells.all)},)"
+    def emit_state_tuple(self) -> str:
+        return f"({', '.join(self.now[c.number].name for c in self.module.cells.all_cells)},)"
 
-    def tag(self, cell: Cell) -> int:
+    def record_tag(self, cell: StateCell) -> int:
         """Return the record tag of a cell that holds one record class."""
         assert cell.record is not None
         return self.codec.tags[cell.record]
 
-    def part(self, text: str, cell: Cell, bag: bool) -> str:
+    def emit_class_filter(self, text: str, cell: StateCell, bag: bool) -> str:
         """Emit the elements of a collection that belong to a cell's record class."""
-        tag = self.tag(cell)
+        tag = self.record_tag(cell)
         return f"frozenset([x for x in {text} if x{'[0]' * bag}[0] == {tag}])"
 
-    def split(self, e: n.Expr) -> Split | None:
+    def split_field(self, e: n.Expr) -> SplitField | None:
         """Return the cells of a Set or Bag field that is split by class, and otherwise None."""
-        if not isinstance(e, n.Field | n.After) or not self.module.cells.split(e.name):
+        if not isinstance(e, n.Field | n.After) or not self.module.cells.is_split(e.name):
             return None
-        named = self.cell if isinstance(e, n.Field) else self.cell_after
-        return Split(self.module.cells.of_field[e.name], named)
+        named = self.read_cell if isinstance(e, n.Field) else self.read_next_cell
+        return SplitField(self.module.cells.of_field[e.name], named)
 
     # --------------------------------------------------------------------------- versions
-    def write_to(self, slots: dict[int, Slot] | dict[str, Slot], key: int | str) -> str:
+    def writable_variable(
+        self, slots: dict[int, VariableVersion] | dict[str, VariableVersion], key: int | str
+    ) -> str:
         """Return the variable to which a new value of a local or cell is assigned."""
-        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # each table has one key type
+        table: dict[int | str, VariableVersion] = slots  # type: ignore[assignment]  # each table has one key type
         slot = table.get(key)
         if slot is not None and slot.level == self.level:
             return slot.name
         if slot is None:
-            name = self.new(str(key))
+            name = self.fresh_name(str(key))
         elif slot.level == UNSET:
             name = slot.name
         else:
-            name = self.new(f"new_{slot.name.removeprefix('new_')}")
-        table[key] = Slot(name, self.level)
+            name = self.fresh_name(f"new_{slot.name.removeprefix('new_')}")
+        table[key] = VariableVersion(name, self.level)
         return name
 
-    def keep_versions(self, body: Iterable[n.Stmt]) -> None:
+    def prepare_assigned_variables(self, body: Iterable[n.Stmt]) -> None:
         """Before a branch or loop, copy what it assigns into writable variables, so that both
         branches and every iteration assign the same ones."""
         body = tuple(body)
         numbers: dict[int, None] = {}
         for s in walk.statements_in(body):
             if isinstance(s, n.Assign):
-                numbers.update(dict.fromkeys(self.touched(s)))
+                numbers.update(dict.fromkeys(self.assigned_cells(s)))
         for number in numbers:
-            self._keep(self.now, number)
+            self._copy_to_writable(self.now, number)
         for s in walk.statements_in(body):
             if isinstance(s, n.Let):
-                self._keep(self.locals, s.name)
+                self._copy_to_writable(self.locals, s.name)
 
-    def _keep(self, slots: dict[int, Slot] | dict[str, Slot], key: int | str) -> None:
-        table: dict[int | str, Slot] = slots  # type: ignore[assignment]  # each table has one key type
+    def _copy_to_writable(
+        self, slots: dict[int, VariableVersion] | dict[str, VariableVersion], key: int | str
+    ) -> None:
+        table: dict[int | str, VariableVersion] = slots  # type: ignore[assignment]  # each table has one key type
         old = table.get(key)
-        new = self.write_to(slots, key)
+        new = self.writable_variable(slots, key)
         if old is not None and old.level != UNSET and old.name != new:
             if isinstance(key, int):
                 self.read.add(key)
-            self.write(f"{new} = {old.name}")
+            self.write_line(f"{new} = {old.name}")
 
-    def touched(self, s: n.Assign) -> list[int]:
+    def assigned_cells(self, s: n.Assign) -> list[int]:
         """Return the cells that an assignment can change."""
         cells = self.module.cells.of_field[s.field]
         value = s.value

@@ -9,17 +9,17 @@ from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort
-from ..cells import Cells
 from ..codec import Codec
-from .function import Fail, Function, python
-from .statements import statement, steps
-from .tables import Routine, Tables
+from ..state_layout import StateLayout
+from .function import FunctionBuilder, GuardFailure, emit_expression
+from .statements import emit_action_body, emit_statement
+from .tables import GeneratedFunction, ModuleTables
 
-__all__ = ["Emitted", "Routine", "emit"]
+__all__ = ["GeneratedFunction", "GeneratedModule", "emit_module"]
 
 
 @dataclass
-class Emitted:
+class GeneratedModule:
     """The generated module, and the function for each part of the specification.
 
     ``shown`` returns the source tidied for display. ``guards`` lists, for each action, the Require
@@ -29,163 +29,179 @@ class Emitted:
 
     text: str
     shown: Callable[[], str]
-    initial: Routine
-    actions: list[Routine]
-    successors: Routine
-    properties: dict[str, Routine]
-    premises: dict[str, Routine]
-    images: dict[str, Routine]
-    counters: dict[str, Routine]
+    initial: GeneratedFunction
+    actions: list[GeneratedFunction]
+    successors: GeneratedFunction
+    properties: dict[str, GeneratedFunction]
+    premises: dict[str, GeneratedFunction]
+    images: dict[str, GeneratedFunction]
+    counters: dict[str, GeneratedFunction]
     guards: dict[str, tuple[n.Require | n.Choose, ...]]
-    looping: list[Routine]
-    helpers: dict[str, Routine]
+    looping: list[GeneratedFunction]
+    helpers: dict[str, GeneratedFunction]
 
 
-def emit(
+def emit_module(
     spec: n.Spec,
     codec: Codec,
-    cells: Cells,
+    cells: StateLayout,
     premises: dict[str, n.Expr],
-    abstract: dict[str, Cells],
+    abstract: dict[str, StateLayout],
     *,
     counting: bool = False,
-) -> Emitted:
+) -> GeneratedModule:
     """Generate the Python source of a specification in one universe.
 
     **In** ``spec`` after :func:`~..passes.inline_effects.inline_effects`. ``premises`` gives the
     premise of each invariant that has one, and ``abstract`` the state layout of each refinement's
     abstract protocol. Guard counters are emitted only with ``counting``.
     """
-    module = Module(spec, codec, cells)
-    initial = module.initial()
-    steps = [module.action(a) for a in spec.actions]
-    successors = module.successors(steps)
-    return Emitted(
+    module = ModuleBuilder(spec, codec, cells)
+    initial = module.emit_initial()
+    steps = [module.emit_action(a) for a in spec.actions]
+    successors = module.emit_successors(steps)
+    return GeneratedModule(
         initial=initial,
         actions=steps,
         successors=successors,
-        properties={p.name: module.property(p) for p in spec.properties},
-        premises={name: module.premise(name, e) for name, e in premises.items()},
-        images={r.name: module.image(r, abstract[r.name]) for r in spec.refinements},
-        counters={a.name: module.counter(a) for a in spec.actions if counting},
-        guards={a.name: tuple(walk.conditions_of(a.body)) for a in spec.actions},
-        looping=[r for name, r in module.helpers.items() if _loops(spec.function(name))],
+        properties={p.name: module.emit_property(p) for p in spec.properties},
+        premises={name: module.emit_premise(name, e) for name, e in premises.items()},
+        images={
+            r.name: module.emit_refinement_mapping(r, abstract[r.name]) for r in spec.refinements
+        },
+        counters={a.name: module.emit_guard_counter(a) for a in spec.actions if counting},
+        guards={a.name: tuple(walk.guards_of(a.body)) for a in spec.actions},
+        looping=[
+            r for name, r in module.helpers.items() if _has_comprehension(spec.function(name))
+        ],
         helpers=module.helpers,
-        text=module.text(),
-        shown=partial(module.text, tidied=True),
+        text=module.source_text(),
+        shown=partial(module.source_text, tidied=True),
     )
 
 
-def _mentions(text: str, name: str) -> bool:
+def _mentions_name(text: str, name: str) -> bool:
     return any(not after[:1].isalnum() for after in text.split(name)[1:])
 
 
-def _loops(f: n.Function) -> bool:
-    return any(isinstance(e, n.Fold) for e in walk.everything_in(f.body))
+def _has_comprehension(f: n.Function) -> bool:
+    return any(isinstance(e, n.Fold) for e in walk.subexpressions(f.body))
 
 
-class Module(Tables):
+class ModuleBuilder(ModuleTables):
     """Emits the functions of one specification."""
 
     unguarded = False  # whether helpers also run on values that guards exclude
 
-    def helper(self, name: str) -> Routine:
+    def emit_helper(self, name: str) -> GeneratedFunction:
         """Return the generated function of a helper, emitting it on first use."""
         if name not in self.helpers:
             function = self.spec.function(name)
-            made = Function(self, unguarded=self.unguarded)
-            parameters = [made.bound(x) for x, _ in function.parameters]
+            made = FunctionBuilder(self, unguarded=self.unguarded)
+            parameters = [made.bind_local(x) for x, _ in function.parameters]
             made.comment_declaration(function)
             for s in function.body:
-                statement(s, made)
-            self.helpers[name] = self.finish(made, self.functions[name], parameters)
+                emit_statement(s, made)
+            self.helpers[name] = self.finish_function(made, self.functions[name], parameters)
         return self.helpers[name]
 
-    def property(self, p: n.Property) -> Routine:
-        made = Function(self)
+    def emit_property(self, p: n.Property) -> GeneratedFunction:
+        made = FunctionBuilder(self)
         made.comment_declaration(p)
-        parameters = [made.bound(x.name) for x in p.parameters]
+        parameters = [made.bind_local(x.name) for x in p.parameters]
         for s in p.body:
-            statement(s, made)
-        return self.finish(made, self.properties[p.name], parameters)
+            emit_statement(s, made)
+        return self.finish_function(made, self.properties[p.name], parameters)
 
-    def premise(self, name: str, e: n.Expr) -> Routine:
-        made = Function(self)
-        made.write(f"# whether {name} says anything of the state")
-        statement(n.Return(e, span=e.span), made)
-        return self.finish(made, self.name(f"{name}_premise"), [])
+    def emit_premise(self, name: str, e: n.Expr) -> GeneratedFunction:
+        made = FunctionBuilder(self)
+        made.write_line(f"# whether {name} says anything of the state")
+        emit_statement(n.Return(e, span=e.span), made)
+        return self.finish_function(made, self.fresh_global_name(f"{name}_premise"), [])
 
-    def finish(self, made: Function, name: str, parameters: Sequence[str]) -> Routine:
+    def finish_function(
+        self, made: FunctionBuilder, name: str, parameters: Sequence[str]
+    ) -> GeneratedFunction:
         """Emit a function's signature, now that its body has determined which cells it reads."""
-        before = [c for c in self.cells.all if c.number in made.read]
-        after = [c for c in self.cells.all if c.number in made.read_after]
+        before = [c for c in self.cells.all_cells if c.number in made.read]
+        after = [c for c in self.cells.all_cells if c.number in made.read_after]
         arguments = [*parameters, *(made.before[c.number].name for c in before)]
         arguments += [made.after[c.number] for c in after]
         self.blocks.append([f"def {name}({', '.join(arguments)}):", *made.lines])
-        return Routine(name, tuple(c.number for c in before), tuple(c.number for c in after))
+        return GeneratedFunction(
+            name, tuple(c.number for c in before), tuple(c.number for c in after)
+        )
 
-    def initial(self) -> Routine:
-        made = Function(self, blank=True, fail=Fail(("return out",), leaves=True))
+    def emit_initial(self) -> GeneratedFunction:
+        made = FunctionBuilder(self, blank=True, fail=GuardFailure(("return out",), leaves=True))
         made.comment_declaration(self.spec.init)
-        made.write("out = []")
-        steps(self.spec.init, made, lambda: made.write(f"out.append({made.state()})"))
-        made.write("return out")
+        made.write_line("out = []")
+        emit_action_body(
+            self.spec.init, made, lambda: made.write_line(f"out.append({made.emit_state_tuple()})")
+        )
+        made.write_line("return out")
         self.blocks.append(["def initial():", *made.lines])
-        return Routine("initial")
+        return GeneratedFunction("initial")
 
-    def action(self, a: n.Action) -> Routine:
+    def emit_action(self, a: n.Action) -> GeneratedFunction:
         name = self.actions[a.name]
-        made = Function(self)
+        made = FunctionBuilder(self)
         made.comment_declaration(a)
-        made.write(f"({', '.join(made.before[c.number].name for c in self.cells.all)},) = state")
-        chosen = {p.name: made.bound(p.name) for p in a.parameters}
+        made.write_line(
+            f"({', '.join(made.before[c.number].name for c in self.cells.all_cells)},) = state"
+        )
+        chosen = {p.name: made.bind_local(p.name) for p in a.parameters}
 
         written: set[int] = set()
 
-        def reached() -> None:
+        def emit_successor() -> None:
             arguments = "".join(f"{chosen[p.name]}, " for p in a.parameters)
             written.update(c for c, slot in made.now.items() if slot != made.before[c])
-            target = made.state() if walk.fields_written(a.body) else "state"
-            made.write(f"out.append(({a.name!r}, ({arguments}), {target}))")
+            target = made.emit_state_tuple() if walk.fields_written(a.body) else "state"
+            made.write_line(f"out.append(({a.name!r}, ({arguments}), {target}))")
 
-        steps(a, made, reached)
+        emit_action_body(a, made, emit_successor)
         self.blocks.append([f"def {name}(state, out):", *made.lines])
         # `read` also has cells that are only passed on unchanged, so search the source instead.
         apart = ("#", "out.append((")
         _, *lines = (x for x in made.lines if not x.lstrip().startswith(apart))
         text = " ".join(lines)
-        read = {c for c in made.read if _mentions(text, made.before[c].name)}
-        return Routine(name, tuple(sorted(written | read)))
+        read = {c for c in made.read if _mentions_name(text, made.before[c].name)}
+        return GeneratedFunction(name, tuple(sorted(written | read)))
 
-    def counter(self, a: n.Action) -> Routine:
+    def emit_guard_counter(self, a: n.Action) -> GeneratedFunction:
         """Emit a copy of an action that counts how often each guard is evaluated and holds."""
-        name = self.name(f"count_{a.name}")
-        made = Function(self, counting=True)
-        made.write(f"({', '.join(made.before[c.number].name for c in self.cells.all)},) = state")
+        name = self.fresh_global_name(f"count_{a.name}")
+        made = FunctionBuilder(self, counting=True)
+        made.write_line(
+            f"({', '.join(made.before[c.number].name for c in self.cells.all_cells)},) = state"
+        )
         for p in a.parameters:
-            made.bound(p.name)
-        steps(a, made, lambda: made.write("pass"))
+            made.bind_local(p.name)
+        emit_action_body(a, made, lambda: made.write_line("pass"))
         self.blocks.append([f"def {name}(state, asked, held):", *made.lines])
-        return Routine(name)
+        return GeneratedFunction(name)
 
-    def successors(self, steps: list[Routine]) -> Routine:
+    def emit_successors(self, steps: list[GeneratedFunction]) -> GeneratedFunction:
         body = ["out = []", *(f"{r.name}(state, out)" for r in steps)]
         body.append("return transitions(out)")
         self.blocks.append(["def successors(state):", *(f"    {line}" for line in body)])
-        return Routine("successors")
+        return GeneratedFunction("successors")
 
-    def image(self, r: n.Refinement, abstract: Cells) -> Routine:
+    def emit_refinement_mapping(self, r: n.Refinement, abstract: StateLayout) -> GeneratedFunction:
         """Emit the refinement mapping from a state to the cells of the abstract state."""
-        made = Function(self)
+        made = FunctionBuilder(self)
         made.comment_declaration(r)
         for let in r.bindings:
-            statement(let, made)
+            emit_statement(let, made)
         values: list[str] = []
         mapping = dict(r.mapping)
         for f in r.abstract.fields:
-            value = made.named(python(mapping[f.name], made), "value")
+            value = made.assign_temporary(emit_expression(mapping[f.name], made), "value")
             for cell in abstract.of_field[f.name]:
                 bag = isinstance(f.sort, BagSort)
-                values.append(value if cell.record is None else made.part(value, cell, bag))
-        made.write(f"return ({', '.join(values)},)")
-        return self.finish(made, self.images[r.name], [])
+                values.append(
+                    value if cell.record is None else made.emit_class_filter(value, cell, bag)
+                )
+        made.write_line(f"return ({', '.join(values)},)")
+        return self.finish_function(made, self.images[r.name], [])

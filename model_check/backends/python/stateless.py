@@ -10,44 +10,44 @@ from types import CodeType
 
 from ...ir import nodes as n
 from .. import prelude
-from ..cells import Cells
 from ..codec import Codec, Value
-from .function import Function, python
-from .module import Module
+from ..state_layout import StateLayout
+from .function import FunctionBuilder, emit_expression
+from .module import ModuleBuilder
 
-__all__ = ["Stateless"]
+__all__ = ["StatelessCompiler"]
 
 
-class Stateless:
+class StatelessCompiler:
     """Compiles expressions of one instance, whose helpers read no state."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
         bare = replace(spec, fields=(), actions=(), properties=(), refinements=())
-        self._module = Module(bare, codec, Cells(bare, codec))
+        self._module = ModuleBuilder(bare, codec, StateLayout(bare, codec))
         self._module.unguarded = True
         self._globals = {name: getattr(prelude, name) for name in prelude.__all__}
 
-    def function(self, e: n.Expr, variables: Sequence[str]) -> Callable[..., Value]:
+    def compile_expression(self, e: n.Expr, variables: Sequence[str]) -> Callable[..., Value]:
         """Compile an expression. Where it is undefined, the function raises LookupError, ValueError
         or ZeroDivisionError."""
-        made = Function(self._module, unguarded=True)
+        made = FunctionBuilder(self._module, unguarded=True)
         tables, helpers = len(self._module.tables), len(self._module.helpers)
-        text = f"lambda {', '.join(map(made.bound, variables))}: {python(e, made)}"
+        text = f"lambda {', '.join(map(made.bind_local, variables))}: {emit_expression(e, made)}"
         while self._module.blocks:
-            exec(_compiled("\n".join(self._module.blocks.pop()), "exec"), self._globals)
+            exec(_compile_cached("\n".join(self._module.blocks.pop()), "exec"), self._globals)
         for helper in list(self._module.helpers.values())[helpers:]:
             self._globals[helper.name] = cache(self._globals[helper.name])
         if new := list(self._module.tables.items())[tables:]:
             for name, value in new:
-                self._globals[name] = eval(_compiled(value), self._globals)
+                self._globals[name] = eval(_compile_cached(value), self._globals)
             # Again, so that no variable has the name of a new table.
-            return self.function(e, variables)
-        function: Callable[..., Value] = eval(_compiled(text), self._globals)
+            return self.compile_expression(e, variables)
+        function: Callable[..., Value] = eval(_compile_cached(text), self._globals)
         return function
 
 
 @lru_cache(4096)
-def _compiled(text: str, mode: str = "eval") -> CodeType:
+def _compile_cached(text: str, mode: str = "eval") -> CodeType:
     """Compile source that was generated from the specification alone."""
     with warnings.catch_warnings(action="ignore", category=SyntaxWarning):
         code: CodeType = compile(text, "<expression>", mode)

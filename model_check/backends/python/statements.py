@@ -23,27 +23,34 @@ from ...ir.sorts import (
     UnionSort,
     records_of,
 )
-from .claims import guard, result
-from .collections import conjuncts, domain_of, universe, updated
-from .function import CONTINUE, UNSET, Domain, Fail, Function, python
+from .collections import conjuncts, emit_add_or_remove, emit_all_values, emit_iterable
+from .conditions import emit_guard, emit_return
+from .function import (
+    CONTINUE,
+    UNSET,
+    EmittedIterable,
+    FunctionBuilder,
+    GuardFailure,
+    emit_expression,
+)
 
-__all__ = ["statement", "steps"]
+__all__ = ["emit_action_body", "emit_statement"]
 
 
-def steps(a: n.Action, f: Function, reached: Callable[[], None]) -> None:
+def emit_action_body(a: n.Action, f: FunctionBuilder, reached: Callable[[], None]) -> None:
     """Emit the body of an action. ``reached`` emits the code for each enabled choice."""
     f.unbound = {p.name: p for p in a.parameters if not p.drawn}
     depth = f.depth
-    for s in a.body if f.counting else _single_guards(a.body):
+    for s in a.body if f.counting else _split_conjunctive_guards(a.body):
         lets = {x.name for x in walk.statements_in((s,)) if isinstance(x, n.Let)}
-        _open_loops(walk.variables((s,)) | lets, f)
-        statement(s, f)
-    _open_loops(f.unbound, f)
+        _open_parameter_loops(walk.variable_names((s,)) | lets, f)
+        emit_statement(s, f)
+    _open_parameter_loops(f.unbound, f)
     reached()
     f.depth = depth
 
 
-def _single_guards(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
+def _split_conjunctive_guards(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
     """Split conjunctive guards, so that each conjunct is tested once its parameters are bound."""
     for s in body:
         if isinstance(s, n.Require) and isinstance(s.condition, n.And):
@@ -52,207 +59,213 @@ def _single_guards(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
             yield s
 
 
-def _open_loops(mentioned: Iterable[str], f: Function) -> None:
+def _open_parameter_loops(mentioned: Iterable[str], f: FunctionBuilder) -> None:
     """Emit loops over the parameters in ``mentioned`` that are not bound yet."""
     wanted = set(mentioned)
     for name in [x for x in f.unbound if x in wanted]:
         p = f.unbound.pop(name)
-        _open_loop(_parameter(name, f), universe(p.sort, f), f)
+        _open_loop(_parameter_variable(name, f), emit_all_values(p.sort, f), f)
 
 
-def _parameter(name: str, f: Function) -> str:
-    return f.locals[name].name if name in f.locals else f.bound(name)
+def _parameter_variable(name: str, f: FunctionBuilder) -> str:
+    return f.locals[name].name if name in f.locals else f.bind_local(name)
 
 
-def _open_loop(target: str, domain: str, f: Function) -> None:
-    f.write(f"for {target} in {domain}:")
+def _open_loop(target: str, domain: str, f: FunctionBuilder) -> None:
+    f.write_line(f"for {target} in {domain}:")
     f.depth += 1
     f.level += 1
     f.fail = CONTINUE
 
 
-def statement(s: n.Stmt, f: Function) -> None:
+def emit_statement(s: n.Stmt, f: FunctionBuilder) -> None:
     """Emit one statement, after a comment with its source line."""
-    f.comment(s)
+    f.comment_statement(s)
     match s:
         case n.Require():
             if f.counting:
-                f.write(f"asked[{f.guard_number}] += 1")
-            guard(s.condition, f, f.fail)
+                f.write_line(f"asked[{f.guard_number}] += 1")
+            emit_guard(s.condition, f, f.fail)
             if f.counting:
-                f.write(f"held[{f.guard_number}] += 1")
+                f.write_line(f"held[{f.guard_number}] += 1")
                 f.guard_number += 1
         case n.Choose():
-            _choose(s, f)
+            _emit_choose(s, f)
         case n.Let():
-            value = python(s.value, f)
-            f.write(f"{f.write_to(f.locals, s.name)} = {value}")
+            value = emit_expression(s.value, f)
+            f.write_line(f"{f.writable_variable(f.locals, s.name)} = {value}")
         case n.Assign():
-            _assign(s, f)
+            _emit_assignment(s, f)
         case n.Branch():
-            _branch(s, f)
+            _emit_branch(s, f)
         case n.Loop():
-            _loop(s, f)
+            _emit_loop(s, f)
         case n.Return():
             assert s.value is not None
-            result(s.value, f)
+            emit_return(s.value, f)
         case n.Perform():
             raise InternalError(f"{s.span}: `{show_stmt(s)}` was not inlined")
         case _:
             assert_never(s)
 
 
-def _branch(s: n.Branch, f: Function) -> None:
-    f.keep_versions((*s.then, *s.orelse))
-    f.write(f"if {python(s.test, f)}:")
-    _block(s.then, f)
+def _emit_branch(s: n.Branch, f: FunctionBuilder) -> None:
+    f.prepare_assigned_variables((*s.then, *s.orelse))
+    f.write_line(f"if {emit_expression(s.test, f)}:")
+    _emit_block(s.then, f)
     rest = s.orelse
     # Python allows only 100 indentation levels.
     while len(rest) == 1 and isinstance(rest[0], n.Branch):
-        f.write(f"elif {python(rest[0].test, f)}:")
-        _block(rest[0].then, f)
+        f.write_line(f"elif {emit_expression(rest[0].test, f)}:")
+        _emit_block(rest[0].then, f)
         rest = rest[0].orelse
     if rest:
-        f.write("else:")
-        _block(rest, f)
+        f.write_line("else:")
+        _emit_block(rest, f)
 
 
-def _block(body: tuple[n.Stmt, ...], f: Function) -> None:
+def _emit_block(body: tuple[n.Stmt, ...], f: FunctionBuilder) -> None:
     with f.indented():
         for s in body:
-            statement(s, f)
+            emit_statement(s, f)
 
 
 # ---------------------------------------------------------------------------------- choices
-def _choose(s: n.Choose, f: Function) -> None:
-    domain = _chosen_from(s, f)
-    name = _parameter(s.name, f)
+def _emit_choose(s: n.Choose, f: FunctionBuilder) -> None:
+    domain = _emit_choice_domain(s, f)
+    name = _parameter_variable(s.name, f)
     if f.counting:
-        listed = f.new("choices")
-        f.write(f"{listed} = list({domain.text})")
-        f.write(f"asked[{f.guard_number}] += 1")
-        f.write(f"held[{f.guard_number}] += len({listed}) > 0")
+        listed = f.fresh_name("choices")
+        f.write_line(f"{listed} = list({domain.text})")
+        f.write_line(f"asked[{f.guard_number}] += 1")
+        f.write_line(f"held[{f.guard_number}] += len({listed}) > 0")
         f.guard_number += 1
         domain = replace(domain, text=listed)
-    _open_loop(domain.target(name), domain.text, f)
+    _open_loop(domain.loop_target(name), domain.text, f)
 
 
-def _chosen_from(s: n.Choose, f: Function) -> Domain:
+def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
     """Emit the distinct values of a drawn parameter, in an order that is the same in every run."""
     assert isinstance(s.domain.sort, SetSort | BagSort | SeqSort | SubsetSort)
     wanted = records_of(s.sort)
-    split = f.split(s.domain)
+    split = f.split_field(s.domain)
     if split is not None:
-        names = split.names(wanted)
+        names = split.cell_variables(wanted)
         text = names[0] if len(names) == 1 else f"({', '.join(f'*{x}' for x in names)})"
-        domain = Domain(text, isinstance(s.domain.sort, BagSort))
+        domain = EmittedIterable(text, isinstance(s.domain.sort, BagSort))
     else:
-        domain = domain_of(s.domain, f)
+        domain = emit_iterable(s.domain, f)
         if isinstance(s.domain.sort, SeqSort) and not isinstance(s.domain, n.Range):
-            domain = Domain(f"dict.fromkeys({domain.text})")
+            domain = EmittedIterable(f"dict.fromkeys({domain.text})")
         if set(records_of(s.domain.sort.of)) - set(wanted):
             tags = sorted(f.codec.tags[r] for r in wanted)
             tag = f"x{'[0]' * domain.pairs}[0]"
             test = f"{tag} == {tags[0]}" if len(tags) == 1 else f"{tag} in {tuple(tags)}"
             domain = replace(domain, text=f"[x for x in {domain.text} if {test}]")
-    if _holds_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
+    if _may_contain_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
         if domain.text.isidentifier():  # a set, not a list built from several
-            ordered = f"{f.module.operation('order')}[{domain.text},]"
+            ordered = f"{f.module.memo_table('order')}[{domain.text},]"
         else:
             ordered = f"order({domain.text})"
         domain = replace(domain, text=ordered)
     return domain
 
 
-def _holds_none(sort: Sort) -> bool:
+def _may_contain_none(sort: Sort) -> bool:
     """Return whether a value of this sort can contain None."""
     match sort:
         case OptionSort():
             return True
         case RecordSort():
-            return any(_holds_none(s) for _, s in sort.fields)
+            return any(_may_contain_none(s) for _, s in sort.fields)
         case UnionSort():
-            return any(map(_holds_none, sort.records))
+            return any(map(_may_contain_none, sort.records))
         case TupleSort():
-            return any(map(_holds_none, sort.items))
+            return any(map(_may_contain_none, sort.items))
         case SeqSort() | SetSort() | BagSort():
-            return _holds_none(sort.of)
+            return _may_contain_none(sort.of)
         case MapSort():
-            return _holds_none(sort.value)
+            return _may_contain_none(sort.value)
         case _:
             return False
 
 
 # ------------------------------------------------------------------------------------ loops
-def _loop(s: n.Loop, f: Function) -> None:
-    f.keep_versions(s.body)
-    domain = domain_of(s.domain, f)
+def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
+    f.prepare_assigned_variables(s.body)
+    domain = emit_iterable(s.domain, f)
     outer = f.fail
     guarded = any(isinstance(x, n.Require) for x in walk.statements_in(s.body))
     failed = ""
     if guarded and not outer.leaves:
-        failed = f.new("failed")
-        f.write(f"{failed} = False")
-        f.fail = Fail((f"{failed} = True", "break"))
-    f.write(f"for {domain.target(f.bound(s.name))} in {domain.text}:")
-    _block(s.body, f)
+        failed = f.fresh_name("failed")
+        f.write_line(f"{failed} = False")
+        f.fail = GuardFailure((f"{failed} = True", "break"))
+    f.write_line(f"for {domain.loop_target(f.bind_local(s.name))} in {domain.text}:")
+    _emit_block(s.body, f)
     del f.locals[s.name]
     f.fail = outer
     if failed:
-        f.write(f"if {failed}:")
-        f.do(outer)
+        f.write_line(f"if {failed}:")
+        f.emit_failure(outer)
 
 
 # ------------------------------------------------------------------------------ assignments
-def _assign(s: n.Assign, f: Function) -> None:
+def _emit_assignment(s: n.Assign, f: FunctionBuilder) -> None:
     cells = f.module.cells.of_field[s.field]
-    if not f.module.cells.split(s.field):
-        text = python(s.value, f)
-        f.write(f"{f.write_to(f.now, cells[0].number)} = {text}")
+    if not f.module.cells.is_split(s.field):
+        text = emit_expression(s.value, f)
+        f.write_line(f"{f.writable_variable(f.now, cells[0].number)} = {text}")
         return
-    for cell, text in zip(cells, _parts(s.value, s.field, f), strict=True):
+    for cell, text in zip(cells, _emit_per_cell(s.value, s.field, f), strict=True):
         slot = f.now[cell.number]
         if slot.level == UNSET or text != slot.name:
-            f.write(f"{f.write_to(f.now, cell.number)} = {text}")
+            f.write_line(f"{f.writable_variable(f.now, cell.number)} = {text}")
 
 
-def _parts(e: n.Expr, field_name: str, f: Function) -> list[str]:
+def _emit_per_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
     """Emit a set or bag of records as one expression for each cell of the assigned field."""
     cells = f.module.cells.of_field[field_name]
     bag = isinstance(e.sort, BagSort)
-    split = f.split(e)
+    split = f.split_field(e)
     if split is not None and split.records == [c.record for c in cells]:
-        return split.names()
+        return split.cell_variables()
     match e:
         case n.With() | n.Without():
-            texts = _parts(e.collection, field_name, f)
+            texts = _emit_per_cell(e.collection, field_name, f)
             changed = records_of(e.element.sort)
-            x = python(e.element, f)
+            x = emit_expression(e.element, f)
             if len(changed) > 1:
-                x = f.named(x, "value")
+                x = f.assign_temporary(x, "value")
             for i, cell in enumerate(cells):
                 if cell.record in changed:
-                    new = updated(e, texts[i], x, f)
+                    new = emit_add_or_remove(e, texts[i], x, f)
                     if len(changed) > 1:
-                        new = f"({new} if {x}[0] == {f.tag(cell)} else {texts[i]})"
+                        new = f"({new} if {x}[0] == {f.record_tag(cell)} else {texts[i]})"
                     texts[i] = new
             return texts
         case n.SetOf(items=()):
             return ["frozenset()"] * len(cells)
         case n.UnionOf() | n.Minus():
-            return _combined(e, field_name, f)
+            return _emit_union_or_difference(e, field_name, f)
         case _:
-            whole = f.named(python(e, f), "value")
-            return [f.part(whole, c, bag) for c in cells]
+            whole = f.assign_temporary(emit_expression(e, f), "value")
+            return [f.emit_class_filter(whole, c, bag) for c in cells]
 
 
-def _combined(e: n.UnionOf | n.Minus, field_name: str, f: Function) -> list[str]:
+def _emit_union_or_difference(
+    e: n.UnionOf | n.Minus, field_name: str, f: FunctionBuilder
+) -> list[str]:
     """Emit a union or difference cell by cell, skipping cells that the right side cannot affect."""
-    left = _parts(e.left, field_name, f)
+    left = _emit_per_cell(e.left, field_name, f)
     assert isinstance(e.right.sort, SetSort)
     cells = f.module.cells.of_field[field_name]
     there = records_of(e.right.sort.of)
-    right = _parts(e.right, field_name, f) if len(there) > 1 else [python(e.right, f)] * len(left)
+    right = (
+        _emit_per_cell(e.right, field_name, f)
+        if len(there) > 1
+        else [emit_expression(e.right, f)] * len(left)
+    )
     operator = "|" if isinstance(e, n.UnionOf) else "-"
     return [
         f"({a} {operator} {b})" if c.record in there else a

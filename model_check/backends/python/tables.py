@@ -11,11 +11,11 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import Sort, SubsetSort
 from .. import prelude
-from ..cells import Cells
 from ..codec import Codec
-from .text import identifier, tidy, unused
+from ..state_layout import StateLayout
+from .text import tidy_line, to_identifier, unique_name
 
-__all__ = ["Routine", "Tables"]
+__all__ = ["GeneratedFunction", "ModuleTables"]
 
 RESERVED = {
     *keyword.kwlist,
@@ -42,7 +42,7 @@ OPERATIONS = {
 
 
 @dataclass(frozen=True)
-class Routine:
+class GeneratedFunction:
     """A generated function: its name, and the cells it takes, before and after a step."""
 
     name: str
@@ -50,30 +50,30 @@ class Routine:
     after: tuple[int, ...] = ()
 
 
-class Tables(ABC):
+class ModuleTables(ABC):
     """The source of the generated module so far, with its names and constant tables."""
 
-    def __init__(self, spec: n.Spec, codec: Codec, cells: Cells) -> None:
+    def __init__(self, spec: n.Spec, codec: Codec, cells: StateLayout) -> None:
         self.spec = spec
         self.codec = codec
         self.cells = cells
         self.names = set(RESERVED)
-        self.in_text = names_in(spec)
-        self.functions = {f.name: self.name(f.name) for f in spec.functions}
-        self.actions = {a.name: self.name(a.name) for a in spec.actions}
-        self.properties = {p.name: self.name(p.name) for p in spec.properties}
-        self.images = {r.name: self.name(r.name) for r in spec.refinements}
+        self.in_text = local_names(spec)
+        self.functions = {f.name: self.fresh_global_name(f.name) for f in spec.functions}
+        self.actions = {a.name: self.fresh_global_name(a.name) for a in spec.actions}
+        self.properties = {p.name: self.fresh_global_name(p.name) for p in spec.properties}
+        self.images = {r.name: self.fresh_global_name(r.name) for r in spec.refinements}
         self.tables: dict[str, str] = {}
         self.blocks: list[list[str]] = []
-        self.helpers: dict[str, Routine] = {}
+        self.helpers: dict[str, GeneratedFunction] = {}
         self._table_names: dict[object, str] = {}
 
-    def text(self, *, tidied: bool = False) -> str:
+    def source_text(self, *, tidied: bool = False) -> str:
         """Return the module's source; ``tidied`` for display, which takes longer than running
         it."""
         blocks = self.blocks
         if tidied:
-            blocks = [[first, *map(tidy, rest)] for first, *rest in blocks]
+            blocks = [[first, *map(tidy_line, rest)] for first, *rest in blocks]
         head = [
             f'"""{self.spec.name}, generated from its specification."""',
             "",
@@ -83,43 +83,45 @@ class Tables(ABC):
         ]
         return "\n".join("\n".join(block) + "\n\n" for block in [head, *blocks])
 
-    def name(self, wanted: str) -> str:
+    def fresh_global_name(self, wanted: str) -> str:
         """Allocate a fresh module-level name."""
-        made = unused(identifier(wanted), self.names | self.in_text)
+        made = unique_name(to_identifier(wanted), self.names | self.in_text)
         self.names.add(made)
         return made
 
-    def table(self, key: object, wanted: str, value: str) -> str:
+    def define_table(self, key: object, wanted: str, value: str) -> str:
         """Return the name of a module-level constant, defining it on first use."""
         if key not in self._table_names:
-            self._table_names[key] = name = self.name(wanted)
+            self._table_names[key] = name = self.fresh_global_name(wanted)
             self.tables[name] = value
         return self._table_names[key]
 
-    def operation(self, name: str) -> str:
+    def memo_table(self, name: str) -> str:
         """Return the name of the memo table for an operation on cells."""
-        self.table("same", "SAME", "{}")
-        return self.table(("operation", name), OPERATIONS[name], f"Remembered({name}, SAME)")
+        self.define_table("same", "SAME", "{}")
+        return self.define_table(("operation", name), OPERATIONS[name], f"Remembered({name}, SAME)")
 
-    def members(self, sort: SubsetSort) -> str:
+    def members_table(self, sort: SubsetSort) -> str:
         """Return the name of the table of each subset's members."""
-        return self.table(("members", sort), sort.name.upper(), repr(self.codec.members(sort)))
+        return self.define_table(
+            ("members", sort), sort.name.upper(), repr(self.codec.subset_members(sort))
+        )
 
-    def member_sets(self, sort: SubsetSort) -> str:
-        sets = tuple(map(frozenset, self.codec.members(sort)))
-        return self.table(("sets", sort), f"{sort.name.upper()}_SETS", repr(sets))
+    def member_sets_table(self, sort: SubsetSort) -> str:
+        sets = tuple(map(frozenset, self.codec.subset_members(sort)))
+        return self.define_table(("sets", sort), f"{sort.name.upper()}_SETS", repr(sets))
 
-    def constant(self, name: str, sort: Sort) -> str:
-        value = repr(self.codec.constant(name, sort))
+    def emit_constant(self, name: str, sort: Sort) -> str:
+        value = repr(self.codec.constant_value(name, sort))
         simple = len(value) <= 12 and not value.startswith("frozenset")
-        return value if simple else self.table(("constant", name), name.upper(), value)
+        return value if simple else self.define_table(("constant", name), name.upper(), value)
 
     @abstractmethod
-    def helper(self, name: str) -> Routine:
+    def emit_helper(self, name: str) -> GeneratedFunction:
         """Return the generated function of a helper, emitting it on first use."""
 
 
-def names_in(spec: n.Spec) -> set[str]:
+def local_names(spec: n.Spec) -> set[str]:
     """Return every name that a local can have, so that no function or table gets it."""
     bodies = [
         *(a.body for a in (spec.init, *spec.actions)),
@@ -130,5 +132,5 @@ def names_in(spec: n.Spec) -> set[str]:
     found.update(x.name for p in spec.properties for x in p.parameters)
     found.update(name for f in spec.functions for name, _ in f.parameters)
     for body in bodies:
-        found.update(walk.names_bound(body))
-    return {identifier(name) for name in found}
+        found.update(walk.bound_names(body))
+    return {to_identifier(name) for name in found}

@@ -8,15 +8,23 @@ import re
 from collections.abc import Sequence
 from typing import ClassVar
 
-__all__ = ["identifier", "is_atom", "joined", "negated", "row", "tidy", "unused"]
+__all__ = [
+    "format_connective",
+    "format_not",
+    "format_tuple",
+    "is_atom",
+    "tidy_line",
+    "to_identifier",
+    "unique_name",
+]
 
 
-def identifier(text: str) -> str:
+def to_identifier(text: str) -> str:
     """Convert an IR name, such as ``chosen'`` or ``Base.m``, to a Python identifier."""
     return re.sub(r"\W", "_", text.replace("'", "_after").replace("\u2032", "_after"))
 
 
-def unused(name: str, used: set[str]) -> str:
+def unique_name(name: str, used: set[str]) -> str:
     """Return the name, with a number appended if it is taken."""
     made, count = name, 1
     while made in used:
@@ -30,23 +38,23 @@ def is_atom(text: str) -> bool:
     return text.isidentifier() or text.isdigit()
 
 
-def negated(text: str) -> str:
+def format_not(text: str) -> str:
     return f"(not {text})"
 
 
-def joined(word: str, texts: Sequence[str]) -> str:
+def format_connective(word: str, texts: Sequence[str]) -> str:
     """Join operands with ``and`` or ``or``."""
     if not texts:
         return repr(word == "and")
     return texts[0] if len(texts) == 1 else f"({f' {word} '.join(f'({t})' for t in texts)})"
 
 
-def row(texts: Sequence[str]) -> str:
+def format_tuple(texts: Sequence[str]) -> str:
     """Format a tuple."""
     return f"({''.join(f'{t}, ' for t in texts)})"
 
 
-class _Negations(ast.NodeTransformer):
+class _NegationSimplifier(ast.NodeTransformer):
     """Rewrites ``not x in y`` to ``x not in y``. Sets are only partially ordered, so ``<=``
     stays."""
 
@@ -73,7 +81,7 @@ class _Negations(ast.NodeTransformer):
 
 
 @functools.lru_cache(maxsize=4096)
-def tidy(line: str) -> str:
+def tidy_line(line: str) -> str:
     """Remove redundant parentheses and negations from a line.
 
     The result is cached, because the same loops and tests are emitted for many actions and
@@ -84,8 +92,8 @@ def tidy(line: str) -> str:
     if text.startswith(("else:", "#", "pass", "continue", "break")):
         return line
     if text.startswith("elif "):
-        return f"{indent}el{tidy(text[2:])}"
+        return f"{indent}el{tidy_line(text[2:])}"
     block = text.endswith(":")
-    tree = _Negations().visit(ast.parse(f"{text} pass" if block else text))
+    tree = _NegationSimplifier().visit(ast.parse(f"{text} pass" if block else text))
     made = ast.unparse(tree)
     return indent + (made.split("\n")[0] if block else made)

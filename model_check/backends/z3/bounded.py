@@ -18,16 +18,16 @@ from ...explore.search import Finding, MistakeFound, Path
 from ...ir import nodes as n
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
-from ..bounds import Bounds
-from ..cells import Cells
+from ..bounds import BoundsChecker
 from ..codec import Codec
 from ..interpret import Interpreter
-from .beyond import beyond
+from ..state_layout import StateLayout
 from .circuit import FALSE, Circuit, Literal
-from .solver import Answer, Name, solver_of
-from .unroll import Selected, Unrolling
+from .out_of_bounds import exceeds_bounds
+from .solver import SatAnswer, SolverName, create_solver
+from .unroll import StepChoice, Unrolling
 
-__all__ = ["BoundedResult", "bounded"]
+__all__ = ["BoundedResult", "bounded_model_check"]
 
 
 @dataclass(slots=True)
@@ -49,14 +49,14 @@ class BoundedResult:
     refuted: list[dict[str, Literal]] = field(default_factory=list)
 
 
-def bounded(
+def bounded_model_check(
     spec: n.Spec,
     model: Model,
     system: Interpreter,
     depth: int,
     *,
     properties: set[str] | None = None,
-    using: Name = Name.Z3,
+    using: SolverName = SolverName.Z3,
     resources: int | None = None,
     seconds: float | None = None,
     spare: Callable[[], int] | None = None,
@@ -76,46 +76,49 @@ def bounded(
     start_s = time.monotonic()
     plain = inline(inline_effects(spec))
     codec = Codec(plain, model)
-    bounds = Bounds(plain, Cells(plain, codec), model)
-    solver = solver_of(Circuit(spare), using, resources)
+    bounds = BoundsChecker(plain, StateLayout(plain, codec), model)
+    solver = create_solver(Circuit(spare), using, resources)
     start = None if after is None else codec.encode_state(system.decode(after.last))
     unrolling = Unrolling(plain, codec, solver, start)
     claims = [
         p
         for kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
-        for p in plain.of_kind(kind)
+        for p in plain.properties_of_kind(kind)
         if properties is None or p.name in properties
     ]
     result = BoundedResult(claims=[p.name for p in claims], unrolling=unrolling)
-    unrolling.evaluator.mistaken()
+    unrolling.evaluator.take_error_literal()
     for step in range(depth + 1):
         if step:
-            unrolling.step()
+            unrolling.unroll_step()
         mistake = unrolling.layers[-1].mistake
         bad = []
         for p in claims:
             if p.kind is n.PropertyKind.STEP_INVARIANT and not step:
                 continue
-            bad.append((p, unrolling.broken(p)))
-        unrolling.constraints()  # to collect their errors
+            bad.append((p, unrolling.violation_literal(p)))
+        unrolling.constraint_literals()  # to collect their errors
         too_far = [
-            beyond(solver.circuit, bounds, f.sort, unrolling.state[f.name]) for f in plain.declared
+            exceeds_bounds(solver.circuit, bounds, f.sort, unrolling.state[f.name])
+            for f in plain.declared_fields
         ]
-        mistake = solver.circuit.any([mistake, unrolling.evaluator.mistaken(), *too_far])
-        anything = solver.circuit.any([mistake, *(b for _, b in bad)])
-        answer = solver.ask(anything) if anything != FALSE else Answer.UNSATISFIABLE
-        result.gates, result.seconds = solver.gates, time.monotonic() - start_s
-        if answer is Answer.UNKNOWN:
+        mistake = solver.circuit.or_all(
+            [mistake, unrolling.evaluator.take_error_literal(), *too_far]
+        )
+        anything = solver.circuit.or_all([mistake, *(b for _, b in bad)])
+        answer = solver.solve(anything) if anything != FALSE else SatAnswer.UNSATISFIABLE
+        result.gates, result.seconds = solver.gate_count, time.monotonic() - start_s
+        if answer is SatAnswer.UNKNOWN:
             result.unknown = solver.reason
             return result
-        if answer is Answer.SATISFIABLE:
-            false = [p for p, b in bad if solver.true(b)]
-            result.finding = _finding(
-                claims, false, _paths(system, unrolling.taken(), after), system
+        if answer is SatAnswer.SATISFIABLE:
+            false = [p for p, b in bad if solver.is_true(b)]
+            result.finding = _confirm_finding(
+                claims, false, _replay_paths(system, unrolling.selected_choices(), after), system
             )
             result.steps = step
             return result
-        solver.require([[solver.circuit.no(anything)]])
+        solver.add_clauses([[solver.circuit.negate(anything)]])
         result.refuted.append({p.name: literal for p, literal in bad})
         result.steps = step
         if report is not None:
@@ -127,7 +130,7 @@ def bounded(
     return result
 
 
-def _finding(
+def _confirm_finding(
     claims: list[n.Property], false: list[n.Property], paths: Iterable[Path], system: Interpreter
 ) -> Finding:
     """Replay the paths, and return the violation at the end of one of them.
@@ -139,7 +142,7 @@ def _finding(
         met = True
         try:
             system.within(path.last)
-            broken = [p for p in claims if _broken(p, path, system)]
+            broken = [p for p in claims if _is_violated(p, path, system)]
             for p in false:
                 if p in broken:
                     return Finding(Kind[p.kind.name], p.name, path)
@@ -152,7 +155,7 @@ def _finding(
     raise InternalError(f"engines disagree: the formula {what}, and running it does not")
 
 
-def _broken(p: n.Property, path: Path, system: Interpreter) -> bool:
+def _is_violated(p: n.Property, path: Path, system: Interpreter) -> bool:
     """Return whether a property is false in the last state, or on the last step."""
     if p.kind is n.PropertyKind.INVARIANT:
         return bool(system.broken_invariants(path.last, (p.name,)))
@@ -162,7 +165,9 @@ def _broken(p: n.Property, path: Path, system: Interpreter) -> bool:
     return bool(system.broken_step_invariants(before, after, (p.name,)))
 
 
-def _paths(system: Interpreter, taken: list[Selected], after: Path | None) -> Iterator[Path]:
+def _replay_paths(
+    system: Interpreter, taken: list[StepChoice], after: Path | None
+) -> Iterator[Path]:
     """Replay the solver's behaviour in the interpreter: from each initial state that allows it, or
     from the end of a path.
 
@@ -180,14 +185,14 @@ def _paths(system: Interpreter, taken: list[Selected], after: Path | None) -> It
         path: Path | None = start
         for s in taken:
             assert path is not None
-            path = _taken(system, path, s)
+            path = _replay_step(system, path, s)
             if path is None:
                 break
         if path is not None:
             yield path
 
 
-def _taken(system: Interpreter, path: Path, choice: Selected) -> Path | None:
+def _replay_step(system: Interpreter, path: Path, choice: StepChoice) -> Path | None:
     try:
         return path.taking(system, choice.action, choice.arguments)
     except SpecError as error:

@@ -23,10 +23,10 @@ class Circuit:
     """An and-inverter graph in which equal gates are shared.
 
     >>> c = Circuit()
-    >>> x, y = c.input(), c.input()
-    >>> c.all([x, y]) == c.all([y, TRUE, x])
+    >>> x, y = c.new_input(), c.new_input()
+    >>> c.and_all([x, y]) == c.and_all([y, TRUE, x])
     True
-    >>> c.all([x, c.no(x)]) == FALSE
+    >>> c.and_all([x, c.negate(x)]) == FALSE
     True
     """
 
@@ -41,16 +41,16 @@ class Circuit:
     def __len__(self) -> int:
         return len(self._gates)
 
-    def input(self) -> Literal:
+    def new_input(self) -> Literal:
         """Return a fresh input variable."""
         self._gates.append(None)
         return 2 * (len(self._gates) - 1)
 
     @staticmethod
-    def no(a: Literal) -> Literal:
+    def negate(a: Literal) -> Literal:
         return a ^ 1
 
-    def all(self, parts: Iterable[Literal]) -> Literal:
+    def and_all(self, parts: Iterable[Literal]) -> Literal:
         """Return the conjunction of the literals; TRUE if there are none."""
         chosen = set(parts)
         if FALSE in chosen:
@@ -63,19 +63,19 @@ class Circuit:
         for a in chosen:
             if a ^ 1 in chosen:
                 return FALSE
-        return self.gate(tuple(sorted(chosen)))
+        return self.intern_gate(tuple(sorted(chosen)))
 
-    def gate(self, parts: tuple[Literal, ...]) -> Literal:
+    def intern_gate(self, parts: tuple[Literal, ...]) -> Literal:
         """Return the gate for a conjunction of sorted literals that cannot be simplified."""
         found = self._shared.get(parts)
         if found is None:
             found = self._shared[parts] = 2 * len(self._gates)
             self._gates.append(parts)
             if not len(self._shared) % GATES_A_LOOK:
-                self.room()
+                self.remaining_bytes()
         return found
 
-    def parts(self, literal: Literal) -> tuple[Literal, ...] | None:
+    def gate_inputs(self, literal: Literal) -> tuple[Literal, ...] | None:
         """Return the literals that a gate conjoins, all smaller than its own; None for an input."""
         return self._gates[literal >> 1]
 
@@ -84,7 +84,7 @@ class Circuit:
         if self.deadline_s is not None and time.monotonic() >= self.deadline_s:
             raise TimeoutError
 
-    def room(self) -> int | None:
+    def remaining_bytes(self) -> int | None:
         """Check the limits, and return the bytes that are left if memory is limited.
 
         **Errors** MemoryError when none are left; TimeoutError after the deadline.
@@ -95,33 +95,33 @@ class Circuit:
             raise MemoryError
         return left
 
-    def any(self, parts: Iterable[Literal]) -> Literal:
+    def or_all(self, parts: Iterable[Literal]) -> Literal:
         """Return the disjunction of the literals; FALSE if there are none."""
         if type(parts) is list and len(parts) == 1:
             only: Literal = parts[0]
             return only
-        return self.all([a ^ 1 for a in parts]) ^ 1
+        return self.and_all([a ^ 1 for a in parts]) ^ 1
 
-    def both(self, a: Literal, b: Literal) -> Literal:
+    def and_(self, a: Literal, b: Literal) -> Literal:
         if a > b:
             a, b = b, a
         if a <= TRUE or a == b:
             return a and b
-        return FALSE if a ^ 1 == b else self.gate((a, b))
+        return FALSE if a ^ 1 == b else self.intern_gate((a, b))
 
-    def either(self, a: Literal, b: Literal) -> Literal:
-        return self.both(a ^ 1, b ^ 1) ^ 1
+    def or_(self, a: Literal, b: Literal) -> Literal:
+        return self.and_(a ^ 1, b ^ 1) ^ 1
 
-    def choose(self, test: Literal, then: Literal, orelse: Literal) -> Literal:
+    def ite(self, test: Literal, then: Literal, orelse: Literal) -> Literal:
         """Return ``then`` if ``test``, else ``orelse``."""
         if then == orelse:
             return then
-        return self.either(self.both(test, then), self.both(test ^ 1, orelse))
+        return self.or_(self.and_(test, then), self.and_(test ^ 1, orelse))
 
-    def same(self, a: Literal, b: Literal) -> Literal:
-        return self.choose(a, b, b ^ 1)
+    def iff(self, a: Literal, b: Literal) -> Literal:
+        return self.ite(a, b, b ^ 1)
 
-    def clauses(
+    def tseitin_clauses(
         self, mentioned: Iterable[Literal], told: set[int]
     ) -> Iterator[tuple[Literal, ...]]:
         """Yield the Tseitin clauses of the gates below some literals.
@@ -163,7 +163,7 @@ def at_most_one(circuit: Circuit, literals: Sequence[Literal]) -> list[list[Lite
         if some == FALSE:
             some = x
             continue
-        rung = circuit.input()
+        rung = circuit.new_input()
         clauses += [[x ^ 1, rung], [some ^ 1, rung]]
         some = rung
     return clauses

@@ -23,15 +23,15 @@ from ...ir.sorts import (
 )
 from ..codec import Value
 from .circuit import FALSE, TRUE, Literal
-from .expressions import Expressions, Names, State
-from .orbits import NOT_ALIKE, Alike
-from .values import Guarded
+from .expressions import ExpressionEncoder, Names, State
+from .guarded_values import Guarded
+from .orbits import NOT_ALIKE, Stabiliser
 
-__all__ = ["Evaluator", "Outcome", "State"]
+__all__ = ["ActionEncoder", "ActionOutcome", "State"]
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ActionOutcome:
     """The result of one choice of parameters: when it is enabled, and the state after it."""
 
     arguments: tuple[Value, ...]
@@ -39,22 +39,24 @@ class Outcome:
     state: State
 
 
-class Evaluator(Expressions):
+class ActionEncoder(ExpressionEncoder):
     """Evaluates the actions of one specification (after ``inline``), and its expressions."""
 
-    def initial(self) -> list[Outcome]:
+    def initial_outcomes(self) -> list[ActionOutcome]:
         """Return the outcomes of ``init``."""
-        blank = {f.name: self._blank(f.sort) for f in self.spec.fields}
-        return list(self.outcomes(self.spec.init, blank))
+        blank = {f.name: self._placeholder_value(f.sort) for f in self.spec.fields}
+        return list(self.action_outcomes(self.spec.init, blank))
 
-    def mistaken(self) -> Literal:
+    def take_error_literal(self) -> Literal:
         """Return the literal that something evaluated since the last call raises a run-time
         error."""
-        made = self.circuit.any(self.mistakes)
+        made = self.circuit.or_all(self.mistakes)
         self.mistakes.clear()
         return made
 
-    def one_of(self, options: Sequence[tuple[Literal, Outcome]], before: State | None) -> State:
+    def select_next_state(
+        self, options: Sequence[tuple[Literal, ActionOutcome]], before: State | None
+    ) -> State:
         """Return the state after the outcome whose literal is true, or ``before`` if none is."""
         after = {}
         for f in self.spec.fields:
@@ -62,51 +64,55 @@ class Evaluator(Expressions):
             if before is None:
                 after[f.name] = self.values.mux(values, f.sort)
             else:
-                after[f.name] = self.values.updated(values, before[f.name], f.sort)
+                after[f.name] = self.values.select_updated_value(values, before[f.name], f.sort)
         return after
 
-    def _blank(self, sort: Sort) -> Guarded:
+    def _placeholder_value(self, sort: Sort) -> Guarded:
         """Return a placeholder for a value that ``init`` will assign."""
         match sort:
             case MapSort():
-                return tuple(self._blank(sort.value) for _ in self.codec.values(sort.key))
+                return tuple(
+                    self._placeholder_value(sort.value) for _ in self.codec.all_values(sort.key)
+                )
             case _ if sort == BOOL:
                 return FALSE
             case _:
                 return {}
 
-    def outcomes(
-        self, action: n.Action, state: State, alike: Alike = NOT_ALIKE
-    ) -> Iterator[Outcome]:
+    def action_outcomes(
+        self, action: n.Action, state: State, alike: Stabiliser = NOT_ALIKE
+    ) -> Iterator[ActionOutcome]:
         """Yield the outcome for each choice of parameters that may be enabled; only one for each
         orbit under ``alike``."""
         natural = [p for p in action.parameters if not p.drawn]
         order = [p.name for p in action.parameters]
 
-        def choose(
-            i: int, chosen: dict[str, Value], names: dict[str, Guarded], alike: Alike
-        ) -> Iterator[Outcome]:
+        def enumerate_parameters(
+            i: int, chosen: dict[str, Value], names: dict[str, Guarded], alike: Stabiliser
+        ) -> Iterator[ActionOutcome]:
             if i < len(natural):
                 p = natural[i]
-                for v, still in alike.first(p.sort, self.codec.values(p.sort)):
+                for v, still in alike.orbit_representatives(p.sort, self.codec.all_values(p.sort)):
                     bound = self.values.constant(p.sort, v)
                     now = {**chosen, p.name: v}
-                    yield from choose(i + 1, now, {**names, p.name: bound}, still)
+                    yield from enumerate_parameters(i + 1, now, {**names, p.name: bound}, still)
                 return
-            for enabled, after, drawn in self._run(action.body, 0, names, state, TRUE, alike):
+            for enabled, after, drawn in self._execute_body(
+                action.body, 0, names, state, TRUE, alike
+            ):
                 all_chosen = {**chosen, **drawn}
-                yield Outcome(tuple(all_chosen[x] for x in order), enabled, after)
+                yield ActionOutcome(tuple(all_chosen[x] for x in order), enabled, after)
 
-        yield from choose(0, {}, {}, alike)
+        yield from enumerate_parameters(0, {}, {}, alike)
 
-    def _run(
+    def _execute_body(
         self,
         body: tuple[n.Stmt, ...],
         start: int,
         names: Names,
         state: State,
         enabled: Literal,
-        alike: Alike,
+        alike: Stabiliser,
     ) -> Iterator[tuple[Literal, State, dict[str, Value]]]:
         """Execute the statements of an action, with one result for each value of drawn
         parameters."""
@@ -117,61 +123,67 @@ class Evaluator(Expressions):
             if isinstance(s, n.Choose):
                 drawable = [
                     (value, guard)
-                    for value, there in self.elements(s.domain, names, state)
-                    if self._fits(value, s.sort)
-                    and (guard := self.circuit.both(enabled, there)) != FALSE
+                    for value, there in self.guarded_elements(s.domain, names, state)
+                    if self._has_record_class(value, s.sort)
+                    and (guard := self.circuit.and_(enabled, there)) != FALSE
                 ]
-                first = dict(alike.first(s.sort, dict.fromkeys(v for v, _ in drawable)))
+                first = dict(
+                    alike.orbit_representatives(s.sort, dict.fromkeys(v for v, _ in drawable))
+                )
                 for value, guard in drawable:
                     if value not in first:
                         continue
                     bound = {**names, s.name: self.values.constant(s.sort, value)}
                     still = first[value]
-                    for e, after, drawn in self._run(body, i + 1, bound, state, guard, still):
+                    for e, after, drawn in self._execute_body(
+                        body, i + 1, bound, state, guard, still
+                    ):
                         yield e, after, {s.name: value, **drawn}
                 return
-            enabled, names, state = self._statement(s, names, state, enabled)
+            enabled, names, state = self._execute_statement(s, names, state, enabled)
             if enabled == FALSE:
                 return
         yield enabled, state, {}
 
-    def _fits(self, value: Value, sort: Sort) -> bool:
+    def _has_record_class(self, value: Value, sort: Sort) -> bool:
         """Return whether a drawn record is of one of the parameter's classes."""
         records = records_of(sort)
         return not records or self.codec.records[value[0]] in records
 
-    def _statement(
+    def _execute_statement(
         self, s: n.Stmt, names: dict[str, Guarded], state: State, enabled: Literal
     ) -> tuple[Literal, dict[str, Guarded], State]:
         self.path = enabled
         match s:
             case n.Require():
-                condition = self.expr(s.condition, names, state)
-                return self.circuit.both(enabled, condition), names, state
+                condition = self.encode(s.condition, names, state)
+                return self.circuit.and_(enabled, condition), names, state
             case n.Let():
-                return enabled, {**names, s.name: self.expr(s.value, names, state)}, state
+                return enabled, {**names, s.name: self.encode(s.value, names, state)}, state
             case n.Assign():
-                return enabled, names, {**state, s.field: self.expr(s.value, names, state)}
+                return enabled, names, {**state, s.field: self.encode(s.value, names, state)}
             case n.Branch():
-                return self._branch(s, names, state, enabled)
+                return self._execute_branch(s, names, state, enabled)
             case n.Loop():
-                for value, there in self.elements(s.domain, names, state):
+                for value, there in self.guarded_elements(s.domain, names, state):
                     bound = {**names, s.name: self.values.constant(s.sort, value)}
-                    enabled, names, state = self._under(there, s.body, bound, names, state, enabled)
+                    enabled, names, state = self._execute_conditionally(
+                        there, s.body, bound, names, state, enabled
+                    )
                 return enabled, names, state
             case n.Choose() | n.Perform() | n.Return():
                 raise InternalError(f"{type(s).__name__} is not expected here")
             case _:
                 assert_never(s)
 
-    def _block(
+    def _execute_block(
         self, body: tuple[n.Stmt, ...], names: dict[str, Guarded], state: State, enabled: Literal
     ) -> tuple[Literal, dict[str, Guarded], State]:
         for s in body:
-            enabled, names, state = self._statement(s, names, state, enabled)
+            enabled, names, state = self._execute_statement(s, names, state, enabled)
         return enabled, names, state
 
-    def _under(
+    def _execute_conditionally(
         self,
         there: Literal,
         body: tuple[n.Stmt, ...],
@@ -181,60 +193,61 @@ class Evaluator(Expressions):
         enabled: Literal,
     ) -> tuple[Literal, dict[str, Guarded], State]:
         """Execute a body only where a condition holds."""
-        no = self.circuit.no
-        under = self.circuit.both(enabled, there)
-        e, after_names, after = self._block(body, inner, state, under)
-        merged = self._merge(there, after, state)
+        no = self.circuit.negate
+        under = self.circuit.and_(enabled, there)
+        e, after_names, after = self._execute_block(body, inner, state, under)
+        merged = self._merge_states(there, after, state)
         known = {
-            x: self._merge_name(there, after_names[x], v) if x in after_names else v
+            x: self._merge_local(there, after_names[x], v) if x in after_names else v
             for x, v in names.items()
         }
         return (
-            self.circuit.either(e, self.circuit.both(enabled, no(there))),
+            self.circuit.or_(e, self.circuit.and_(enabled, no(there))),
             known,
             merged,
         )
 
-    def _branch(
+    def _execute_branch(
         self, s: n.Branch, names: dict[str, Guarded], state: State, enabled: Literal
     ) -> tuple[Literal, dict[str, Guarded], State]:
-        test = self.expr(s.test, names, state)
-        no = self.circuit.no(test)
+        test = self.encode(s.test, names, state)
+        no = self.circuit.negate(test)
         if test == TRUE:
-            return self._block(s.then, names, state, enabled)
+            return self._execute_block(s.then, names, state, enabled)
         if test == FALSE:
-            return self._block(s.orelse, names, state, enabled)
-        both = self.circuit.both
-        yes_enabled, yes_names, yes = self._block(s.then, names, state, both(enabled, test))
-        no_enabled, no_names, orelse = self._block(s.orelse, names, state, both(enabled, no))
+            return self._execute_block(s.orelse, names, state, enabled)
+        both = self.circuit.and_
+        yes_enabled, yes_names, yes = self._execute_block(s.then, names, state, both(enabled, test))
+        no_enabled, no_names, orelse = self._execute_block(
+            s.orelse, names, state, both(enabled, no)
+        )
         known: dict[str, Guarded] = {}
         for x in {**yes_names, **no_names}:
             if x in yes_names and x in no_names:
-                known[x] = self._merge_name(test, yes_names[x], no_names[x])
+                known[x] = self._merge_local(test, yes_names[x], no_names[x])
             else:
                 known[x] = yes_names[x] if x in yes_names else no_names[x]
         return (
-            self.circuit.either(yes_enabled, no_enabled),
+            self.circuit.or_(yes_enabled, no_enabled),
             known,
-            self._merge(test, yes, orelse),
+            self._merge_states(test, yes, orelse),
         )
 
-    def _merge(self, test: Literal, yes: State, no: State) -> State:
+    def _merge_states(self, test: Literal, yes: State, no: State) -> State:
         return {
-            f.name: self.values.choose(test, yes[f.name], no[f.name], f.sort)
-            for f in self.spec.fields
+            f.name: self.values.ite(test, yes[f.name], no[f.name], f.sort) for f in self.spec.fields
         }
 
-    def _merge_name(self, test: Literal, yes: Guarded, no: Guarded) -> Guarded:
+    def _merge_local(self, test: Literal, yes: Guarded, no: Guarded) -> Guarded:
         """Merge a local after a branch. Its representation determines how: an int is a literal, and
         a dict of ints is a set or cases, which are merged in the same way."""
         if yes is no or yes == no:
             return yes
         if isinstance(yes, int):
-            return self.circuit.choose(test, yes, no)
+            return self.circuit.ite(test, yes, no)
         if isinstance(yes, tuple):
-            return tuple(self._merge_name(test, a, b) for a, b in zip(yes, no, strict=True))
-        options = [(test, yes), (self.circuit.no(test), no)]
+            return tuple(self._merge_local(test, a, b) for a, b in zip(yes, no, strict=True))
+        options = [(test, yes), (self.circuit.negate(test), no)]
         if any(isinstance(v, dict) for x in (yes, no) for v in x.values()):
             return self.values.mux(options, BagSort(INT))
         return self.values.mux(options, SetSort(INT))

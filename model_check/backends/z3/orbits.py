@@ -13,21 +13,23 @@ from collections.abc import Iterable, Iterator
 from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir.sorts import ElementSort, Sort
-from ..cells import Cells
 from ..codec import Codec, Value
-from ..symmetry import Permutation, Symmetry
+from ..state_layout import StateLayout
+from ..symmetry import Permutation, SymmetryGroup
 
-__all__ = ["NOT_ALIKE", "Alike", "alike"]
+__all__ = ["NOT_ALIKE", "Stabiliser", "instance_symmetries"]
 
 
 @dataclass(frozen=True)
-class Alike:
+class Stabiliser:
     """The permutations, without the identity, that fix the parameters chosen so far."""
 
     group: tuple[Permutation, ...]
-    symmetry: Symmetry | None
+    symmetry: SymmetryGroup | None
 
-    def first(self, sort: Sort, values: Iterable[Value]) -> Iterator[tuple[Value, Alike]]:
+    def orbit_representatives(
+        self, sort: Sort, values: Iterable[Value]
+    ) -> Iterator[tuple[Value, Stabiliser]]:
         """Yield the first value of each orbit, with its stabiliser.
 
         The values must be closed under the group.
@@ -36,7 +38,7 @@ class Alike:
             for v in values:
                 yield v, self
             return
-        moves = [(p, self.symmetry.mover(sort, p)) for p in self.group]
+        moves = [(p, self.symmetry.value_permuter(sort, p)) for p in self.group]
         seen: set[Value] = set()
         for v in values:
             if v in seen:
@@ -48,21 +50,21 @@ class Alike:
                     still.append(p)
                 else:
                     seen.add(image)
-            yield v, Alike(tuple(still), self.symmetry)
+            yield v, Stabiliser(tuple(still), self.symmetry)
 
 
-NOT_ALIKE = Alike((), None)
+NOT_ALIKE = Stabiliser((), None)
 """The trivial group: every choice is its own orbit."""
 
 MOST = 1_000
 """Larger groups are reduced to the permutations of sorts with up to four elements."""
 
 
-def alike(spec: n.Spec, codec: Codec) -> Alike:
+def instance_symmetries(spec: n.Spec, codec: Codec) -> Stabiliser:
     """Return the symmetry of an instance: the permutations of unordered sorts that preserve its
     quorum systems and its constants."""
     free = [s for s in spec.sorts if isinstance(s, ElementSort) and not s.ordered]
-    if math.prod(math.factorial(codec.size(s)) for s in free) > MOST:
-        free = [s for s in free if codec.size(s) <= 4]
-    symmetry = Symmetry(spec, codec, Cells(spec, codec))
-    return Alike(tuple(symmetry.permutations(free))[1:], symmetry)
+    if math.prod(math.factorial(codec.sort_size(s)) for s in free) > MOST:
+        free = [s for s in free if codec.sort_size(s) <= 4]
+    symmetry = SymmetryGroup(spec, codec, StateLayout(spec, codec))
+    return Stabiliser(tuple(symmetry.permutations(free))[1:], symmetry)

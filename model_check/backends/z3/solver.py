@@ -22,13 +22,13 @@ import z3  # type: ignore[import-untyped]  # ships no types; all of it that is u
 from ....spec.lang.errors import UsageError
 from .circuit import TRUE, Circuit, Literal
 
-__all__ = ["Z3", "Answer", "Cadical", "Name", "Solver", "solver_of"]
+__all__ = ["CadicalSolver", "SatAnswer", "SatSolver", "SolverName", "Z3Solver", "create_solver"]
 
 CLAUSES_AT_ONCE = 50_000
 CONFLICTS_A_LOOK = 100_000
 
 
-class Answer(Enum):
+class SatAnswer(Enum):
     """A solver's answer. UNKNOWN is an answer with a reason, not an error."""
 
     SATISFIABLE = "sat"
@@ -36,14 +36,14 @@ class Answer(Enum):
     UNKNOWN = "unknown"
 
 
-class Name(Enum):
+class SolverName(Enum):
     """The solvers that can be selected."""
 
     Z3 = "z3"
     CADICAL = "cadical"
 
 
-class Solver(ABC):
+class SatSolver(ABC):
     """An incremental solver for one circuit, which may grow between calls.
 
     ``reason`` says why the last answer was UNKNOWN.
@@ -55,58 +55,62 @@ class Solver(ABC):
         self._told: set[int] = set()
 
     @property
-    def gates(self) -> int:
+    def gate_count(self) -> int:
         return len(self.circuit)
 
-    def require(self, clauses: Iterable[Sequence[Literal]]) -> None:
+    def add_clauses(self, clauses: Iterable[Sequence[Literal]]) -> None:
         """Add clauses over literals of the circuit, with the definitions of the gates they
         mention."""
         given = list(clauses)
-        self._tell((x for clause in given for x in clause), given)
+        self._encode_gates((x for clause in given for x in clause), given)
 
-    def _tell(self, mentioned: Iterable[Literal], given: Sequence[Sequence[Literal]] = ()) -> None:
+    def _encode_gates(
+        self, mentioned: Iterable[Literal], given: Sequence[Sequence[Literal]] = ()
+    ) -> None:
         lines: list[Sequence[Literal]] = [] if self._told else [(TRUE,)]
         self._told.add(TRUE >> 1)
-        every = chain(lines, self.circuit.clauses(mentioned, self._told), given)
+        every = chain(lines, self.circuit.tseitin_clauses(mentioned, self._told), given)
         while some := list(islice(every, CLAUSES_AT_ONCE)):
-            self.circuit.room()
-            self._add(some)
+            self.circuit.remaining_bytes()
+            self._add_raw_clauses(some)
 
-    def ask(self, *assumptions: Literal) -> Answer:
+    def solve(self, *assumptions: Literal) -> SatAnswer:
         """Check whether the clauses are satisfiable under the assumptions."""
-        self._tell(assumptions)
-        return self._check(assumptions)
+        self._encode_gates(assumptions)
+        return self._check_assumptions(assumptions)
 
     @abstractmethod
-    def true(self, literal: Literal) -> bool:
+    def is_true(self, literal: Literal) -> bool:
         """Return the value of a literal in the last model. It must have been mentioned before; one
         that nothing depends on may have any value."""
 
     @abstractmethod
-    def core(self) -> frozenset[Literal]:
+    def unsat_core(self) -> frozenset[Literal]:
         """Return an unsat core of the last call's assumptions, which need not be minimal."""
 
     @abstractmethod
-    def _add(self, clauses: Sequence[Sequence[Literal]]) -> None: ...
+    def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None: ...
 
     @abstractmethod
-    def _check(self, assumptions: Sequence[Literal]) -> Answer: ...
+    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer: ...
 
 
-def solver_of(circuit: Circuit, name: Name = Name.Z3, resources: int | None = None) -> Solver:
+def create_solver(
+    circuit: Circuit, name: SolverName = SolverName.Z3, resources: int | None = None
+) -> SatSolver:
     """Create a solver by name. **Errors** UsageError if it is not installed or takes no limit."""
     match name:
-        case Name.Z3:
-            return Z3(circuit, resources)
-        case Name.CADICAL:
+        case SolverName.Z3:
+            return Z3Solver(circuit, resources)
+        case SolverName.CADICAL:
             if find_spec("pysat") is None:
                 raise UsageError("CaDiCaL is not installed; run `pip install 'ballotproof[sat]'`")
             if resources is not None:
                 raise UsageError("only Z3 supports a resource limit; remove the limit or use Z3")
-            return Cadical(circuit)
+            return CadicalSolver(circuit)
 
 
-class Z3(Solver):
+class Z3Solver(SatSolver):
     """Z3 as a SAT solver. ``resources`` limits one call in Z3's deterministic resource units; None
     means no limit."""
 
@@ -120,23 +124,23 @@ class Z3(Solver):
         self._symbols: dict[Literal, Any] = {}
         self._numbers: list[str] = []  # each literal in DIMACS form
 
-    def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
+    def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None:
         numbers = self._numbers
         for variable in range(len(numbers) // 2 + 1, len(self.circuit) + 1):
             numbers += f"{variable} ", f"-{variable} "
         text = "".join([numbers[x] if x >= 0 else "0\n" for c in clauses for x in (*c, -1)])
         self._solver.from_string(f"p cnf {len(self.circuit)} {len(clauses)}\n{text}")
 
-    def _check(self, assumptions: Sequence[Literal]) -> Answer:
+    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         self._assumed = assumptions
-        if (room := self.circuit.room()) is not None:
+        if (room := self.circuit.remaining_bytes()) is not None:
             megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
             self._solver.set("max_memory", min(megabytes, 1 << 31))
         if self.circuit.deadline_s is not None:
             left_ms = math.ceil(1000 * (self.circuit.deadline_s - time.monotonic()))
             self._solver.set("timeout", max(1, min(left_ms + 1, 1 << 31)))
         # The wrapper's `check` casts each assumption, which takes longer than most queries.
-        given = (z3.Ast * len(assumptions))(*[self._symbol(x).ast for x in assumptions])
+        given = (z3.Ast * len(assumptions))(*[self._z3_literal(x).ast for x in assumptions])
         context, solver = self._solver.ctx.ref(), self._solver.solver
         try:
             found = z3.Z3_solver_check_assumptions(context, solver, len(given), given)
@@ -151,28 +155,28 @@ class Z3(Solver):
             if room is not None and "memory" in self.reason:
                 raise MemoryError
             self.circuit.check_deadline()
-        return Answer(str(answer))
+        return SatAnswer(str(answer))
 
     _model: Any = None
 
-    def true(self, literal: Literal) -> bool:
-        value = self._model.eval(self._symbol(literal & ~1), model_completion=True)
+    def is_true(self, literal: Literal) -> bool:
+        value = self._model.eval(self._z3_literal(literal & ~1), model_completion=True)
         return bool(z3.is_true(value)) != bool(literal & 1)
 
-    def core(self) -> frozenset[Literal]:
+    def unsat_core(self) -> frozenset[Literal]:
         found = {x.get_id() for x in self._solver.unsat_core()}
-        return frozenset(a for a in self._assumed if self._symbol(a).get_id() in found)
+        return frozenset(a for a in self._assumed if self._z3_literal(a).get_id() in found)
 
-    def _symbol(self, literal: Literal) -> Any:
+    def _z3_literal(self, literal: Literal) -> Any:
         """Return the Z3 expression of a literal, cached."""
         made = self._symbols.get(literal)
         if made is None:
-            variable = _variable(literal)
+            variable = _z3_variable(literal)
             made = self._symbols[literal] = z3.Not(variable) if literal & 1 else variable
         return made
 
 
-class Cadical(Solver):
+class CadicalSolver(SatSolver):
     """CaDiCaL 1.9.5, from the package python-sat."""
 
     def __init__(self, circuit: Circuit) -> None:
@@ -182,42 +186,42 @@ class Cadical(Solver):
         weakref.finalize(self, self._solver.delete)  # its own __del__ fails at interpreter exit
         self._model: list[int] = []
 
-    def _add(self, clauses: Sequence[Sequence[Literal]]) -> None:
+    def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None:
         add = self._solver.add_clause
         for clause in clauses:
             add([-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in clause])
 
-    def _check(self, assumptions: Sequence[Literal]) -> Answer:
+    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
-        unlimited = self.circuit.room() is None and self.circuit.deadline_s is None
+        unlimited = self.circuit.remaining_bytes() is None and self.circuit.deadline_s is None
         found = self._solver.solve(given) if unlimited else None
         while found is None:  # run in slices, to check the limits; learnt clauses are kept
-            self.circuit.room()
+            self.circuit.remaining_bytes()
             self._solver.conf_budget(CONFLICTS_A_LOOK)
             found = self._solver.solve_limited(given)
         self._model = self._solver.get_model() if found else []
-        return Answer.SATISFIABLE if found else Answer.UNSATISFIABLE
+        return SatAnswer.SATISFIABLE if found else SatAnswer.UNSATISFIABLE
 
-    def true(self, literal: Literal) -> bool:
+    def is_true(self, literal: Literal) -> bool:
         place = literal // 2
         value = place < len(self._model) and self._model[place] > 0
         return value != bool(literal & 1)
 
-    def core(self) -> frozenset[Literal]:
+    def unsat_core(self) -> frozenset[Literal]:
         found = self._solver.get_core() or []
         return frozenset(2 * (abs(x) - 1) + (x < 0) for x in found)
 
 
-def _variable(literal: Literal) -> Any:
+def _z3_variable(literal: Literal) -> Any:
     """Return the constant that Z3 creates for a DIMACS variable; its name is an integer symbol."""
     context = z3.main_ctx()
     name = z3.Z3_mk_int_symbol(context.ref(), literal // 2 + 1)
     return z3.BoolRef(z3.Z3_mk_const(context.ref(), name, z3.BoolSort().ast), context)
 
 
-def version(name: Name = Name.Z3) -> str:
+def solver_version(name: SolverName = SolverName.Z3) -> str:
     """Return the version of a solver in use."""
-    if name is Name.Z3:
+    if name is SolverName.Z3:
         return str(z3.get_version_string())
     from importlib.metadata import version as installed  # noqa: PLC0415  # slow to load
 

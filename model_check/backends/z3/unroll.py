@@ -14,11 +14,11 @@ from ...ir.sorts import BagSort, BoolSort, MapSort, SetSort
 from ...ir.walk import fields_read
 from ..codec import Codec, Value
 from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
-from .evaluate import Evaluator, Outcome, State
-from .solver import Solver
-from .values import Cases, Guarded
+from .evaluate import ActionEncoder, ActionOutcome, State
+from .guarded_values import Cases, Guarded
+from .solver import SatSolver
 
-__all__ = ["Layer", "Selected", "Unrolling"]
+__all__ = ["StepChoice", "UnrolledStep", "Unrolling"]
 
 
 NO_CASES = (BoolSort, SetSort, BagSort, MapSort)
@@ -26,7 +26,7 @@ NO_CASES = (BoolSort, SetSort, BagSort, MapSort)
 
 
 @dataclass(frozen=True, slots=True)
-class Selected:
+class StepChoice:
     """An action with one choice of parameters, and the literals that it is taken and is enabled."""
 
     action: str
@@ -36,10 +36,10 @@ class Selected:
 
 
 @dataclass(frozen=True, slots=True)
-class Layer:
+class UnrolledStep:
     """One unrolled step: its choices, the state after it, and the literal of a run-time error."""
 
-    choices: tuple[Selected, ...]
+    choices: tuple[StepChoice, ...]
     state: State
     mistake: Literal
 
@@ -49,54 +49,58 @@ class Unrolling:
     states or from the state ``start``."""
 
     def __init__(
-        self, spec: n.Spec, codec: Codec, solver: Solver, start: Sequence[Value] | None = None
+        self, spec: n.Spec, codec: Codec, solver: SatSolver, start: Sequence[Value] | None = None
     ) -> None:
         self.spec = spec
         self.circuit: Circuit = solver.circuit
         self.solver = solver
-        self.evaluator = Evaluator(spec, codec, self.circuit, stops_early=True)
+        self.evaluator = ActionEncoder(spec, codec, self.circuit, stops_early=True)
         self._sorts = {f.name: f.sort for f in spec.fields}
-        self.layers: list[Layer] = [self._first() if start is None else self._given(start)]
+        self.layers: list[UnrolledStep] = [
+            self._initial_layer() if start is None else self._layer_from_state(start)
+        ]
 
     @property
     def state(self) -> State:
         """The state after all layers."""
         return self.layers[-1].state
 
-    def _first(self) -> Layer:
+    def _initial_layer(self) -> UnrolledStep:
         """Build the initial layer. One initial state is selected, unless ``init`` raises an
         error."""
-        outcomes = self.evaluator.initial()
+        outcomes = self.evaluator.initial_outcomes()
         named = [("init", o) for o in outcomes]
-        layer = self._layer(named, None)
+        layer = self._build_layer(named, None)
         if layer.choices or layer.mistake == FALSE:
-            self.solver.require([[c.selector for c in layer.choices]])
+            self.solver.add_clauses([[c.selector for c in layer.choices]])
         return layer
 
-    def _given(self, values: Sequence[Value]) -> Layer:
+    def _layer_from_state(self, values: Sequence[Value]) -> UnrolledStep:
         constant = self.evaluator.values.constant
         state = {f.name: constant(f.sort, v) for f, v in zip(self.spec.fields, values, strict=True)}
-        return Layer((), state, FALSE)
+        return UnrolledStep((), state, FALSE)
 
-    def step(self) -> Layer:
+    def unroll_step(self) -> UnrolledStep:
         """Unroll one more step from the last state, which must satisfy the state constraints."""
         before = self.state
-        self.solver.require([[x] for x in self.constraints()])
-        for p in self.spec.of_kind(n.PropertyKind.CONSTRAINT):
-            before = self._within(p.value, before)
+        self.solver.add_clauses([[x] for x in self.constraint_literals()])
+        for p in self.spec.properties_of_kind(n.PropertyKind.CONSTRAINT):
+            before = self._prune_by_constraint(p.value, before)
         outcomes = [
-            (a.name, o) for a in self.spec.actions for o in self.evaluator.outcomes(a, before)
+            (a.name, o)
+            for a in self.spec.actions
+            for o in self.evaluator.action_outcomes(a, before)
         ]
-        layer = self._layer(outcomes, before)
+        layer = self._build_layer(outcomes, before)
         self.layers.append(layer)
         return layer
 
-    def constraints(self) -> list[Literal]:
+    def constraint_literals(self) -> list[Literal]:
         """Return, for each state constraint, the literal that the last state satisfies it."""
-        found = self.spec.of_kind(n.PropertyKind.CONSTRAINT)
-        return [self.evaluator.truth(p.value, self.state) for p in found]
+        found = self.spec.properties_of_kind(n.PropertyKind.CONSTRAINT)
+        return [self.evaluator.encode_property(p.value, self.state) for p in found]
 
-    def _within(self, constraint: n.Expr, state: State) -> State:
+    def _prune_by_constraint(self, constraint: n.Expr, state: State) -> State:
         """Simplify a state that is known to satisfy a constraint: remove the values of a field or
         map entry that alone would falsify it."""
         kept = dict(state)
@@ -106,14 +110,14 @@ class Unrolling:
                 entries = list(old)
                 for i, entry in enumerate(old):
                     alone = [(v, (*old[:i], {v: TRUE}, *old[i + 1 :])) for v in entry]
-                    entries[i] = self._possible(constraint, state, name, entry, alone)
+                    entries[i] = self._feasible_cases(constraint, state, name, entry, alone)
                 kept[name] = tuple(entries)
             elif not isinstance(sort, NO_CASES):
                 singly: list[tuple[Value, Guarded]] = [(v, {v: TRUE}) for v in old]
-                kept[name] = self._possible(constraint, state, name, old, singly)
+                kept[name] = self._feasible_cases(constraint, state, name, old, singly)
         return kept
 
-    def _possible(
+    def _feasible_cases(
         self,
         constraint: n.Expr,
         state: State,
@@ -129,35 +133,37 @@ class Unrolling:
         left = {
             v: cases[v]
             for v, field in alone
-            if self.evaluator.truth(constraint, {**state, name: field}) != FALSE
+            if self.evaluator.encode_property(constraint, {**state, name: field}) != FALSE
         }
         self.evaluator.mistakes[:] = before
         return dict.fromkeys(left, TRUE) if len(left) == 1 else left
 
-    def _layer(self, outcomes: list[tuple[str, Outcome]], before: State | None) -> Layer:
-        mistake = self.evaluator.mistaken()
+    def _build_layer(
+        self, outcomes: list[tuple[str, ActionOutcome]], before: State | None
+    ) -> UnrolledStep:
+        mistake = self.evaluator.take_error_literal()
         only = before is None and len(outcomes) == 1
-        chosen = [(TRUE if only else self.circuit.input(), name, o) for name, o in outcomes]
-        clauses = [[self.circuit.no(s), o.enabled] for s, _, o in chosen]
-        self.solver.require([*clauses, *at_most_one(self.circuit, [s for s, _, _ in chosen])])
-        state = self.evaluator.one_of([(s, o) for s, _, o in chosen], before)
-        choices = tuple(Selected(name, o.arguments, s, o.enabled) for s, name, o in chosen)
-        return Layer(choices, state, mistake)
+        chosen = [(TRUE if only else self.circuit.new_input(), name, o) for name, o in outcomes]
+        clauses = [[self.circuit.negate(s), o.enabled] for s, _, o in chosen]
+        self.solver.add_clauses([*clauses, *at_most_one(self.circuit, [s for s, _, _ in chosen])])
+        state = self.evaluator.select_next_state([(s, o) for s, _, o in chosen], before)
+        choices = tuple(StepChoice(name, o.arguments, s, o.enabled) for s, name, o in chosen)
+        return UnrolledStep(choices, state, mistake)
 
-    def taken(self) -> list[Selected]:
+    def selected_choices(self) -> list[StepChoice]:
         """Return the choices of the solver's last model: the initial one, if any, then the
         steps."""
         made = []
         for layer in self.layers:
-            made += [c for c in layer.choices if self.solver.true(c.selector)]
+            made += [c for c in layer.choices if self.solver.is_true(c.selector)]
         return made
 
-    def broken(self, p: n.Property) -> Literal:
+    def violation_literal(self, p: n.Property) -> Literal:
         """Return the literal that an invariant fails in the last state, or a step invariant on the
         last step."""
         before = self.layers[-2].state if len(self.layers) > 1 else self.state
         if p.kind is n.PropertyKind.STEP_INVARIANT:
-            moved = self.circuit.any(c.selector for c in self.layers[-1].choices)
-            true = self.evaluator.truth(p.value, before, self.state, where=moved)
-            return self.circuit.both(moved, self.circuit.no(true))
-        return self.circuit.no(self.evaluator.truth(p.value, self.state))
+            moved = self.circuit.or_all(c.selector for c in self.layers[-1].choices)
+            true = self.evaluator.encode_property(p.value, before, self.state, where=moved)
+            return self.circuit.and_(moved, self.circuit.negate(true))
+        return self.circuit.negate(self.evaluator.encode_property(p.value, self.state))

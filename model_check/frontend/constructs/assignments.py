@@ -11,61 +11,71 @@ from ....spec.lang.values import Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
-from ..aliasing import live_alias
-from ..coercion import NOTHING, coerced, is_open, join, some
-from ..method import Method, getattr_static
-from ..reading import expr, is_set, operand, outcomes, statement
-from ..scope import Local, Scope
-from ..truth_uses import result_variables
+from ..aliasing import find_live_alias
+from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
+from ..context import MethodContext, getattr_static
+from ..dispatch import (
+    conditional_branches,
+    is_mutable_set,
+    statement,
+    translate_expression,
+    translate_operand,
+)
+from ..scope import LocalBinding, Scope
+from ..truthiness import result_variables
 from . import networks
-from .displays import key_of
+from .collections import translate_map_key
 from .operators import SIGNS
 
-__all__ = ["local_for"]
+__all__ = ["declare_local"]
 
 
 @statement(ast.Assign)
-def assign(m: Method, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
+def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
     if len(node.targets) > 1:
         value = ast.unparse(node.value)
         each = " and ".join(f"`{ast.unparse(target)} = {value}`" for target in node.targets)
-        error = m.fail(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
+        error = m.make_error(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
         raise error.advised(f"write {each}, on separate lines")
-    return _give(m, node.targets[0], node.value, scope, node)
+    return _assign_to_target(m, node.targets[0], node.value, scope, node)
 
 
 @statement(ast.AnnAssign)
-def annotated(m: Method, node: ast.AnnAssign, scope: Scope) -> list[n.Stmt]:
+def translate_annotated_assignment(
+    m: MethodContext, node: ast.AnnAssign, scope: Scope
+) -> list[n.Stmt]:
     if node.value is not None:
-        return _give(m, node.target, node.value, scope, node, node.annotation)
+        return _assign_to_target(m, node.target, node.value, scope, node, node.annotation)
     if not isinstance(node.target, ast.Name):
-        raise m.fail(Diagnostic.ASSIGN_TARGET, node.target)
+        raise m.make_error(Diagnostic.ASSIGN_TARGET, node.target)
     name = node.target.id
-    local_for(m, name, m.evaluate(node.annotation), scope, node.target)
+    declare_local(m, name, m.evaluate_annotation(node.annotation), scope, node.target)
     scope.maybe.add(name)  # it has a type but no value yet
     return []
 
 
 @statement(ast.AugAssign)
-def augmented(m: Method, node: ast.AugAssign, scope: Scope) -> list[n.Stmt]:
+def translate_augmented_assignment(
+    m: MethodContext, node: ast.AugAssign, scope: Scope
+) -> list[n.Stmt]:
     """Translate ``x += 1`` as ``x = x + 1``."""
     sign = SIGNS[type(node.op)]
     if not isinstance(
         node.op, ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod | ast.BitOr | ast.BitAnd
     ):
-        raise m.fail(Diagnostic.AUGMENTED, node, operator=sign)
+        raise m.make_error(Diagnostic.AUGMENTED, node, operator=sign)
     value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
-    if m.is_changing(node.target, scope) and isinstance(node.target, ast.Attribute):
-        field = m.field(node.target.attr, node.target)
-        raise m.no_operation(m.shown(field), f"{sign}=", node)
-    if (other := live_alias(m.node, node, scope)) is not None:
+    if m.is_mutable_field(node.target, scope) and isinstance(node.target, ast.Attribute):
+        field = m.read_field(node.target.attr, node.target)
+        raise m.unknown_operation_error(m.show_type(field), f"{sign}=", node)
+    if (other := find_live_alias(m.node, node, scope)) is not None:
         name = ast.unparse(node.target)
-        raise m.fail(Diagnostic.SHARED_SET, node, operator=sign, name=name, other=other)
-    return _give(m, node.target, value, scope, node)
+        raise m.make_error(Diagnostic.SHARED_SET, node, operator=sign, name=name, other=other)
+    return _assign_to_target(m, node.target, value, scope, node)
 
 
-def _give(
-    m: Method,
+def _assign_to_target(
+    m: MethodContext,
     target: ast.expr,
     value: ast.expr,
     scope: Scope,
@@ -75,45 +85,47 @@ def _give(
     span = m.span(node)
     match target:
         case ast.Name():
-            return [_let(m, target, value, scope, annotation)]
+            return [_assign_local(m, target, value, scope, annotation)]
         case ast.Attribute(value=of, attr=name) if m.is_self(of, scope):
             _check_writable(m, name, target)
-            write = m.write(name, _whole(m, name, value, scope), span)
-            _note_kind(m, name, value, scope, span)
+            write = m.write_field(name, _translate_field_value(m, name, value, scope), span)
+            _record_set_kind_mismatch(m, name, value, scope, span)
             return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
         ) if m.is_self(of, scope):
             _check_writable(m, name, field_node)
-            field = m.field(name, field_node)
+            field = m.read_field(name, field_node)
             if isinstance(field.sort, ir.SeqSort):
-                raise m.fail(Diagnostic.ASSIGN_TO_ELEMENT, target, type=field.sort)
+                raise m.make_error(Diagnostic.ASSIGN_TO_ELEMENT, target, type=field.sort)
             if not isinstance(field.sort, ir.MapSort):
-                raise m.fail(Diagnostic.NOT_INDEXABLE, target, type=m.shown(field))
-            key = key_of(m, key_node, field.sort, scope)
-            entry = expr(m, value, scope, field.sort.value)
-            return [m.write(name, n.Put(field, key, entry, field.sort, span=span), span)]
-        case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if m.is_after(
-            of, scope
+                raise m.make_error(Diagnostic.NOT_INDEXABLE, target, type=m.show_type(field))
+            key = translate_map_key(m, key_node, field.sort, scope)
+            entry = translate_expression(m, value, scope, field.sort.value)
+            return [m.write_field(name, n.Put(field, key, entry, field.sort, span=span), span)]
+        case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (
+            m.is_next_state(of, scope)
         ):
-            raise m.fail(Diagnostic.ASSIGN_TO_OTHER_STATE, target)
+            raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, target)
         case ast.Attribute(value=of, attr=name):
-            raise _record_changed(m, target, expr(m, of, scope).sort, value)
+            raise _record_mutation_error(m, target, translate_expression(m, of, scope).sort, value)
         case ast.Tuple(elts=elts) if all(isinstance(x, ast.Name) for x in elts):
-            return _take_apart(m, target, value, scope)
+            return _unpack_tuple(m, target, value, scope)
         case ast.Subscript(value=of) if not isinstance(target.slice, ast.Slice):
-            sort = expr(m, of, scope).sort
+            sort = translate_expression(m, of, scope).sort
             if isinstance(sort, ir.SeqSort):
-                raise m.fail(Diagnostic.ASSIGN_TO_ELEMENT, target, type=sort)
-            raise m.fail(Diagnostic.ASSIGN_TARGET, target)
+                raise m.make_error(Diagnostic.ASSIGN_TO_ELEMENT, target, type=sort)
+            raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
         case _:
-            raise m.fail(Diagnostic.ASSIGN_TARGET, target)
+            raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
 
 
-def _record_changed(m: Method, target: ast.Attribute, sort: ir.Sort, value: ast.expr) -> SpecError:
+def _record_mutation_error(
+    m: MethodContext, target: ast.Attribute, sort: ir.Sort, value: ast.expr
+) -> SpecError:
     """Build error BP206, suggesting the new record to assign instead."""
-    error = m.fail(Diagnostic.ASSIGN_TO_ATTRIBUTE, target)
-    records = ir.records_of(some(sort))
+    error = m.make_error(Diagnostic.ASSIGN_TO_ATTRIBUTE, target)
+    records = ir.records_of(strip_optional(sort))
     if len(records) != 1 or records[0].field(target.attr) is None:
         return error
     old = ast.unparse(target.value)
@@ -125,55 +137,59 @@ def _record_changed(m: Method, target: ast.Attribute, sort: ir.Sort, value: ast.
 
 
 # ------------------------------------------------------------------------------------ fields
-def _check_writable(m: Method, name: str, node: ast.AST) -> None:
-    m.only_looks(node)
+def _check_writable(m: MethodContext, name: str, node: ast.AST) -> None:
+    m.check_may_write(node)
     if name not in m.declared.fields:
         there = getattr_static(m.declared.protocol, name)
         if there is None:
-            raise m.undeclared(name, node)
+            raise m.undeclared_field_error(name, node)
         what = "method" if callable(there) else "constant"
-        raise m.fail(Diagnostic.ASSIGN_TO_CONSTANT, node, name=name, what=what)
+        raise m.make_error(Diagnostic.ASSIGN_TO_CONSTANT, node, name=name, what=what)
 
 
-def _whole(m: Method, name: str, value: ast.expr, scope: Scope) -> n.Expr:
+def _translate_field_value(m: MethodContext, name: str, value: ast.expr, scope: Scope) -> n.Expr:
     """Translate the value that is assigned to a whole field."""
     sort = m.declared.fields[name]
     if name in m.declared.network_of:
         match value:
-            case ast.Call(func=func, args=[], keywords=[]) if m.denotes(func, scope) is Network:
-                return networks.empty(sort, m.span(value))
+            case ast.Call(func=func, args=[], keywords=[]) if (
+                m.resolve_object(func, scope) is Network
+            ):
+                return networks.empty_network(sort, m.span(value))
             case _:
                 found = f"`{ast.unparse(value)}`"
-                raise m.fail(Diagnostic.EXPECTED, value, expected="Network()", found=found)
-    _not_alias(m, value, scope, f"self.{name}")
-    m.whole_values = outcomes(value)
-    given = expr(m, value, scope, sort)
-    m.forget([name], scope)
-    _learn(f"{m.self_name}.{name}", given, sort, scope)
+                raise m.make_error(Diagnostic.EXPECTED, value, expected="Network()", found=found)
+    _refuse_field_alias(m, value, scope, f"self.{name}")
+    m.whole_values = conditional_branches(value)
+    given = translate_expression(m, value, scope, sort)
+    m.forget_narrowing([name], scope)
+    _narrow_after_assignment(f"{m.self_name}.{name}", given, sort, scope)
     return given
 
 
-def _note_kind(m: Method, name: str, value: ast.expr, scope: Scope, at: Span) -> None:
+def _record_set_kind_mismatch(
+    m: MethodContext, name: str, value: ast.expr, scope: Scope, at: Span
+) -> None:
     """Record a frozenset assigned to a Set field, or the reverse. The next state has the declared
     kind again, so it is an error only if the same step reads the field."""
     sort = m.declared.fields[name]
     if isinstance(sort, ir.SetSort) and name not in m.declared.network_of:
         kinds = [f"frozenset[{sort.of}]", f"Set[{sort.of}]"]
         declared = name in m.declared.changing
-        if any(_makes_set(m, x, scope) != declared for x in outcomes(value)):
+        if any(_is_set_constructor(m, x, scope) != declared for x in conditional_branches(value)):
             found = kinds[not declared]
-            error = m.fail(Diagnostic.EXPECTED, value, expected=kinds[declared], found=found)
+            error = m.make_error(Diagnostic.EXPECTED, value, expected=kinds[declared], found=found)
             advice = f"write `{'Set' if declared else 'frozenset'}(...)`: the step reads it again"
             m.declared.wrong_kind[at] = error.advised(advice)
 
 
-def _makes_set(m: Method, value: ast.expr, scope: Scope) -> bool:
-    return isinstance(value, ast.Call) and m.denotes(value.func, scope) is Set
+def _is_set_constructor(m: MethodContext, value: ast.expr, scope: Scope) -> bool:
+    return isinstance(value, ast.Call) and m.resolve_object(value.func, scope) is Set
 
 
-def _not_alias(m: Method, value: ast.expr, scope: Scope, name: str) -> None:
+def _refuse_field_alias(m: MethodContext, value: ast.expr, scope: Scope, name: str) -> None:
     """Refuse a second name for a mutable field in a method that may change the state."""
-    if m.is_changing(value, scope) and isinstance(value, ast.Attribute):
+    if m.is_mutable_field(value, scope) and isinstance(value, ast.Attribute):
         field = f"self.{value.attr}"
         copies = {
             ("Set", True): f"Set({field})",
@@ -182,125 +198,129 @@ def _not_alias(m: Method, value: ast.expr, scope: Scope, name: str) -> None:
         }
         made = copies.get((m.declared.changing[value.attr], name.startswith("self.")))
         advice = f", or copy it: `{made}`" if made is not None else ""
-        raise m.fail(Diagnostic.ALIAS, value, name=name, field=value.attr, copy=advice)
+        raise m.make_error(Diagnostic.ALIAS, value, name=name, field=value.attr, copy=advice)
 
 
-def _learn(path: str, value: n.Expr, declared: ir.Sort, scope: Scope) -> None:
+def _narrow_after_assignment(path: str, value: n.Expr, declared: ir.Sort, scope: Scope) -> None:
     """Narrow an optional or union name or field to the sort of the value just assigned to it."""
-    sort = _given(value)
+    sort = _sort_before_widening(value)
     if sort is None or not isinstance(declared, ir.OptionSort | ir.UnionSort):
         return
-    if sort == NOTHING or (sort != declared and not is_open(sort)):
+    if sort == NOTHING or (sort != declared and not has_unknown_element_sort(sort)):
         scope.narrowed[path] = sort
 
 
-def _given(value: n.Expr) -> ir.Sort | None:
+def _sort_before_widening(value: n.Expr) -> ir.Sort | None:
     """Return the sort that a value had before it was widened."""
     match value:
         case n.Some(of=of):
-            return _given(of)
+            return _sort_before_widening(of)
         case n.Literal(value=None):
             return NOTHING
         case n.If(then=then, orelse=orelse):
-            a, b = _given(then), _given(orelse)
-            return join(a, b) if a is not None and b is not None else None
+            a, b = _sort_before_widening(then), _sort_before_widening(orelse)
+            return join_sorts(a, b) if a is not None and b is not None else None
         case _:
             return value.sort
 
 
 # ------------------------------------------------------------------------------------ locals
-def _let(
-    m: Method, target: ast.Name, value: ast.expr, scope: Scope, annotation: ast.expr | None
+def _assign_local(
+    m: MethodContext, target: ast.Name, value: ast.expr, scope: Scope, annotation: ast.expr | None
 ) -> n.Stmt:
     name = target.id
     known = scope.names.variables.get(name)
     expect = known.sort if known is not None else None
     if annotation is not None:
-        declared = m.evaluate(annotation)
+        declared = m.evaluate_annotation(annotation)
         if expect is not None and declared != expect:
-            raise m.retyped(target, name, expect, declared)
+            raise m.type_change_error(target, name, expect, declared)
         expect = declared
     if m.pure is None and m.result is None:
-        _not_alias(m, value, scope, name)
+        _refuse_field_alias(m, value, scope, name)
     told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is a sequence
-    e = operand(m, value, scope, expect if told else None)
-    if not m.is_changing(value, scope):
-        m.value(e, value)
-    if is_set(value, scope):
+    e = translate_operand(m, value, scope, expect if told else None)
+    if not m.is_mutable_field(value, scope):
+        m.require_immutable(e, value)
+    if is_mutable_set(value, scope):
         scope.names.sets.add(name)
-    made = coerced(e, expect) if expect is not None else e
+    made = try_coerce(e, expect) if expect is not None else e
     if made is None and annotation is not None:
-        raise m.fail(Diagnostic.EXPECTED, value, expected=expect, found=e.sort)
+        raise m.make_error(Diagnostic.EXPECTED, value, expected=expect, found=e.sort)
     if made is None:
-        raise m.retyped(target, name, expect or e.sort, e.sort)
-    if is_open(made.sort):
-        example = f"{name}: {_example(made.sort)} = {ast.unparse(value)}"
-        raise m.fail(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
-    var = local_for(m, name, made.sort, scope, target)
-    _note_identity(m, target, var, e, first=known is None)
-    _learn(name, made, var.sort, scope)
+        raise m.type_change_error(target, name, expect or e.sort, e.sort)
+    if has_unknown_element_sort(made.sort):
+        example = f"{name}: {_example_annotation(made.sort)} = {ast.unparse(value)}"
+        raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
+    var = declare_local(m, name, made.sort, scope, target)
+    _track_alias_and_truthiness(m, target, var, e, first=known is None)
+    _narrow_after_assignment(name, made, var.sort, scope)
     return n.Let(var.name, made, span=m.span(target))
 
 
-def _note_identity(m: Method, target: ast.Name, var: n.Var, e: n.Expr, *, first: bool) -> None:
+def _track_alias_and_truthiness(
+    m: MethodContext, target: ast.Name, var: n.Var, e: n.Expr, *, first: bool
+) -> None:
     """Record what a local's sort does not show: that it aliases a mutable field, or that only its
     truth value is known."""
-    if first and m.changing(e) is not None:
+    if first and m.mutable_field_kind(e) is not None:
         m.aliases[var.name] = m.field_name(e) or ""
-    if m.changing(var) != m.changing(e):
-        raise m.retyped(target, target.id, m.shown(var), m.shown(e))
-    if m.changing(e) is not None and var.sort != e.sort:
-        m.value(e, target)
+    if m.mutable_field_kind(var) != m.mutable_field_kind(e):
+        raise m.type_change_error(target, target.id, m.show_type(var), m.show_type(e))
+    if m.mutable_field_kind(e) is not None and var.sort != e.sort:
+        m.require_immutable(e, target)
     m.used_as_value.update(x for x in result_variables(e) if x != var.name)
     if m.is_truth_only(e):
         if var.sort != ir.BOOL or (var.name in m.used_as_value and not m.is_truth_only(var)):
-            raise m.fail(Diagnostic.NOT_A_TRUTH_VALUE, target)
+            raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, target)
         m.truth_only[var.name] = var
 
 
-def local_for(m: Method, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) -> n.Var:
+def declare_local(m: MethodContext, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) -> n.Var:
     """Return the IR variable for a Python local that is assigned here. Its sort cannot change."""
     old = scope.locals.get(name)
     if old is not None and not old.variable:
-        raise m.retyped(node, name, "a parameter or a loop variable", "a local")
+        raise m.type_change_error(node, name, "a parameter or a loop variable", "a local")
     if name in (m.self_name, m.after_name):
-        raise m.fail(Diagnostic.ASSIGN_TARGET, node)
+        raise m.make_error(Diagnostic.ASSIGN_TARGET, node)
     known = scope.names.variables.get(name)
     if known is not None and known.sort != sort:
-        raise m.retyped(node, name, known.sort, sort)
+        raise m.type_change_error(node, name, known.sort, sort)
     var = known or n.Var(scope.names.fresh(name), sort, span=m.span(node))
     scope.names.variables[name] = var
-    scope.rebind(name, Local(var, variable=True))
+    scope.rebind(name, LocalBinding(var, variable=True))
     return var
 
 
-def _take_apart(m: Method, target: ast.Tuple, value: ast.expr, scope: Scope) -> list[n.Stmt]:
+def _unpack_tuple(
+    m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope
+) -> list[n.Stmt]:
     """Translate tuple unpacking, ``a, b = pair``."""
     names = [x for x in target.elts if isinstance(x, ast.Name)]
-    e = expr(m, value, scope)
+    e = translate_expression(m, value, scope)
     if not isinstance(e.sort, ir.TupleSort) or len(e.sort.items) != len(names):
-        raise m.fail(Diagnostic.ASSIGN_TARGET, target)
+        raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
     whole = n.Var(scope.names.fresh("_".join(x.id for x in names)), e.sort, span=m.span(value))
     made: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
     for i, x in enumerate(names):
         item = n.Item(whole, i, e.sort.items[i], span=m.span(x))
-        local = local_for(m, x.id, item.sort, scope, x)
-        m.value(local, x)
+        local = declare_local(m, x.id, item.sort, scope, x)
+        m.require_immutable(local, x)
         made.append(n.Let(local.name, item, span=m.span(x)))
     return made
 
 
-def _example(sort: ir.Sort) -> str:
+def _example_annotation(sort: ir.Sort) -> str:
     """Suggest an annotation that gives a type to an empty collection or to None."""
     match sort:
         case ir.OptionSort(of=of):
-            return f"{_example(of)} | None"
+            return f"{_example_annotation(of)} | None"
         case ir.SetSort(of=of):
-            return f"frozenset[{_example(of)}]"
+            return f"frozenset[{_example_annotation(of)}]"
         case ir.SeqSort(of=of):
-            return f"tuple[{_example(of)}, ...]"
+            return f"tuple[{_example_annotation(of)}, ...]"
         case ir.TupleSort(items=items):
-            return f"tuple[{', '.join(map(_example, items))}]"
+            return f"tuple[{', '.join(map(_example_annotation, items))}]"
         case NeverSort():
             return "Server"
         case _:

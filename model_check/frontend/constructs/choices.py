@@ -15,27 +15,29 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir import walk
-from ..coercion import present
-from ..method import Method
-from ..reading import expr
+from ..coercion import unwrap_optional
+from ..context import MethodContext
+from ..dispatch import translate_expression
 from ..scope import Scope
-from .builtins import as_set
-from .displays import some_element
+from .builtins import translate_as_set
+from .collections import require_element_sort
 
 __all__ = ["READERS"]
 
 
-def _set(m: Method, node: ast.expr, scope: Scope) -> tuple[n.Expr, ir.Sort]:
-    e = as_set(m, node, scope, None)
-    return e, some_element(m, e, node)
+def _translate_set_argument(
+    m: MethodContext, node: ast.expr, scope: Scope
+) -> tuple[n.Expr, ir.Sort]:
+    e = translate_as_set(m, node, scope, None)
+    return e, require_element_sort(m, e, node)
 
 
-def _each(name: n.Var, over: n.Expr) -> n.Generator:
+def _make_generator(name: n.Var, over: n.Expr) -> n.Generator:
     return n.Generator(name.name, name.sort, over, None)
 
 
-def _looped(
-    m: Method,
+def _generate_loop_helper(
+    m: MethodContext,
     node: ast.Call,
     given: dict[n.Var, n.Expr],
     first: n.Expr,
@@ -49,17 +51,17 @@ def _looped(
     """
     at, functions, (rounds, again) = m.span(node), m.declared.functions, loop
 
-    def placed(e: n.Expr) -> n.Expr:
+    def with_call_span(e: n.Expr) -> n.Expr:
         if isinstance(e, n.Fold):
             inner = tuple(dataclasses.replace(g, span=at) for g in e.generators)
             e = dataclasses.replace(e, generators=inner)
-        return dataclasses.replace(walk.map_children(placed, e), span=at)
+        return dataclasses.replace(walk.map_children(with_call_span, e), span=at)
 
-    step = n.Let("made", placed(again), span=at)
+    step = n.Let("made", with_call_span(again), span=at)
     body = (
-        n.Let("made", placed(first), span=at),
-        n.Loop(rounds.name, rounds.sort, placed(rounds.domain), (step,), span=at),
-        n.Return(placed(result), span=at),
+        n.Let("made", with_call_span(first), span=at),
+        n.Loop(rounds.name, rounds.sort, with_call_span(rounds.domain), (step,), span=at),
+        n.Return(with_call_span(result), span=at),
     )
     parameters = tuple((x.name, x.sort) for x in given)
     same = (f.name for f in functions.values() if f.span == at and f.body == body)
@@ -68,8 +70,8 @@ def _looped(
     return n.Call(name, tuple(given.values()), result.sort, span=at)
 
 
-def the(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
-    e, of = _set(m, m.arguments(node, 1, "the")[0], scope)
+def translate_the(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+    e, of = _translate_set_argument(m, m.expect_arguments(node, 1, "the")[0], scope)
     values, x = n.Var("values", e.sort), n.Var("x", of)
     boxed = isinstance(of, ir.OptionSort)  # options do not nest
     item = n.Tuple((x, n.Literal(True, ir.BOOL)), ir.TupleSort((of, ir.BOOL))) if boxed else x
@@ -79,70 +81,90 @@ def the(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
     found = n.Unwrap(
         n.If(n.At(alone, others, ir.BOOL), n.Var("made", sort), nothing, sort), item.sort
     )
-    loop = _each(x, values), n.Some(item, sort)
-    return _looped(m, node, {values: e}, nothing, loop, n.Item(found, 0, of) if boxed else found)
+    loop = _make_generator(x, values), n.Some(item, sort)
+    return _generate_loop_helper(
+        m, node, {values: e}, nothing, loop, n.Item(found, 0, of) if boxed else found
+    )
 
 
-def subsets(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
-    e, of = _set(m, m.arguments(node, 1, "subsets")[0], scope)
+def translate_subsets(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+    e, of = _translate_set_argument(m, m.expect_arguments(node, 1, "subsets")[0], scope)
     values, x, part = n.Var("values", e.sort), n.Var("x", of), n.Var("part", e.sort)
     made = n.Var("made", ir.SetSort(e.sort))
-    larger = n.Fold(n.Op.SET, n.With(part, x, e.sort), (_each(part, made),), made.sort)
+    larger = n.Fold(n.Op.SET, n.With(part, x, e.sort), (_make_generator(part, made),), made.sort)
     first = n.SetOf((n.SetOf((), e.sort),), made.sort)
-    loop = _each(x, values), n.UnionOf(made, larger, made.sort)
-    return _looped(m, node, {values: e}, first, loop, made)
+    loop = _make_generator(x, values), n.UnionOf(made, larger, made.sort)
+    return _generate_loop_helper(m, node, {values: e}, first, loop, made)
 
 
-def sequences(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
-    left, right = m.arguments(node, 2, "sequences")
-    e, of = _set(m, left, scope)
+def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+    left, right = m.expect_arguments(node, 2, "sequences")
+    e, of = _translate_set_argument(m, left, scope)
     values, length, x = n.Var("values", e.sort), n.Var("length", ir.INT), n.Var("x", of)
     part = n.Var("part", ir.SeqSort(of))
     made = n.Var("made", ir.SetSort(part.sort))
     longer = n.Concat(part, n.Seq((x,), part.sort), part.sort)
-    places = _each(n.Var("i", ir.INT), n.Range(n.Literal(0, ir.INT), length, ir.SeqSort(ir.INT)))
-    loop = places, n.Fold(n.Op.SET, longer, (_each(part, made), _each(x, values)), made.sort)
-    given = {values: e, length: expr(m, right, scope, ir.INT)}
-    return _looped(m, node, given, n.SetOf((n.Seq((), part.sort),), made.sort), loop, made)
+    places = _make_generator(
+        n.Var("i", ir.INT), n.Range(n.Literal(0, ir.INT), length, ir.SeqSort(ir.INT))
+    )
+    loop = (
+        places,
+        n.Fold(
+            n.Op.SET, longer, (_make_generator(part, made), _make_generator(x, values)), made.sort
+        ),
+    )
+    given = {values: e, length: translate_expression(m, right, scope, ir.INT)}
+    return _generate_loop_helper(
+        m, node, given, n.SetOf((n.Seq((), part.sort),), made.sort), loop, made
+    )
 
 
-def functions(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
-    (a, key_sort), (b, of) = (_set(m, x, scope) for x in m.arguments(node, 2, "functions"))
+def translate_functions(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+    (a, key_sort), (b, of) = (
+        _translate_set_argument(m, x, scope) for x in m.expect_arguments(node, 2, "functions")
+    )
     keys, values = n.Var("keys", a.sort), n.Var("values", b.sort)
     key, x = n.Var("key", key_sort), n.Var("x", of)
     pair = n.Tuple((key, x), ir.TupleSort((key_sort, of)))
     part = n.Var("part", ir.SetSort(pair.sort))
     made = n.Var("made", ir.SetSort(part.sort))
-    choice = _each(part, made), _each(x, values)
-    loop = _each(key, keys), n.Fold(n.Op.SET, n.With(part, pair, part.sort), choice, made.sort)
+    choice = _make_generator(part, made), _make_generator(x, values)
+    loop = (
+        _make_generator(key, keys),
+        n.Fold(n.Op.SET, n.With(part, pair, part.sort), choice, made.sort),
+    )
     first = n.SetOf((n.SetOf((), part.sort),), made.sort)
-    return _looped(m, node, {keys: a, values: b}, first, loop, made)
+    return _generate_loop_helper(m, node, {keys: a, values: b}, first, loop, made)
 
 
-def replace(m: Method, node: ast.Call, scope: Scope) -> n.Expr:
+def translate_replace(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``dataclasses.replace(record, field=value)``."""
-    old = present(expr(m, node.args[0], scope)) if len(node.args) == 1 else None
+    old = (
+        unwrap_optional(translate_expression(m, node.args[0], scope))
+        if len(node.args) == 1
+        else None
+    )
     if old is None or not isinstance(old.sort, ir.RecordSort):
         advice = "give it one record whose class is known, as in `replace(vote, ballot=b)`"
-        raise m.outside(node, "this call of replace()", advice)
+        raise m.unsupported_error(node, "this call of replace()", advice)
     sort, at = old.sort, m.span(node)
     name = n.Var(scope.names.fresh("old"), sort, span=at)
     parts: dict[str, n.Expr] = {f: n.Attr(name, f, of, span=at) for f, of in sort.fields}
     for given in node.keywords:
         if given.arg is None or given.arg not in parts:
             advice = f"its fields are: {', '.join(parts) or 'none'}"
-            raise m.fail(
+            raise m.make_error(
                 Diagnostic.NO_FIELD, given, type=sort, name=given.arg or "**", advice=advice
             )
-        parts[given.arg] = expr(m, given.value, scope, sort.field(given.arg))
+        parts[given.arg] = translate_expression(m, given.value, scope, sort.field(given.arg))
     return n.Bind(name.name, old, n.Record(sort, tuple(parts.values()), span=at), sort, span=at)
 
 
-READERS: tuple[tuple[object, Callable[[Method, ast.Call, Scope], n.Expr]], ...] = (
-    (choices.the, the),
-    (choices.subsets, subsets),
-    (choices.sequences, sequences),
-    (choices.functions, functions),
-    (dataclasses.replace, replace),
+READERS: tuple[tuple[object, Callable[[MethodContext, ast.Call, Scope], n.Expr]], ...] = (
+    (choices.the, translate_the),
+    (choices.subsets, translate_subsets),
+    (choices.sequences, translate_sequences),
+    (choices.functions, translate_functions),
+    (dataclasses.replace, translate_replace),
 )
 """Each supported function, with the translator of its calls."""

@@ -16,13 +16,13 @@ from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..advice import first_value
-from ..coercion import join, present
-from ..method import Method, Missing, getattr_static, is_record_class, is_universe
-from ..reading import expr, expression
+from ..advice import suggest_initial_value
+from ..coercion import join_sorts, unwrap_optional
+from ..context import MethodContext, Missing, getattr_static, is_record_class, is_sort_or_enum
+from ..dispatch import expression, translate_expression
 from ..scope import Scope
 
-__all__ = ["field_of", "literal", "method_named", "universe"]
+__all__ = ["access_record_field", "all_elements", "make_literal", "resolve_method"]
 
 REFUSED = {
     ast.Lambda: Diagnostic.LAMBDA,
@@ -37,48 +37,54 @@ REFUSED = {
 
 
 @expression(*REFUSED)
-def refused(m: Method, node: ast.expr, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    error = m.fail(REFUSED[type(node)], node)
+def refuse_expression(
+    m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    error = m.make_error(REFUSED[type(node)], node)
     if isinstance(node, ast.Dict) and isinstance(expect, ir.MapSort):
-        error.advised(f"write `{first_value(expect, None)}`")
+        error.advised(f"write `{suggest_initial_value(expect, None)}`")
     raise error
 
 
 @expression(ast.Constant)
-def constant(m: Method, node: ast.Constant, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_constant(
+    m: MethodContext, node: ast.Constant, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     match node.value:
         case bool() | int():
-            return literal(m, node.value, m.span(node))
+            return make_literal(m, node.value, m.span(node))
         case None:
             return n.Literal(None, ir.OptionSort(NEVER), span=m.span(node))
         case str():
-            raise m.fail(Diagnostic.STRING, node)
+            raise m.make_error(Diagnostic.STRING, node)
         case other:
-            raise m.fail(Diagnostic.FLOAT, node, value=repr(other))
+            raise m.make_error(Diagnostic.FLOAT, node, value=repr(other))
 
 
 @expression(ast.Name)
-def name(m: Method, node: ast.Name, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_name(
+    m: MethodContext, node: ast.Name, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     span = m.span(node)
     local = scope.locals.get(node.id)
     if local is not None:
         if node.id in scope.maybe:
-            raise m.fail(Diagnostic.UNDEFINED_LOCAL, node, name=node.id)
+            raise m.make_error(Diagnostic.UNDEFINED_LOCAL, node, name=node.id)
         if local.undecided:
-            raise m.no_domain(node.id, local.expr.sort, span)
+            raise m.missing_domain_error(node.id, local.expr.sort, span)
         if isinstance(local.expr, n.Var):
             return n.Var(local.expr.name, local.expr.sort, span=span)
         return local.expr
-    if m.is_self(node, scope) or m.is_after(node, scope):
-        raise m.fail(Diagnostic.WHOLE_STATE, node, name=node.id)
-    value = m.glob(node.id)
+    if m.is_self(node, scope) or m.is_next_state(node, scope):
+        raise m.make_error(Diagnostic.WHOLE_STATE, node, name=node.id)
+    value = m.lookup_global(node.id)
     if value is Missing:
-        raise m.no_value_yet(node)
+        raise m.undefined_name_error(node)
     if _is_literal(value):
-        return literal(m, value, span)
-    if is_universe(value):
-        raise m.fail(Diagnostic.SORT_AS_VALUE, node, name=node.id)
-    raise m.fail(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_kind_of(value))
+        return make_literal(m, value, span)
+    if is_sort_or_enum(value):
+        raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=node.id)
+    raise m.make_error(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_describe_object(value))
 
 
 def _is_literal(value: Any) -> bool:
@@ -89,7 +95,7 @@ def _is_literal(value: Any) -> bool:
     return type(value) in (bool, int)
 
 
-def _kind_of(value: Any) -> str:
+def _describe_object(value: Any) -> str:
     """Describe, for a diagnostic, a Python object that is not a value of the language."""
     if inspect.ismodule(value):
         return "a module"
@@ -100,92 +106,98 @@ def _kind_of(value: Any) -> str:
     return f"a Python object of type {type(value).__name__}"
 
 
-def literal(m: Method, value: bool | int | Enum, span: Span) -> n.Expr:
+def make_literal(m: MethodContext, value: bool | int | Enum, span: Span) -> n.Expr:
     """Build the IR literal for a constant from the source, the module or the class."""
     if isinstance(value, Enum):
-        sort = m.declared.annotations.enum(type(value))
+        sort = m.declared.annotations.enum_sort(type(value))
         return n.Literal(sort.members.index(value.name), sort, span=span)
     return n.Literal(value, ir.BOOL if isinstance(value, bool) else ir.INT, span=span)
 
 
-def universe(m: Method, cls: type[Any], span: Span) -> n.Expr:
+def all_elements(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
     """Build the set of all elements of a sort or enumeration."""
-    of = m.declared.annotations.universe(cls)
+    of = m.declared.annotations.iterable_sort(cls)
     return n.All(of, ir.SetSort(of), span=span)
 
 
 @expression(ast.Attribute)
-def attribute(m: Method, node: ast.Attribute, scope: Scope, expect: ir.Sort | None) -> n.Expr:
-    if m.is_self(node.value, scope) or m.is_after(node.value, scope):
-        return _member(m, node, scope)
-    cls = m.class_of(node.value, scope)
+def translate_attribute(
+    m: MethodContext, node: ast.Attribute, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    if m.is_self(node.value, scope) or m.is_next_state(node.value, scope):
+        return _translate_self_attribute(m, node, scope)
+    cls = m.resolve_class(node.value, scope)
     if cls is not None and issubclass(cls, Enum):
         if node.attr in cls.__members__:
             if not _is_literal(cls[node.attr]):
                 what = f"`{ast.unparse(node)}`, which is not a single flag,"
-                raise m.outside(node, what, f"use a `frozenset[{cls.__name__}]` of single flags")
-            return literal(m, cls[node.attr], m.span(node))
-        members = ", ".join(m.declared.annotations.enum(cls).members)
-        raise m.fail(
+                raise m.unsupported_error(
+                    node, what, f"use a `frozenset[{cls.__name__}]` of single flags"
+                )
+            return make_literal(m, cls[node.attr], m.span(node))
+        members = ", ".join(m.declared.annotations.enum_sort(cls).members)
+        raise m.make_error(
             Diagnostic.ENUM_MEMBER, node, cls=cls.__name__, name=node.attr, members=members
         )
-    if is_universe(m.class_of(node, scope)):
-        raise m.fail(Diagnostic.SORT_AS_VALUE, node, name=ast.unparse(node))
+    if is_sort_or_enum(m.resolve_class(node, scope)):
+        raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=ast.unparse(node))
     if cls is not None:
         advice = "the only class attributes that are values are enumeration members and `first()`"
-        raise m.outside(node, f"an attribute of the class {cls.__name__}", advice)
-    return field_of(m, present(expr(m, node.value, scope)), node.attr, node)
+        raise m.unsupported_error(node, f"an attribute of the class {cls.__name__}", advice)
+    return access_record_field(
+        m, unwrap_optional(translate_expression(m, node.value, scope)), node.attr, node
+    )
 
 
-def field_of(m: Method, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
+def access_record_field(m: MethodContext, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
     """Build the access to a field of a record, or of a union whose records all have it."""
     records = ir.records_of(of.sort)
     having = [r.name for r in records if r.field(name) is not None]
     if not having:
         fields = ", ".join(dict.fromkeys(f for r in records for f, _ in r.fields)) or "none"
         advice = f"its fields are: {fields}" if records else "only records have fields"
-        raise m.fail(Diagnostic.NO_FIELD, node, type=of.sort, name=name, advice=advice)
+        raise m.make_error(Diagnostic.NO_FIELD, node, type=of.sort, name=name, advice=advice)
     sort = records[0].field(name)
     for record in records:
         own = record.field(name)
-        sort = join(sort, own) if sort is not None and own is not None else None
+        sort = join_sorts(sort, own) if sort is not None and own is not None else None
     if sort is None:
         text = text_of(of.span)
-        raise m.fail(
+        raise m.make_error(
             Diagnostic.UNION_FIELD, node, type=of.sort, name=name, expression=text, record=having[0]
         )
     return n.Attr(of, name, sort, span=m.span(node))
 
 
-def _member(m: Method, node: ast.Attribute, scope: Scope) -> n.Expr:
+def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scope) -> n.Expr:
     """Translate ``self.x``, which is a field or a constant."""
     if node.attr in m.declared.network_of:
-        raise m.fail(Diagnostic.NETWORK_VALUE, node, name=node.attr)
+        raise m.make_error(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:
-        return m.field(node.attr, node, after=m.is_after(node.value, scope))
+        return m.read_field(node.attr, node, after=m.is_next_state(node.value, scope))
     value = getattr_static(m.declared.protocol, node.attr)
     match value:
         case Const() if node.attr in m.declared.constants:
             return n.Constant(node.attr, m.declared.constants[node.attr], span=m.span(node))
         case _ if _is_literal(value):
-            return literal(m, value, m.span(node))
+            return make_literal(m, value, m.span(node))
         case _ if inspect.isfunction(value):
-            raise m.fail(Diagnostic.METHOD_NOT_CALLED, node, name=node.attr)
+            raise m.make_error(Diagnostic.METHOD_NOT_CALLED, node, name=node.attr)
         case _:
-            raise m.undeclared(node.attr, node)
+            raise m.undeclared_field_error(node.attr, node)
 
 
-def method_named(m: Method, name: str, node: ast.AST) -> Callable[..., Any]:
+def resolve_method(m: MethodContext, name: str, node: ast.AST) -> Callable[..., Any]:
     """Return the method that ``self.name(...)`` calls."""
     cls = m.declared.protocol
     method = getattr_static(cls, name)
     if inspect.isfunction(method):
         return method
     if name in m.declared.fields:
-        raise m.fail(Diagnostic.FIELD_CALLED, node, name=name)
+        raise m.make_error(Diagnostic.FIELD_CALLED, node, name=name)
     written = {x for base in cls.__mro__ if base is not Protocol for x in written_methods(base)}
     methods = ", ".join(sorted(written))
-    error = m.fail(
+    error = m.make_error(
         Diagnostic.UNKNOWN_METHOD, node, name=name, protocol=cls.__name__, methods=methods or "none"
     )
     if name.startswith("__") and not name.endswith("__"):

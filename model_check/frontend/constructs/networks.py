@@ -8,30 +8,41 @@ from ....spec.lang.errors import Span
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..coercion import not_empty, number
-from ..method import Method
+from ..coercion import int_literal, nonempty_test
+from ..context import MethodContext
 from ..scope import Scope
 from ..strictness import may_fail
-from .names import field_of
+from .names import access_record_field
 
-__all__ = ["deliverable", "empty", "network_field", "receivable", "send", "take"]
+__all__ = [
+    "deliverable_messages",
+    "empty_network",
+    "receivable_test",
+    "remove_message",
+    "resolve_network_field",
+    "translate_send",
+]
 
 
-def network_field(m: Method, node: ast.expr, scope: Scope) -> tuple[str, bool] | None:
+def resolve_network_field(
+    m: MethodContext, node: ast.expr, scope: Scope
+) -> tuple[str, bool] | None:
     """If ``node`` is ``self.x`` or ``after.x`` for a Network field, return the field's name and
     whether it is read in the state after the step. Otherwise return None."""
     match node:
         case ast.Attribute(value=of, attr=name) if name in m.declared.network_of:
-            after = m.is_after(of, scope)
+            after = m.is_next_state(of, scope)
             return (name, after) if after or m.is_self(of, scope) else None
         case _:
             return None
 
 
-def deliverable(m: Method, network: str, node: ast.AST, *, after: bool = False) -> n.Expr:
+def deliverable_messages(
+    m: MethodContext, network: str, node: ast.AST, *, after: bool = False
+) -> n.Expr:
     """Build the collection of receivable messages: a whole set or bag, or the queue heads."""
     span = m.span(node)
-    field = m.field(network, node, after=after)
+    field = m.read_field(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
         return field
     assert isinstance(field.sort, ir.MapSort)
@@ -39,42 +50,52 @@ def deliverable(m: Method, network: str, node: ast.AST, *, after: bool = False) 
     source, dest = field.sort.key.items
     ends = (n.Var("_source", source), n.Var("_dest", dest))
     queue = n.Get(field, n.Tuple(ends, field.sort.key, span=span), field.sort.value, span=span)
-    head = _head(queue)
+    head = _queue_head(queue)
     generators = (
         n.Generator("_source", source, n.All(source, ir.SetSort(source)), None, span=span),
-        n.Generator("_dest", dest, n.All(dest, ir.SetSort(dest)), not_empty(queue), span=span),
+        n.Generator("_dest", dest, n.All(dest, ir.SetSort(dest)), nonempty_test(queue), span=span),
     )
     return n.Fold(n.Op.SET, head, generators, ir.SetSort(head.sort), span=span)
 
 
-def receivable(
-    m: Method, network: str, message: n.Expr, node: ast.AST, span: Span, *, after: bool = False
+def receivable_test(
+    m: MethodContext,
+    network: str,
+    message: n.Expr,
+    node: ast.AST,
+    span: Span,
+    *,
+    after: bool = False,
 ) -> n.Expr:
     """Build the test that a message is in flight and, in a FIFO network, first in its queue."""
-    field = m.field(network, node, after=after)
+    field = m.read_field(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
         return n.In(message, field, span=span)
-    queue = _queue(m, field, message, node, span)
-    return n.And((not_empty(queue), n.Eq(_head(queue), message, span=span)), span=span)
+    queue = _channel_queue(m, field, message, node, span)
+    return n.And((nonempty_test(queue), n.Eq(_queue_head(queue), message, span=span)), span=span)
 
 
-def _queue(m: Method, field: n.Expr, message: n.Expr, node: ast.AST, span: Span) -> n.Get:
+def _channel_queue(
+    m: MethodContext, field: n.Expr, message: n.Expr, node: ast.AST, span: Span
+) -> n.Get:
     """Build the lookup of the FIFO queue that carries a message."""
     assert isinstance(field.sort, ir.MapSort)
-    ends = tuple(field_of(m, message, end, node) for end in ("source", "dest"))
+    ends = tuple(access_record_field(m, message, end, node) for end in ("source", "dest"))
     pair = n.Tuple(ends, field.sort.key, span=m.span(node))
     return n.Get(field, pair, field.sort.value, span=span)
 
 
-def _head(queue: n.Expr) -> n.Expr:
+def _queue_head(queue: n.Expr) -> n.Expr:
     assert isinstance(queue.sort, ir.SeqSort)
-    return n.At(queue, number(0, queue), queue.sort.of, span=queue.span)
+    return n.At(queue, int_literal(0, queue), queue.sort.of, span=queue.span)
 
 
-def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) -> list[n.Stmt]:
+def translate_send(
+    m: MethodContext, network: str, message: n.Expr, scope: Scope, node: ast.AST
+) -> list[n.Stmt]:
     """Build the statements that send a message."""
     span = m.span(node)
-    field = m.field(network, node)
+    field = m.read_field(network, node)
     model = m.declared.model.network
     capacity = model.capacity if isinstance(model, BagNetwork | FifoNetwork) else None
     made: list[n.Stmt] = []
@@ -86,7 +107,7 @@ def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) 
         made.append(n.Let(name, message, span=span))
         message = n.Var(name, message.sort, span=span)
     if isinstance(field.sort, ir.MapSort):  # queues, one for each pair of source and destination
-        queue = _queue(m, field, message, node, span)
+        queue = _channel_queue(m, field, message, node, span)
         room = n.Size(queue, span=span)
         longer = n.Concat(queue, n.Seq((message,), queue.sort, span=span), queue.sort, span=span)
         value = n.Put(field, queue.key, longer, field.sort, span=span)
@@ -94,26 +115,28 @@ def send(m: Method, network: str, message: n.Expr, scope: Scope, node: ast.AST) 
         room = n.Size(field, span=span)
         value = n.With(field, message, field.sort, span=span)
     if capacity is not None:
-        made.append(n.Require(n.Lt(room, number(capacity, value), span=span), span=span))
-    return [*made, m.write(network, value, span)]
+        made.append(n.Require(n.Lt(room, int_literal(capacity, value), span=span), span=span))
+    return [*made, m.write_field(network, value, span)]
 
 
-def take(m: Method, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt]:
+def remove_message(m: MethodContext, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt]:
     """Build the statements that remove a receivable message from the network."""
     span = m.span(node)
-    field = m.field(network, node)
+    field = m.read_field(network, node)
     match m.declared.network_of[network]:
         case n.Network.SET:
             return []
         case n.Network.BAG:
-            return [m.write(network, n.Without(field, message, field.sort, span=span), span)]
+            return [m.write_field(network, n.Without(field, message, field.sort, span=span), span)]
         case n.Network.FIFO:
-            queue = _queue(m, field, message, node, span)
-            rest = n.Slice(queue, number(1, queue), None, queue.sort, span=span)
-            return [m.write(network, n.Put(field, queue.key, rest, field.sort, span=span), span)]
+            queue = _channel_queue(m, field, message, node, span)
+            rest = n.Slice(queue, int_literal(1, queue), None, queue.sort, span=span)
+            return [
+                m.write_field(network, n.Put(field, queue.key, rest, field.sort, span=span), span)
+            ]
 
 
-def empty(sort: ir.Sort, span: Span) -> n.Expr:
+def empty_network(sort: ir.Sort, span: Span) -> n.Expr:
     """Build the value of a network with no messages in flight."""
     if isinstance(sort, ir.MapSort):
         assert isinstance(sort.value, ir.SeqSort)

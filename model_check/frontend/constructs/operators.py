@@ -13,28 +13,36 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ...ir.sorts import NEVER, ordered, subsort
+from ...ir.sorts import NEVER, is_ordered, is_subsort
 from ..coercion import (
-    coerced,
-    element_of,
-    is_open,
-    join,
-    only_of,
-    present,
+    element_sort_of,
+    filter_by_sort,
+    guarded_cast,
+    has_unknown_element_sort,
+    join_sorts,
     show_sort,
-    some,
-    taken_for,
-    widened,
+    strip_narrowing,
+    strip_optional,
+    try_coerce,
+    unwrap_optional,
 )
-from ..facts import facts_of
-from ..method import Method
-from ..reading import boolean, expr, expression, is_set, no_set, operand, truth_of
+from ..context import MethodContext
+from ..dispatch import (
+    expression,
+    is_mutable_set,
+    refuse_mutable_set,
+    to_bool,
+    translate_condition,
+    translate_expression,
+    translate_operand,
+)
+from ..narrowing import narrow_by_test
 from ..scope import Scope
-from ..strictness import after_evaluating, may_fail, strict_test
-from .displays import domain_of, set_of
-from .networks import network_field, receivable
+from ..strictness import force_evaluation, make_test_strict, may_fail
+from .collections import translate_iterable, translate_set_elements
+from .networks import receivable_test, resolve_network_field
 
-__all__ = ["SIGNS", "equal", "is_none"]
+__all__ = ["SIGNS", "equality_test", "none_test"]
 
 SIGNS: dict[type[ast.AST], str] = {
     ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">=",
@@ -58,13 +66,15 @@ ON_VALUES: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n.Expr]]
 
 # ----------------------------------------------------------------------------------- booleans
 @expression(ast.BoolOp)
-def boolop(m: Method, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_and_or(
+    m: MethodContext, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     conjunction = isinstance(node.op, ast.And)
     operands, parts = [], []
     for value in node.values:
-        operands.append(operand(m, value, scope))
-        parts.append(truth_of(m, operands[-1], value))
-        facts = facts_of(m, value, scope, conjunction)
+        operands.append(translate_operand(m, value, scope))
+        parts.append(to_bool(m, operands[-1], value))
+        facts = narrow_by_test(m, value, scope, conjunction)
         if facts is None:
             break  # the remaining operands are never evaluated; mypy skips them too
         scope = scope.with_narrowed(facts)
@@ -75,184 +85,211 @@ def boolop(m: Method, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None) ->
     # `(xs and b) or c` gives its first operand only if that is true, and then it is the bool `b`.
     dual = n.Or if conjunction else n.And
     first = [x for x in first if not (isinstance(x, dual) and id(x) in m.ends_in_bool)]
-    return m.as_truth(made, [*first, last])
+    return m.mark_truth_only(made, [*first, last])
 
 
 @expression(ast.UnaryOp)
-def unary(m: Method, node: ast.UnaryOp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_unary_operator(
+    m: MethodContext, node: ast.UnaryOp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     span = m.span(node)
     match node.op:
         case ast.Not():
-            return n.Not(boolean(m, node.operand, scope), span=span)
+            return n.Not(translate_condition(m, node.operand, scope), span=span)
         case ast.USub():
-            e = expr(m, node.operand, scope, ir.INT)
+            e = translate_expression(m, node.operand, scope, ir.INT)
             if isinstance(e, n.Literal) and isinstance(e.value, int):
                 return n.Literal(-e.value, ir.INT, span=span)
             return n.Sub(n.Literal(0, ir.INT, span=span), e, span=span)
         case op:
             sign = "~" if isinstance(op, ast.Invert) else "+"
-            raise m.outside(node, f"the operator `{sign}` before a value")
+            raise m.unsupported_error(node, f"the operator `{sign}` before a value")
 
 
 @expression(ast.IfExp)
-def conditional(m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_conditional(
+    m: MethodContext, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     """Translate ``then if test else orelse``, converting both branches to one sort."""
-    test = boolean(m, node.test, scope)
+    test = translate_condition(m, node.test, scope)
     parts = []
     for truth, value in ((True, node.body), (False, node.orelse)):
-        facts = facts_of(m, node.test, scope, truth)
+        facts = narrow_by_test(m, node.test, scope, truth)
         if facts is not None:
-            no_set(m, value, scope)
-            parts.append(m.value(operand(m, value, scope.with_narrowed(facts), expect), value))
+            refuse_mutable_set(m, value, scope)
+            parts.append(
+                m.require_immutable(
+                    translate_operand(m, value, scope.with_narrowed(facts), expect), value
+                )
+            )
             m.used_as_value.update(x.name for x in parts if isinstance(x, n.Var))
     then, orelse = parts[0], parts[-1]  # the same, if the other is never evaluated
-    sort = join(then.sort, orelse.sort) or _sequence_of_both(then, orelse)
+    sort = join_sorts(then.sort, orelse.sort) or _common_sequence_sort(then, orelse)
     if sort is None:
-        raise m.fail(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
+        raise m.make_error(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
     made = n.If(test, then, orelse, sort, span=m.span(node))
-    return m.as_truth(made, filter(m.is_truth_only, parts))
+    return m.mark_truth_only(made, filter(m.is_truth_only, parts))
 
 
-def _sequence_of_both(*branches: n.Expr) -> ir.Sort | None:
+def _common_sequence_sort(*branches: n.Expr) -> ir.Sort | None:
     """Return the common sequence sort of tuples of different lengths, like ``()`` and
     ``(0, 1)``."""
     sort: ir.Sort | None = ir.SeqSort(NEVER)
     for e in branches:
         for part in [ir.SeqSort(x.sort) for x in e.items] if isinstance(e, n.Tuple) else [e.sort]:
-            sort = None if sort is None else join(sort, part)
+            sort = None if sort is None else join_sorts(sort, part)
     return sort
 
 
 # -------------------------------------------------------------------------------- comparisons
 @expression(ast.Compare)
-def compare(m: Method, node: ast.Compare, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_comparison_chain(
+    m: MethodContext, node: ast.Compare, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     pairs = zip(node.ops, [node.left, *node.comparators], node.comparators, strict=False)
-    parts = tuple(_comparison(m, op, left, right, scope, node) for op, left, right in pairs)
+    parts = tuple(
+        _translate_comparison(m, op, left, right, scope, node) for op, left, right in pairs
+    )
     return parts[0] if len(parts) == 1 else n.And(parts, span=m.span(node))
 
 
-def _comparison(
-    m: Method, op: ast.cmpop, left: ast.expr, right: ast.expr, scope: Scope, node: ast.AST
+def _translate_comparison(
+    m: MethodContext, op: ast.cmpop, left: ast.expr, right: ast.expr, scope: Scope, node: ast.AST
 ) -> n.Expr:
     span = m.span(node)
     if isinstance(op, ast.Is | ast.IsNot):
         if not (isinstance(right, ast.Constant) and right.value is None):
-            raise m.fail(Diagnostic.IS_NOT_NONE, node)
-    a = expr(m, left, scope)
+            raise m.make_error(Diagnostic.IS_NOT_NONE, node)
+    a = translate_expression(m, left, scope)
     match op:
         case ast.In() | ast.NotIn():
-            test = _membership(m, m.value(a, left), right, scope, node)
-            _check_container(m, (left, a), right, scope)
+            test = _translate_membership(m, m.require_immutable(a, left), right, scope, node)
+            _refuse_membership_type_errors(m, (left, a), right, scope)
         case ast.Is() | ast.IsNot():
-            test = is_none(a)
+            test = none_test(a)
         case ast.Eq() | ast.NotEq():
-            test = equal(m, a, expr(m, right, scope), node)
+            test = equality_test(m, a, translate_expression(m, right, scope), node)
         case _:
-            return _order(m, op, (left, a), (right, expr(m, right, scope)), node)
+            return _translate_ordering(
+                m, op, (left, a), (right, translate_expression(m, right, scope)), node
+            )
     return n.Not(test, span=span) if isinstance(op, ast.NotIn | ast.IsNot | ast.NotEq) else test
 
 
-def _order(
-    m: Method, op: ast.cmpop, left: tuple[ast.expr, n.Expr], right: tuple[ast.expr, n.Expr],
+def _translate_ordering(
+    m: MethodContext, op: ast.cmpop, left: tuple[ast.expr, n.Expr], right: tuple[ast.expr, n.Expr],
     node: ast.AST,
 ) -> n.Expr:  # fmt: skip
     """Translate ``<``, ``<=``, ``>`` or ``>=`` on ints, elements of a total order, or sets."""
     (left_node, a), (right_node, b) = left, right
     if isinstance(a.sort, ir.SetSort) and isinstance(b.sort, ir.SetSort):
-        a, b = m.fixed(a, left_node, SIGNS[type(op)]), m.fixed(b, right_node, SIGNS[type(op)])
-        sort = join(a.sort, b.sort)
+        a, b = (
+            m.require_immutable_operand(a, left_node, SIGNS[type(op)]),
+            m.require_immutable_operand(b, right_node, SIGNS[type(op)]),
+        )
+        sort = join_sorts(a.sort, b.sort)
         if sort is None:
-            raise m.no_order(node, show_sort(a.sort), show_sort(b.sort))
+            raise m.unordered_error(node, show_sort(a.sort), show_sort(b.sort))
         a, b = m.coerce(a, sort, left_node), m.coerce(b, sort, right_node)
-        make: Callable[..., n.Expr] = n.Within if isinstance(op, ast.LtE | ast.GtE) else _proper
+        make: Callable[..., n.Expr] = (
+            n.Within if isinstance(op, ast.LtE | ast.GtE) else _proper_subset_test
+        )
     else:
-        a, b = present(a), present(b)
-        if a.sort != b.sort or not ordered(a.sort):
-            raise m.no_order(node, m.shown(a), m.shown(b))
+        a, b = unwrap_optional(a), unwrap_optional(b)
+        if a.sort != b.sort or not is_ordered(a.sort):
+            raise m.unordered_error(node, m.show_type(a), m.show_type(b))
         make = n.Lt if isinstance(op, ast.Lt | ast.Gt) else n.Le
     return make(*((b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)), span=m.span(node))
 
 
-def _proper(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
+def _proper_subset_test(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
     differ = n.Not(n.Eq(a, b, span=span), span=span)
     return n.And((n.Within(a, b, span=span), differ), span=span)
 
 
-def is_none(e: n.Expr) -> n.Expr:
+def none_test(e: n.Expr) -> n.Expr:
     if isinstance(e, n.Literal) and e.value is None:
         return n.Literal(True, ir.BOOL, span=e.span)
     if not isinstance(e.sort, ir.OptionSort):
         false = n.Literal(False, ir.BOOL, span=e.span)
-        tested = isinstance(widened(e), n.Unwrap)  # an earlier test has evaluated it
-        return false if tested else after_evaluating(e, false)
+        tested = isinstance(strip_narrowing(e), n.Unwrap)  # an earlier test has evaluated it
+        return false if tested else force_evaluation(e, false)
     match e:
         case n.If(test=n.IsNone() as test, then=n.Literal(value=None), orelse=n.Some(of=of)) if (
-            widened(of) == present(test.of)
+            strip_narrowing(of) == unwrap_optional(test.of)
         ):
             return test  # an optional union that was narrowed
         case _:
             return n.IsNone(e, span=e.span)
 
 
-def equal(m: Method, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
+def equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
     for x, y in ((a, b), (b, a)):
         if isinstance(x, n.Literal) and x.value is None:
-            return is_none(y)
-    sort = join(a.sort, b.sort)
+            return none_test(y)
+    sort = join_sorts(a.sort, b.sort)
     for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
-            sort = x.sort if coerced(y, x.sort) is not None else None
-    left = coerced(a, sort) if sort is not None else None
-    right = coerced(b, sort) if sort is not None else None
-    if left is None or right is None or m.changing(a) != m.changing(b):
-        raise m.fail(Diagnostic.INCOMPARABLE, node, left=m.shown(a), right=m.shown(b))
+            sort = x.sort if try_coerce(y, x.sort) is not None else None
+    left = try_coerce(a, sort) if sort is not None else None
+    right = try_coerce(b, sort) if sort is not None else None
+    if left is None or right is None or m.mutable_field_kind(a) != m.mutable_field_kind(b):
+        raise m.make_error(Diagnostic.INCOMPARABLE, node, left=m.show_type(a), right=m.show_type(b))
     return n.Eq(left, right, span=m.span(node))
 
 
-def _check_container(
-    m: Method, left: tuple[ast.expr, n.Expr], right: ast.expr, scope: Scope
+def _refuse_membership_type_errors(
+    m: MethodContext, left: tuple[ast.expr, n.Expr], right: ast.expr, scope: Scope
 ) -> None:
     """Refuse the tests ``left in right`` for which Python raises a TypeError."""
     node, e = left
-    if network_field(m, right, scope) is not None:
-        no_set(m, node, scope)  # a set is unhashable
-    elif is_set(node, scope) and not isinstance(right, ast.Tuple):
-        if isinstance(domain_of(m, right, scope).sort, ir.BagSort):
-            no_set(m, node, scope)
-    cls = m.class_of(right, scope)
+    if resolve_network_field(m, right, scope) is not None:
+        refuse_mutable_set(m, node, scope)  # a set is unhashable
+    elif is_mutable_set(node, scope) and not isinstance(right, ast.Tuple):
+        if isinstance(translate_iterable(m, right, scope).sort, ir.BagSort):
+            refuse_mutable_set(m, node, scope)
+    cls = m.resolve_class(right, scope)
     if cls is not None and issubclass(cls, Enum) and isinstance(e.sort, ir.OptionSort):
         advice = f"write `{ast.unparse(node)} is not None`: Python 3.11 raises a TypeError for None"
-        raise m.outside(right, "looking for an optional value in an enumeration", advice)
+        raise m.unsupported_error(right, "looking for an optional value in an enumeration", advice)
 
 
-def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.AST) -> n.Expr:
+def _translate_membership(
+    m: MethodContext, e: n.Expr, right: ast.expr, scope: Scope, node: ast.AST
+) -> n.Expr:
     """Translate ``e in right``."""
     span = m.span(node)
-    network = network_field(m, right, scope)
+    network = resolve_network_field(m, right, scope)
     written = isinstance(right, ast.Tuple) and right.elts
-    collection = set_of(m, right, written, scope) if written else domain_of(m, right, scope)
-    element = element_of(collection)
+    collection = (
+        translate_set_elements(m, right, written, scope)
+        if written
+        else translate_iterable(m, right, scope)
+    )
+    element = element_sort_of(collection)
     none = isinstance(e, n.Literal) and e.value is None
-    if join(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
-        shown = m.shown(collection) if network is None else m.shown_network(network[0])
-        raise m.fail(Diagnostic.NEVER_MEMBER, node, element=e.sort, collection=shown)
-    if is_open(element):
-        never = after_evaluating(collection, n.Literal(False, ir.BOOL, span=span))  # `in ()`
-        return after_evaluating(e, never)
-    taken = (None, e) if ir.records_of(e.sort) and ir.records_of(element) else taken_for(e, element)
+    if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
+        shown = m.show_type(collection) if network is None else m.show_network_type(network[0])
+        raise m.make_error(Diagnostic.NEVER_MEMBER, node, element=e.sort, collection=shown)
+    if has_unknown_element_sort(element):
+        never = force_evaluation(collection, n.Literal(False, ir.BOOL, span=span))  # `in ()`
+        return force_evaluation(e, never)
+    taken = (
+        (None, e) if ir.records_of(e.sort) and ir.records_of(element) else guarded_cast(e, element)
+    )
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
     if taken is None:  # the sorts have no common value
-        found = n.Fold(n.Op.ANY, equal(m, e, each, node), among, ir.BOOL, span=span)
-        return after_evaluating(e, found)
+        found = n.Fold(n.Op.ANY, equality_test(m, e, each, node), among, ir.BOOL, span=span)
+        return force_evaluation(e, found)
     test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
     if network is not None:
-        here = receivable(m, network[0], inside, right, span, after=network[1])
+        here = receivable_test(m, network[0], inside, right, span, after=network[1])
     if test is None:
         return here
-    test = strict_test(e, test)
+    test = make_test_strict(e, test)
     if network is None and may_fail(collection):
         evaluated = n.Fold(
             n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
@@ -263,47 +300,53 @@ def _membership(m: Method, e: n.Expr, right: ast.expr, scope: Scope, node: ast.A
 
 
 # --------------------------------------------------------------------------------- arithmetic
-def _right_side(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sort | None) -> n.Expr:
+def _coerce_right_operand(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sort | None) -> n.Expr:
     """Convert the right operand towards the sort of the left one, without changing the result."""
-    sort = expect if element_of(a) == NEVER else a.sort
+    sort = expect if element_sort_of(a) == NEVER else a.sort
     if not isinstance(sort, ir.SeqSort | ir.SetSort):
         return b
     common: ir.Sort | None = sort
     if isinstance(b.sort, ir.TupleSort):
         for item in b.sort.items:
-            common = common and join(common, ir.SeqSort(item))
+            common = common and join_sorts(common, ir.SeqSort(item))
     else:
-        common = join(sort, b.sort)
+        common = join_sorts(sort, b.sort)
     if common is None or common == sort:
-        return coerced(b, sort) or b
+        return try_coerce(b, sort) or b
     if isinstance(op, ast.Sub | ast.BitAnd) and isinstance(b.sort, ir.SetSort):
-        if a.sort != sort or not subsort(sort, common):
-            return only_of(b, sort) or b
-    elif expect is not None and some(expect) == sort:  # all of it must be of that sort anyway
+        if a.sort != sort or not is_subsort(sort, common):
+            return filter_by_sort(b, sort) or b
+    elif (
+        expect is not None and strip_optional(expect) == sort
+    ):  # all of it must be of that sort anyway
         common = sort
-    return coerced(b, common) or b
+    return try_coerce(b, common) or b
 
 
 @expression(ast.BinOp)
-def binop(m: Method, node: ast.BinOp, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+def translate_binary_operator(
+    m: MethodContext, node: ast.BinOp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
     sign = SIGNS[type(node.op)]
-    a = present(m.fixed(expr(m, node.left, scope), node.left, sign))
-    b = m.fixed(expr(m, node.right, scope), node.right, sign)
+    a = unwrap_optional(
+        m.require_immutable_operand(translate_expression(m, node.left, scope), node.left, sign)
+    )
+    b = m.require_immutable_operand(translate_expression(m, node.right, scope), node.right, sign)
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
-        b = _right_side(a, node.op, present(b), expect)
-    b = present(b)
+        b = _coerce_right_operand(a, node.op, unwrap_optional(b), expect)
+    b = unwrap_optional(b)
     sort = a.sort
     if isinstance(sort, ir.SeqSort | ir.SetSort) and type(sort) is type(b.sort):
-        common = join(sort, b.sort)
+        common = join_sorts(sort, b.sort)
         if common is None:
-            raise m.fail(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
+            raise m.make_error(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
         a, b = m.coerce(a, common, node.left), m.coerce(b, common, node.right)
     make = ON_VALUES.get((type(node.op), type(a.sort)))
     if make is not None and type(a.sort) is type(b.sort):
         if a.sort == ir.INT:
             return make(a, b, span=m.span(node))
-        wider = join(a.sort, b.sort) if make in (n.Concat, n.UnionOf) else None
+        wider = join_sorts(a.sort, b.sort) if make in (n.Concat, n.UnionOf) else None
         return make(a, b, wider or a.sort, span=m.span(node))
     if isinstance(sort, ir.SeqSort) and isinstance(node.op, ast.Add):
-        raise m.fail(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
-    raise m.fail(Diagnostic.ARITHMETIC, node, operator=sign, left=a.sort, right=b.sort)
+        raise m.make_error(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
+    raise m.make_error(Diagnostic.ARITHMETIC, node, operator=sign, left=a.sort, right=b.sort)

@@ -10,16 +10,23 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..aliasing import note_sets
-from ..coercion import join, narrow, present, some, union_of
-from ..facts import facts_of
-from ..method import Method, getattr_static, is_record_class
-from ..reading import block, boolean, expr, is_set, plain, statement
-from ..scope import Local, Names, Scope, path_of
-from .assignments import local_for
-from .branches import merge
-from .names import field_of
-from .operators import equal, is_none
+from ..aliasing import record_set_locals
+from ..coercion import join_sorts, narrow, strip_optional, union_of_records, unwrap_optional
+from ..context import MethodContext, getattr_static, is_record_class
+from ..dispatch import (
+    is_mutable_set,
+    statement,
+    translate_block,
+    translate_condition,
+    translate_expression,
+    translate_without_narrowing,
+)
+from ..narrowing import narrow_by_test
+from ..scope import LocalBinding, NameAllocator, Scope, dotted_path
+from .assignments import declare_local
+from .control_flow import merge_branch_scopes
+from .names import access_record_field
+from .operators import equality_test, none_test
 
 Alternative = ir.RecordSort | str | bool | None
 """One of the finitely many cases of a value: a record class, an enumeration member, a bool or
@@ -30,65 +37,67 @@ Captured = list[tuple[ast.pattern, str, n.Expr]]
 
 
 @statement(ast.Match)
-def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
+def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     """Translate ``match`` to a chain of branches. If it is exhaustive, the last needs no test."""
     made: list[n.Stmt] = []
-    text = path_of(node.subject)
-    subject = expr(m, node.subject, scope)
-    _check_subject(m, node, subject, scope)
-    declared = ir.records_of(some(plain(m, node.subject, scope).sort))
+    text = dotted_path(node.subject)
+    subject = translate_expression(m, node.subject, scope)
+    _check_subject_aliasing(m, node, subject, scope)
+    declared = ir.records_of(
+        strip_optional(translate_without_narrowing(m, node.subject, scope).sort)
+    )
     if not isinstance(subject, n.Var):
         name = scope.names.fresh("subject")
-        if m.changing(subject) is not None:
+        if m.mutable_field_kind(subject) is not None:
             m.aliases[name] = m.field_name(subject) or ""
         made.append(n.Let(name, subject, span=m.span(node.subject)))
         subject = n.Var(name, subject.sort, span=m.span(node.subject))
     branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...]]] = []
     open_: list[tuple[tuple[n.Stmt, ...], Scope]] = []
     rest = scope.fork()
-    left = _alternatives(subject.sort)
+    left = _enumerate_alternatives(subject.sort)
     for case in node.cases:
-        ruled_out = set(declared).difference(_records_in(left or declared))
-        chosen = _possible(m, case.pattern, ruled_out)
+        ruled_out = set(declared).difference(_record_alternatives(left or declared))
+        chosen = _prune_pattern(m, case.pattern, ruled_out)
         if chosen is None:
             continue  # unreachable; mypy skips it too
         inner = rest.fork()
         captured: Captured = []
-        tests = _pattern(m, chosen, subject, inner, text, captured)
+        tests = _translate_pattern(m, chosen, subject, inner, text, captured)
         if case.guard is not None:
-            tests.append(_guard(m, case.guard, inner, captured))
+            tests.append(_translate_guard(m, case.guard, inner, captured))
         lets: list[n.Stmt] = []
         for pattern, name, e in captured:
-            var = local_for(m, name, e.sort, inner, pattern)
-            m.value(var, pattern)
+            var = declare_local(m, name, e.sort, inner, pattern)
+            m.require_immutable(var, pattern)
             lets.append(n.Let(var.name, e, span=m.span(pattern)))
-        facts = facts_of(m, case.guard, inner, True) if case.guard is not None else {}
+        facts = narrow_by_test(m, case.guard, inner, True) if case.guard is not None else {}
         if case.guard is not None:
             rest.maybe.update(name for _, name, _ in captured if name in rest.locals)
         elif left is not None:
-            left = [x for x in left if x not in _covered(m, chosen, left)]
+            left = [x for x in left if x not in _covered_alternatives(m, chosen, left)]
         body: tuple[n.Stmt, ...] = ()
         if facts is not None:
             inner.narrowed.update(facts)
-            body = (*lets, *block(m, case.body, inner))
+            body = (*lets, *translate_block(m, case.body, inner))
             open_.append((body, inner))
         whole = case.guard is None and (not tests or left == [])
         test = tests[0] if len(tests) == 1 else n.And(tuple(tests), span=m.span(chosen))
         branches.append((None if whole else test, body))
         if whole:
             break
-        if case.guard is None and _is_none(chosen):
-            subject = present(subject)
+        if case.guard is None and _is_none_pattern(chosen):
+            subject = unwrap_optional(subject)
             if text is not None:
                 rest.narrowed[text] = subject.sort
-        records = _records_in(left or ())
+        records = _record_alternatives(left or ())
         others = [x for x in left or () if not isinstance(x, ir.RecordSort)]
         if text is not None and records and others in ([], [None]):
-            known = union_of(records)
+            known = union_of_records(records)
             rest.narrowed[text] = ir.OptionSort(known) if others else known
     if not branches or branches[-1][0] is not None:
         open_.append(((), rest))
-    merge(m, scope, open_, node)
+    merge_branch_scopes(m, scope, open_, node)
     chain: tuple[n.Stmt, ...] = ()
     for condition, body in reversed(branches):
         if condition is None:
@@ -98,23 +107,27 @@ def match(m: Method, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     return [*made, *chain]
 
 
-def _check_subject(m: Method, node: ast.Match, subject: n.Expr, scope: Scope) -> None:
+def _check_subject_aliasing(
+    m: MethodContext, node: ast.Match, subject: n.Expr, scope: Scope
+) -> None:
     """Check for aliasing: a capture pattern gives a mutable subject a second name."""
-    if any(_captures(case.pattern) for case in node.cases):
-        m.value(subject, node.subject)
-        if is_set(node.subject, scope):
-            note_sets(node, scope)
+    if any(_has_captures(case.pattern) for case in node.cases):
+        m.require_immutable(subject, node.subject)
+        if is_mutable_set(node.subject, scope):
+            record_set_locals(node, scope)
 
 
-def _possible(m: Method, pattern: ast.pattern, ruled_out: set[ir.RecordSort]) -> ast.pattern | None:
+def _prune_pattern(
+    m: MethodContext, pattern: ast.pattern, ruled_out: set[ir.RecordSort]
+) -> ast.pattern | None:
     """Remove from a pattern the classes that earlier tests or cases have ruled out."""
     match pattern:
         case ast.MatchClass():
-            return None if _record(m, pattern) in ruled_out else pattern
+            return None if _pattern_record_sort(m, pattern) in ruled_out else pattern
         case ast.MatchAs(pattern=ast.pattern() as inner):
-            return None if _possible(m, inner, ruled_out) is None else pattern
+            return None if _prune_pattern(m, inner, ruled_out) is None else pattern
         case ast.MatchOr(patterns=patterns):
-            made = [_possible(m, p, ruled_out) for p in patterns]
+            made = [_prune_pattern(m, p, ruled_out) for p in patterns]
             kept = [p for p in made if p is not None]
             if len(kept) < 2:
                 return kept[0] if kept else None
@@ -123,48 +136,56 @@ def _possible(m: Method, pattern: ast.pattern, ruled_out: set[ir.RecordSort]) ->
             return pattern
 
 
-def _record(m: Method, pattern: ast.MatchClass) -> ir.RecordSort | None:
+def _pattern_record_sort(m: MethodContext, pattern: ast.MatchClass) -> ir.RecordSort | None:
     """Return the record sort that a class pattern names, or None if it names no record."""
-    cls = m.class_of(pattern.cls, Scope({}, Names()))
+    cls = m.resolve_class(pattern.cls, Scope({}, NameAllocator()))
     if not is_record_class(cls):
         return None
-    return m.declared.annotations.record(cls, m.failing_at(pattern))
+    return m.declared.annotations.record_sort(cls, m.error_factory(pattern))
 
 
-def _guard(m: Method, guard: ast.expr, scope: Scope, captured: Captured) -> n.Expr:
+def _translate_guard(m: MethodContext, guard: ast.expr, scope: Scope, captured: Captured) -> n.Expr:
     """Translate the guard of a case, substituting parts of the subject for captured names."""
     inner = scope.fork()
     for _, name, e in captured:
-        inner.rebind(name, Local(e))
-    return boolean(m, guard, inner)
+        inner.rebind(name, LocalBinding(e))
+    return translate_condition(m, guard, inner)
 
 
-def _covered(m: Method, pattern: ast.pattern, left: list[Alternative]) -> list[Alternative]:
+def _covered_alternatives(
+    m: MethodContext, pattern: ast.pattern, left: list[Alternative]
+) -> list[Alternative]:
     """Return the alternatives that a pattern without a guard always matches."""
     match pattern:
         case ast.MatchAs(pattern=None):
             return left
         case ast.MatchAs(pattern=ast.pattern() as inner):
-            return _covered(m, inner, left)
+            return _covered_alternatives(m, inner, left)
         case ast.MatchOr(patterns=patterns):
-            return [x for p in patterns for x in _covered(m, p, left)]
+            return [x for p in patterns for x in _covered_alternatives(m, p, left)]
         case ast.MatchSingleton(value=value):
             return [value]
         case ast.MatchValue(value=ast.Attribute() as value):
-            return _member(m, value)
+            return _constant_enum_member(m, value)
         case ast.MatchClass():
-            record = _record(m, pattern)
+            record = _pattern_record_sort(m, pattern)
             if record in left and record is not None:
-                if all(_always(m, p, record.field(x)) for x, p in _parts(m, pattern)):
+                if all(
+                    _is_irrefutable(m, p, record.field(x))
+                    for x, p in _field_subpatterns(m, pattern)
+                ):
                     return [record]
             return []
         case _:
             return []
 
 
-def _member(m: Method, value: ast.Attribute) -> list[Alternative]:
+def _constant_enum_member(m: MethodContext, value: ast.Attribute) -> list[Alternative]:
     """Return the enumeration member of a value pattern, if it is the same in every state."""
-    cls, scope = m.class_of(value.value, Scope({}, Names())), Scope({}, Names())
+    cls, scope = (
+        m.resolve_class(value.value, Scope({}, NameAllocator())),
+        Scope({}, NameAllocator()),
+    )
     if cls is not None and issubclass(cls, Enum):
         return [f"member {value.attr}"]
     found = None
@@ -173,18 +194,23 @@ def _member(m: Method, value: ast.Attribute) -> list[Alternative]:
     return [f"member {found.name}"] if isinstance(found, Enum) else []
 
 
-def _always(m: Method, pattern: ast.pattern, sort: ir.Sort | None) -> bool:
+def _is_irrefutable(m: MethodContext, pattern: ast.pattern, sort: ir.Sort | None) -> bool:
     """Return whether a pattern without a guard matches every value of a sort."""
     match pattern:
         case ast.MatchAs(pattern=None):
             return True
         case _:
-            forms = _alternatives(sort) if sort is not None else None
-            return forms is not None and set(forms) <= set(_covered(m, pattern, forms))
+            forms = _enumerate_alternatives(sort) if sort is not None else None
+            return forms is not None and set(forms) <= set(_covered_alternatives(m, pattern, forms))
 
 
-def _pattern(
-    m: Method, pattern: ast.pattern, e: n.Expr, scope: Scope, text: str | None, captured: Captured
+def _translate_pattern(
+    m: MethodContext,
+    pattern: ast.pattern,
+    e: n.Expr,
+    scope: Scope,
+    text: str | None,
+    captured: Captured,
 ) -> list[n.Expr]:
     """Return the tests under which a pattern matches ``e``, and add its captures to
     ``captured``."""
@@ -195,53 +221,58 @@ def _pattern(
         case ast.MatchAs(pattern=inner, name=str(name)):
             tests = []
             if inner is not None:
-                tests = _pattern(m, inner, e, scope, text, captured)
+                tests = _translate_pattern(m, inner, e, scope, text, captured)
             if isinstance(inner, ast.MatchClass):
-                e = _as(present(e), _record(m, inner))
+                e = _cast_to_record(unwrap_optional(e), _pattern_record_sort(m, inner))
             elif inner is None and text is not None and text in scope.narrowed:
                 e = narrow(e, scope.narrowed[text])
             captured.append((pattern, name, e))
             return tests
         case ast.MatchSingleton(value=None):
-            return [is_none(e)]
+            return [none_test(e)]
         case ast.MatchSingleton(value=bool(b)):
-            return [equal(m, e, n.Literal(b, ir.BOOL, span=span), pattern)]
+            return [equality_test(m, e, n.Literal(b, ir.BOOL, span=span), pattern)]
         case ast.MatchValue(value=value):
-            return [equal(m, e, expr(m, value, scope), pattern)]
-        case ast.MatchOr(patterns=patterns) if not any(_captures(p) for p in patterns):
-            return _either(m, patterns, e, scope, text, span)
+            return [equality_test(m, e, translate_expression(m, value, scope), pattern)]
+        case ast.MatchOr(patterns=patterns) if not any(_has_captures(p) for p in patterns):
+            return _translate_or_pattern(m, patterns, e, scope, text, span)
         case ast.MatchClass():
-            return _class_pattern(m, pattern, e, scope, text, captured)
+            return _translate_class_pattern(m, pattern, e, scope, text, captured)
         case _:
-            raise m.fail(Diagnostic.MATCH_PATTERN, pattern)
+            raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
 
 
-def _either(
-    m: Method, patterns: list[ast.pattern], e: n.Expr, scope: Scope, text: str | None, span: Span
+def _translate_or_pattern(
+    m: MethodContext,
+    patterns: list[ast.pattern],
+    e: n.Expr,
+    scope: Scope,
+    text: str | None,
+    span: Span,
 ) -> list[n.Expr]:
     """Translate an or-pattern, such as ``case Prepare() | Accept():``."""
     parts: list[n.Expr] = []
     shown: list[ir.Sort] = []
     for p in patterns:
         inner = scope.fork()
-        tests = _pattern(m, p, e, inner, text, [])
+        tests = _translate_pattern(m, p, e, inner, text, [])
         if text is not None and text in inner.narrowed:
             shown.append(inner.narrowed[text])
         parts.append(tests[0] if len(tests) == 1 else n.And(tuple(tests), span=span))
     if text is not None and len(shown) == len(patterns):
         sort = shown[0]
         for other in shown[1:]:
-            sort = join(sort, other) or sort
+            sort = join_sorts(sort, other) or sort
         scope.narrowed[text] = sort
     return [n.Or(tuple(parts), span=span)]
 
 
-def _as(e: n.Expr, record: ir.RecordSort | None) -> n.Expr:
+def _cast_to_record(e: n.Expr, record: ir.RecordSort | None) -> n.Expr:
     return e if record in (None, e.sort) else n.As(e, record, span=e.span)
 
 
-def _class_pattern(
-    m: Method,
+def _translate_class_pattern(
+    m: MethodContext,
     pattern: ast.MatchClass,
     e: n.Expr,
     scope: Scope,
@@ -249,41 +280,41 @@ def _class_pattern(
     captured: Captured,
 ) -> list[n.Expr]:
     span = m.span(pattern)
-    m.known(pattern.cls, scope)
-    record = _record(m, pattern)
+    m.check_defined(pattern.cls, scope)
+    record = _pattern_record_sort(m, pattern)
     if record is None:
-        raise m.fail(Diagnostic.MATCH_PATTERN, pattern)
+        raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
     tests: list[n.Expr] = []
     if isinstance(e.sort, ir.OptionSort):
         tests.append(n.Not(n.IsNone(e, span=span), span=span))
-        e = present(e)
+        e = unwrap_optional(e)
     if record not in ir.records_of(e.sort):
-        raise m.fail(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=record.name)
+        raise m.make_error(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=record.name)
     if e.sort != record:
         tests.append(n.IsRecord(e, record, span=span))
     if text is not None:
         scope.narrowed[text] = record
-    _check_fields(m, pattern, record)
-    for name, inner in _parts(m, pattern):
-        part = field_of(m, _as(e, record), name, inner)
-        tests += _pattern(m, inner, part, scope, None, captured)
+    _check_pattern_fields(m, pattern, record)
+    for name, inner in _field_subpatterns(m, pattern):
+        part = access_record_field(m, _cast_to_record(e, record), name, inner)
+        tests += _translate_pattern(m, inner, part, scope, None, captured)
     return tests
 
 
-def _check_fields(m: Method, pattern: ast.MatchClass, record: ir.RecordSort) -> None:
+def _check_pattern_fields(m: MethodContext, pattern: ast.MatchClass, record: ir.RecordSort) -> None:
     """Raise BP318 unless the subpatterns match distinct fields of the record."""
     names = [f for f, _ in record.fields]
-    named = {name for name, _ in _parts(m, pattern) if name in names}
+    named = {name for name, _ in _field_subpatterns(m, pattern) if name in names}
     if len(named) < len(pattern.patterns) + len(pattern.kwd_attrs):
         fields = ", ".join(names)
-        raise m.fail(Diagnostic.RECORD_FIELDS, pattern, record=record.name, fields=fields)
+        raise m.make_error(Diagnostic.RECORD_FIELDS, pattern, record=record.name, fields=fields)
 
 
-def _alternatives(sort: ir.Sort) -> list[Alternative] | None:
+def _enumerate_alternatives(sort: ir.Sort) -> list[Alternative] | None:
     """Enumerate the cases of a value of this sort, or return None if they are not enumerable."""
     match sort:
         case ir.OptionSort(of=of):
-            inner = _alternatives(of)
+            inner = _enumerate_alternatives(of)
             return [None, *inner] if inner is not None else None
         case ir.UnionSort(records=records):
             return [*records]
@@ -297,22 +328,22 @@ def _alternatives(sort: ir.Sort) -> list[Alternative] | None:
             return None
 
 
-def _records_in(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...]:
+def _record_alternatives(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...]:
     return tuple(x for x in alternatives if isinstance(x, ir.RecordSort))
 
 
-def _parts(m: Method, pattern: ast.MatchClass) -> list[tuple[str, ast.pattern]]:
+def _field_subpatterns(m: MethodContext, pattern: ast.MatchClass) -> list[tuple[str, ast.pattern]]:
     """Pair each subpattern of a class pattern with the name of its field."""
-    positional = m.denotes(pattern.cls, Scope({}, Names())).__match_args__
+    positional = m.resolve_object(pattern.cls, Scope({}, NameAllocator())).__match_args__
     return [
         *zip(positional, pattern.patterns, strict=False),
         *zip(pattern.kwd_attrs, pattern.kwd_patterns, strict=True),
     ]
 
 
-def _is_none(pattern: ast.pattern) -> bool:
+def _is_none_pattern(pattern: ast.pattern) -> bool:
     return isinstance(pattern, ast.MatchSingleton) and pattern.value is None
 
 
-def _captures(pattern: ast.pattern) -> bool:
+def _has_captures(pattern: ast.pattern) -> bool:
     return any(isinstance(p, ast.MatchAs) and p.name is not None for p in ast.walk(pattern))

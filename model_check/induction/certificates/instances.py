@@ -17,12 +17,12 @@ import z3  # type: ignore[import-untyped]  # ships no types
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
-from ...backends.fol.opaque import closed
-from ...backends.fol.signature import Style
-from ...backends.fol.smtlib import assertion, symbol, written
+from ...backends.fol.opaque import abstract_shared_subformulas
+from ...backends.fol.signature import EncodingOptions
+from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
 from ...backends.fol.solver import BY_RELEVANCE, keep_freed_memory
 from ...backends.fol.terms import BOOL, Function, Term
-from ...backends.fol.triggers import looking, prenex
+from ...backends.fol.triggers import mark_goal_lookups, split_quantifier_prefix
 from ..queries import Query
 from .checker import TRUE
 from .formulas import FormulaTranslator
@@ -67,7 +67,7 @@ class QuantifierInstantiator:
         self._origins: dict[tuple[Term, bool], Term] = {}  # of quantifiers that were merged
 
     def find_instances(
-        self, question: Query, style: Style, *, resources: int, seed: int, models: bool
+        self, question: Query, style: EncodingOptions, *, resources: int, seed: int, models: bool
     ) -> list[Instance] | None:
         """Return the instances in Z3's refutation of a query; None if it finds no refutation."""
         formulas = self._solver_formulas(question, style)
@@ -79,8 +79,8 @@ class QuantifierInstantiator:
                 work += _quantifier_occurrences(q.args[0], positive)
         flat = [self._flatten(f, True) for f in formulas]
         mentioned = [*flat, *(x for rule in rules.values() for x in rule.mentioned)]
-        lines = self.translate.lowering.signature.declared(mentioned, str)
-        lines += [f"(assert {assertion(f)})" for f in flat]
+        lines = self.translate.lowering.signature.smtlib_declarations(mentioned, str)
+        lines += [f"(assert {format_with_sharing(f)})" for f in flat]
         lines += [rule.text for rule in rules.values()]
         proof = _ask_z3_for_proof("\n".join(lines), resources, seed, models=models)
         if proof is None:
@@ -100,19 +100,21 @@ class QuantifierInstantiator:
         return list(dict.fromkeys(found))
 
     # ------------------------------------------------------------------------------ the flat form
-    def _solver_formulas(self, question: Query, style: Style) -> list[Term]:
+    def _solver_formulas(self, question: Query, style: EncodingOptions) -> list[Term]:
         """The formulas as the prover gives them to Z3."""
         lowering = self.translate.lowering
         problem = lowering.named_assertions(question)
         if style.closed:
             sorts = frozenset(lowering.signature.subsets) if style.closed == "quorums" else None
-            problem = closed(problem, sorts, self.translate.meanings) or problem
+            problem = (
+                abstract_shared_subformulas(problem, sorts, self.translate.meanings) or problem
+            )
         if (names := lowering.definitions) is not None:
-            for part in (p for f in question.hypotheses.values() for p in t.parts(f)):
-                for merged in t.parts(lowering.hypothesis_for_solver(part)):
+            for part in (p for f in question.hypotheses.values() for p in t.conjuncts(f)):
+                for merged in t.conjuncts(lowering.hypothesis_for_solver(part)):
                     self._origins[merged, True] = part
-            for part in t.parts(question.goal):
-                looked = names.unfolded(t.negate(looking(part, names.lookups)), keep=True)
+            for part in t.conjuncts(question.goal):
+                looked = names.unfold(t.negate(mark_goal_lookups(part, names.lookups)), keep=True)
                 self._origins[t.negate(looked), False] = part
         return [f for _, f in problem]
 
@@ -120,7 +122,9 @@ class QuantifierInstantiator:
         if (f, polarity) not in self._flat:
             if not f.binders:
                 polarities = iter(_argument_polarities(f, polarity))
-                made = t.rebuild(f, lambda x: self._flatten(x, next(polarities))) if f.args else f
+                made = (
+                    t.map_subterms(f, lambda x: self._flatten(x, next(polarities))) if f.args else f
+                )
             elif polarity is None or _is_universal(f, polarity):
                 made = self._quantifier_atom(f)
             else:
@@ -132,7 +136,7 @@ class QuantifierInstantiator:
         if q not in self._atoms:
             name = f"Q{len(self._atoms)}"
             self._quantifiers[name] = q
-            self._atoms[q] = t.app(
+            self._atoms[q] = t.apply_function(
                 Function(name, tuple(x.sort for x in _free_variables(q)), BOOL), _free_variables(q)
             )
         return self._atoms[q]
@@ -143,7 +147,7 @@ class QuantifierInstantiator:
         for i, x in enumerate(q.binders):
             function = Function(f"{atom.name}.{i}", tuple(y.sort for y in atom.args), x.sort)
             self._skolems[function.name] = q, x
-            skolems[x] = t.app(function, atom.args)
+            skolems[x] = t.apply_function(function, atom.args)
         return t.substitute(self._flatten(q.args[0], positive), skolems)
 
     def _quantifier_rule(self, q: Term, positive: bool) -> _QuantifierRule:
@@ -163,9 +167,9 @@ class QuantifierInstantiator:
                 rest = (
                     _format_forall(variables, body, patterns, name)
                     if variables
-                    else assertion(body)
+                    else format_with_sharing(body)
                 )
-                text = f"(=> {written(premise)} {rest})"
+                text = f"(=> {format_term(premise)} {rest})"
             mentioned = (atom, body, *variables, *(x for p in patterns for x in p))
             self._rules[q, positive] = _QuantifierRule(
                 q, positive, name, f"(assert {text})", mentioned
@@ -266,7 +270,7 @@ class _Z3TermReader:
             case z3.Z3_OP_UNINTERPRETED if name in self.functions:
                 return self.owner.translate_application(self.functions[name], parts)
             case z3.Z3_OP_DT_CONSTRUCTOR:
-                return self.owner.translate(t.member(name, e.sort().name()))
+                return self.owner.translate(t.enum_member(name, e.sort().name()))
             case z3.Z3_OP_ANUM:
                 return make("number", e.as_long())
             case z3.Z3_OP_TRUE | z3.Z3_OP_FALSE:
@@ -348,9 +352,11 @@ def _quantifier_occurrences(f: Term, polarity: Polarity) -> tuple[tuple[Term, bo
 def _merged_quantifiers(f: Term) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
     """The nested quantifiers that the prover may merge into one, outermost first; and the equations
     by which it may then eliminate variables."""
-    binders, guards, body = prenex(f, lambda x: any(y.op == "forall" for y in t.subterms(x)))
+    binders, guards, body = split_quantifier_prefix(
+        f, lambda x: any(y.op == "forall" for y in t.subterms(x))
+    )
     chain = [x for x in t.subterms(f) if x.binders and x.binders[0] in binders]
-    sides = [x.args for x in t.parts(t.both((*guards, t.negate(body)))) if x.op == "="]
+    sides = [x.args for x in t.conjuncts(t.conjunction((*guards, t.negate(body)))) if x.op == "="]
     equations = [(x, y) for a, b in sides for x, y in ((a, b), (b, a)) if x in binders]
     return tuple(sorted(chain, key=lambda x: binders.index(x.binders[0]))), tuple(equations)
 
@@ -358,9 +364,9 @@ def _merged_quantifiers(f: Term) -> tuple[tuple[Term, ...], tuple[tuple[Term, Te
 def _format_forall(
     variables: Sequence[Term], body: Term, patterns: Sequence[t.Pattern], name: str
 ) -> str:
-    binders = " ".join(f"({symbol(x.name)} {symbol(x.sort)})" for x in variables)
-    marks = "".join(f" :pattern ({' '.join(map(written, p))})" for p in patterns)
-    return f"(forall ({binders}) (! {assertion(body)} :qid {name}{marks}))"
+    binders = " ".join(f"({quote_symbol(x.name)} {quote_symbol(x.sort)})" for x in variables)
+    marks = "".join(f" :pattern ({' '.join(map(format_term, p))})" for p in patterns)
+    return f"(forall ({binders}) (! {format_with_sharing(body)} :qid {name}{marks}))"
 
 
 @contextmanager

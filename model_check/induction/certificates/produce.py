@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 from ....spec.lang.classes import dataclass
-from ...backends.fol.signature import Style
+from ...backends.fol.signature import EncodingOptions
 from ..conditions import ObligationKind, ProofObligation, VerificationConditions
 from ..prover import ObligationResult, ProofStatus, ProverSettings
 from ..queries import QueryEncoder
@@ -92,11 +92,11 @@ MAX_SEQUENTIAL_OBLIGATIONS = 200
 
 
 class _RefutationProducer:
-    def __init__(self, statement: CertifiedSystem, style: Style, resources: int) -> None:
+    def __init__(self, statement: CertifiedSystem, style: EncodingOptions, resources: int) -> None:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
-        self._instantiators: dict[Style, QuantifierInstantiator] = {}
+        self._instantiators: dict[EncodingOptions, QuantifierInstantiator] = {}
 
     def refute_obligation(
         self, cell: ProofObligation, result: ObligationResult | None, cases: Sequence[Premises]
@@ -153,7 +153,7 @@ class _RefutationProducer:
 
     def solver_configurations(
         self, result: ObligationResult | None
-    ) -> Iterator[tuple[Style, int, int, bool]]:
+    ) -> Iterator[tuple[EncodingOptions, int, int, bool]]:
         """Styles, limits, seeds and whether Z3 builds models: first what proved the obligation."""
         own, work = self.style, 0
         if result is not None and result.known is not None:
@@ -174,7 +174,7 @@ class _RefutationProducer:
                     yield style, limit, 0, False
             yield own, limit, 0, True
 
-    def instantiator(self, style: Style) -> QuantifierInstantiator:
+    def instantiator(self, style: EncodingOptions) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if style not in self._instantiators:
             lowering = QueryEncoder(self.statement.conditions, style)

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...backends.fol import terms as t
-from ...backends.fol.signature import Style, plain
+from ...backends.fol.signature import EncodingOptions, display_name
 from ...backends.fol.terms import Function
 from ...ir import nodes as n
 from ..conditions import ObligationKind, ProofObligation, VerificationConditions
@@ -37,11 +37,11 @@ class CertifiedSystem:
         name: str,
         scope: str,
         conditions: VerificationConditions,
-        style: Style,
+        style: EncodingOptions,
         stuttering: Collection[str],
     ) -> None:
         self.conditions = conditions
-        self.style = Style(order=style.order, sealed=style.sealed)
+        self.style = EncodingOptions(order=style.order, sealed=style.sealed)
         self.vocabulary = Vocabulary()
         self.numbering = TermNumbering(self.vocabulary.terms)
         self.numbering(TRUE)
@@ -99,8 +99,8 @@ class CertifiedSystem:
         lowering = self.lowering
         laws = set(lowering.assumptions)
         return self._term_number(
-            t.both(
-                t.implies(t.both(f for f in q.facts if f not in laws), q.goal)
+            t.conjunction(
+                t.implies(t.conjunction(f for f in q.facts if f not in laws), q.goal)
                 for q in self._translate.queries(cell, ())
             )
         )
@@ -120,7 +120,7 @@ class CertifiedSystem:
                 )
             cases.append(
                 {
-                    "guard": self._term_number(t.both((*case.facts, case.guard))),
+                    "guard": self._term_number(t.conjunction((*case.facts, case.guard))),
                     "after": {x: self._term_number(f) for x, f in after.items()},
                 }
             )
@@ -137,7 +137,7 @@ class CertifiedSystem:
         }
         for f, laws in (*signature.axioms.items(), *signature.laws.items()):
             grouped.setdefault(_describe_axioms(f), []).extend(laws)
-        numbers = {name: self._term_number(t.both(laws)) for name, laws in grouped.items()}
+        numbers = {name: self._term_number(t.conjunction(laws)) for name, laws in grouped.items()}
         return {name: number for name, number in numbers.items() if number != TRUE}
 
 
@@ -156,7 +156,7 @@ def _checker_obligation(conditions: VerificationConditions, cell: ProofObligatio
 
 def _describe_axioms(f: Function) -> str:
     """Describe the axioms of a function in words."""
-    sort, _, suffix = plain(f.name).rpartition(".")
+    sort, _, suffix = display_name(f.name).rpartition(".")
     if f.name.startswith("%"):
         return {
             "<=": f"{sort} is totally ordered",

@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.model import Model
-from ...backends.z3.solver import Answer, Name
+from ...backends.z3.solver import SatAnswer, SolverName
 from ..cache import CachedProofs
 from ..conditions import ObligationKind, ProofObligation, VerificationConditions
 from ..cores import OnDemand
@@ -109,7 +109,7 @@ class InductivenessChecker:
         return self._encode_incrementally(mutant, model, self.solver)
 
     def _encode_incrementally(
-        self, mutant: Mutant, model: Model, solver: Name
+        self, mutant: Mutant, model: Model, solver: SolverName
     ) -> FiniteInstance | None:
         base = self._finites.get(model.name)
         if base is None or base.encoded_action_count > MAX_ACTIONS_PER_SOLVER:
@@ -127,7 +127,7 @@ class InductivenessChecker:
             if finite is None:
                 return False
             action = next(a for a in finite.spec.actions if a.name == name)
-            if finite.check_enabled(action) is not Answer.UNSATISFIABLE:
+            if finite.check_enabled(action) is not SatAnswer.UNSATISFIABLE:
                 return False
         return True
 
@@ -189,7 +189,7 @@ class InductivenessChecker:
         if mutant.kind is MutationKind.LAW:
             return
         for model in self.last:
-            finite = self._encode_incrementally(mutant, model, Name.Z3)
+            finite = self._encode_incrementally(mutant, model, SolverName.Z3)
             if finite is not None:
                 yield finite
 

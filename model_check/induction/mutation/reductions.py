@@ -40,7 +40,7 @@ def without_ghosts(conditions: VerificationConditions, ghosts: frozenset[str]) -
         actions=tuple(replace(a, body=erase_ghosts(a.body, ghosts)) for a in spec.actions),
     )
     blocks = [a.body for a in (made.init, *made.actions)] + [p.body for p in made.properties]
-    read = (e for block in blocks for e in walk.everything_in(block))
+    read = (e for block in blocks for e in walk.subexpressions(block))
     if any(isinstance(e, n.Field | n.After) and e.name in ghosts for e in read):
         return plain
     return made
@@ -60,7 +60,7 @@ def keep_last_message_only(spec: n.Spec) -> n.Spec | None:
                 return s
 
     actions = tuple(
-        replace(a, body=walk.rewritten(overwrite_on_send, a.body)) for a in spec.actions
+        replace(a, body=walk.rewrite_statements(overwrite_on_send, a.body)) for a in spec.actions
     )
     return replace(spec, actions=actions)
 

@@ -98,7 +98,7 @@ class _MutantInterpreter(Interpreter):
     """An interpreter for mutated IR. A mutant has no Python source, so a run-time error cannot be
     explained by running plain Python."""
 
-    def _mistake(self, error: Exception, run: object) -> NoReturn:
+    def _raise_explained_error(self, error: Exception, run: object) -> NoReturn:
         if isinstance(error, SpecError) or not isinstance(error, UNDEFINED_VALUE_ERRORS):
             raise error
         raise _MutantError("BP000", str(error), "", None) from error

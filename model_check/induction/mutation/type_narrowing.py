@@ -17,13 +17,13 @@ from ...ir import nodes as n
 from ...ir.sorts import Sort, records_of
 from ...ir.walk import (
     children,
-    everything_in,
     expressions_of,
     fields_read,
     map_children,
     map_statement,
     statements_in,
-    variables,
+    subexpressions,
+    variable_names,
 )
 
 __all__ = ["retype_mutant", "unguarded_narrowings"]
@@ -238,11 +238,11 @@ def _facts_surviving(known: Facts, body: tuple[n.Stmt, ...]) -> Facts:
 
 
 def _mentions_name(fact: tuple[n.IsNone | n.IsRecord, bool], name: str) -> bool:
-    return name in variables(fact[0]) or name in fields_read(fact[0])
+    return name in variable_names(fact[0]) or name in fields_read(fact[0])
 
 
 def _bound_variable(e: n.Bind) -> n.Var:
     return next(
-        (x for x in everything_in(e.body) if isinstance(x, n.Var) and x.name == e.name),
+        (x for x in subexpressions(e.body) if isinstance(x, n.Var) and x.name == e.name),
         n.Var(e.name, e.value.sort),
     )

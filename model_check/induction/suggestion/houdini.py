@@ -20,9 +20,9 @@ from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof
 from ...answers.words import count
-from ...backends.run import execution_of
+from ...backends.plain_python import make_execution
 from ...backends.z3.circuit import FALSE
-from ...backends.z3.solver import Answer
+from ...backends.z3.solver import SatAnswer
 from ..cache import CachedProofs
 from ..conditions import ObligationKind, ProofObligation, VerificationConditions, conditions_of
 from ..cores import OnDemand
@@ -216,7 +216,7 @@ class LemmaSuggester:
             finite.hypotheses = whole
         if found.before is None:
             return None
-        execution = execution_of(finite.model.protocol, finite.model, finite.codec.universe)
+        execution = make_execution(finite.model.protocol, finite.model, finite.codec.universe)
         return self.tables.evaluate_rows(execution, finite.codec.decode_state(found.before))
 
     def failures_of_dropped_candidates(
@@ -314,12 +314,12 @@ class LemmaSuggester:
         if not possible:
             return []
         circuit = finite.circuit
-        any_bad = circuit.any([parts[-1] for parts in possible.values()])
+        any_bad = circuit.or_all([parts[-1] for parts in possible.values()])
         step = next(iter(possible.values()))[:-1]
         hypotheses = [finite.hypotheses[x] for x in (*self.existing, *alive)]
-        if finite.solver.ask(any_bad, *step, *hypotheses) is Answer.UNSATISFIABLE:
+        if finite.solver.solve(any_bad, *step, *hypotheses) is SatAnswer.UNSATISFIABLE:
             return []
-        return [x for x, parts in possible.items() if finite.solver.true(parts[-1])]
+        return [x for x, parts in possible.items() if finite.solver.is_true(parts[-1])]
 
     # --------------------------------------------------------------------------- final selection
     def select_and_prove(

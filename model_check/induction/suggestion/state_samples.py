@@ -10,7 +10,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.model import Model
 from ...backends.interpret import Interpreter
-from ...backends.run import execution_of
+from ...backends.plain_python import make_execution
 from ...explore.reachable import ReachableStates
 from ...explore.system import State
 from ..conditions import VerificationConditions
@@ -56,7 +56,7 @@ def sample_states(
             if len(found) >= most:
                 break
     broken = dict.fromkeys(x for state in found for x in system.broken_invariants(state))
-    execution = execution_of(model.protocol, system.model, system.codec.universe)
+    execution = make_execution(model.protocol, system.model, system.codec.universe)
     return StateSample(model, execution, [system.decode(s) for s in found], complete, tuple(broken))
 
 

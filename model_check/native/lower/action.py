@@ -104,7 +104,7 @@ class SuccessorWriter(ExpressionWriter):
             first, body = self.split_hoistable(body, parameters)
             self.write_instance((*first, *body))
             return
-        domains = [tuple(self.codec.values(p.sort)) for p in parameters]
+        domains = [tuple(self.codec.all_values(p.sort)) for p in parameters]
         first, body = self.split_hoistable(body, parameters) if all(domains) else ((), body)
         p, *rest = parameters
 
@@ -507,7 +507,7 @@ class SuccessorWriter(ExpressionWriter):
 
         write_domain_loop(self, domain, write_iteration)
         bind_carried_values(lambda c: c.value)
-        with self.if_block(going if any(walk.conditions_of(s.body)) else TRUE):
+        with self.if_block(going if any(walk.guards_of(s.body)) else TRUE):
             after()
 
     def write_successor(self) -> None:
@@ -639,7 +639,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
     for s in walk.statements_in(body):
         if isinstance(s, n.Let):
             meaning.setdefault(s.name, s.value)
-    for e in walk.everything_in(body):
+    for e in walk.subexpressions(body):
         if isinstance(e, n.Bind):
             meaning.setdefault(e.name, e.value)
 
@@ -660,7 +660,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
                 pass
 
     found: set[str] = set()
-    for e in walk.everything_in(body):
+    for e in walk.subexpressions(body):
         if isinstance(e, n.Get | n.Put):
             found.update(record_fields_in(e.key))
     return found

@@ -25,7 +25,7 @@ import itertools
 from collections.abc import Sequence
 from typing import Any
 
-from ...backends.symmetry import Factor, Permutation, Symmetry
+from ...backends.symmetry import GroupFactor, Permutation, SymmetryGroup
 from ...ir.sorts import ElementSort
 from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
@@ -46,7 +46,7 @@ MOST_TIED = 9
 NONE = "def canonical(st, s, tmp):\n    return 0"
 
 
-def has_unique_representatives(symmetry: Symmetry | None) -> bool:
+def has_unique_representatives(symmetry: SymmetryGroup | None) -> bool:
     """Test whether all states of an orbit are certain to yield the same representative."""
     for f in () if symmetry is None else symmetry.factors:
         if f.blocks and f.order > _max_orders_tried(sum(len(b) - 1 for b in f.blocks)):
@@ -59,7 +59,7 @@ def _max_orders_tried(pairs: int) -> int:
 
 
 def generate_canonicaliser(
-    layout: Layout, program: ProgramWriter, symmetry: Symmetry | None
+    layout: Layout, program: ProgramWriter, symmetry: SymmetryGroup | None
 ) -> str:
     """Return ``canonical(st, s, tmp)``, which replaces the state at ``st[s:]`` by the
     representative of its orbit. Its helper functions are added to the program."""
@@ -94,7 +94,7 @@ class _FactorWriter:
         self,
         layout: Layout,
         program: ProgramWriter,
-        symmetry: Symmetry,
+        symmetry: SymmetryGroup,
         number: int,
         start: int,
         end: int,
@@ -112,7 +112,7 @@ class _FactorWriter:
         self.words = layout.words
         self.names = [Name(f"w{i}") for i in range(self.words)]
 
-    def write_factor(self, factor: Factor) -> None:
+    def write_factor(self, factor: GroupFactor) -> None:
         if factor.blocks:
             self.write_signature_sort(factor.sorts[0], factor.blocks)
         else:
@@ -128,7 +128,7 @@ class _FactorWriter:
     # ------------------------------------------------------------------------------ a sort
     def write_signature_sort(self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]) -> None:
         """Write a level that sorts elements by their signatures."""
-        size = self.layout.codec.size(sort)
+        size = self.layout.codec.sort_size(sort)
         f = FunctionWriter(self.program, self.layout)
         signer = SignatureWriter(f, sort, self.later)
         neighbours = [(x, y) for b in blocks for x, y in itertools.pairwise(b)]
@@ -204,7 +204,7 @@ class _FactorWriter:
         """Return the permutation that swaps two elements."""
         to = list(range(size))
         to[x], to[y] = y, x
-        permutation = self.symmetry.extended({sort.name: to})
+        permutation = self.symmetry.extend_permutation({sort.name: to})
         assert permutation is not None
         return permutation
 

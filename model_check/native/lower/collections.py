@@ -93,7 +93,7 @@ def is_in_known_collection(f: StateFunctionWriter, collection: StaticValue, x: V
     element: Sort
     match collection.sort:
         case SubsetSort():
-            members = f.codec.members(collection.sort)
+            members = f.codec.subset_members(collection.sort)
             rows = tuple(frozenset(members[i]) for i in collection.table)
             element = collection.sort.of
         case BagSort():
@@ -107,7 +107,7 @@ def is_in_known_collection(f: StateFunctionWriter, collection: StaticValue, x: V
     if isinstance(x, StaticValue):
         sets = StaticValue(SetSort(element), rows, collection.scans)
         return scalar_term(f, map_known_values(f, BOOL, lambda s, y: y in s, sets, x))
-    if isinstance(element, ElementSort) and f.codec.size(element) < 63:
+    if isinstance(element, ElementSort) and f.codec.sort_size(element) < 63:
         masks = table_lookup(f, [sum(1 << i for i in row) for row in rows], collection.scans)
         return t.bitwise_and(t.shift_right(masks, scalar_term(f, x)), Const(1))
     if element == INT and collection.is_constant:
@@ -135,8 +135,8 @@ def subset_members(f: StateFunctionWriter, subset: Val) -> RuntimeValue:
     assert isinstance(subset.sort, SubsetSort)
     shape = temporary_shape(f, SetSort(subset.sort.of))
     if isinstance(shape, SortedListShape):  # of a very large sort
-        shape = replace(shape, room=max(1, *map(len, f.codec.members(subset.sort))))
-    rows = (encode(shape, frozenset(m), f.codec) for m in f.codec.members(subset.sort))
+        shape = replace(shape, room=max(1, *map(len, f.codec.subset_members(subset.sort))))
+    rows = (encode(shape, frozenset(m), f.codec) for m in f.codec.subset_members(subset.sort))
     tables = map(f.program.intern_table, zip(*rows, strict=True))
     return RuntimeValue(shape, tuple(t.table_entry(x, scalar_term(f, subset)) for x in tables))
 

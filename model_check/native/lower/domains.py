@@ -56,7 +56,7 @@ def lower_domain(f: StateFunctionWriter, e: n.Expr) -> Val | n.Range:
             v = f.lower_expression(e)
             if isinstance(v.sort, SubsetSort):
                 if isinstance(v, StaticValue):
-                    members = f.codec.members(v.sort)
+                    members = f.codec.subset_members(v.sort)
                     return StaticValue(
                         SetSort(v.sort.of),
                         tuple(frozenset(members[i]) for i in v.table),

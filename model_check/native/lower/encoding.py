@@ -208,7 +208,7 @@ def all_values(shape: Shape, codec: Codec) -> Iterator[Value]:
     """Yield all values of an enumerable shape in order. The first part varies slowest."""
     match shape:
         case ScalarShape():
-            yield from codec.values(shape.sort)
+            yield from codec.all_values(shape.sort)
         case IntShape():
             yield from range(shape.low, shape.high + 1)
         case OptionShape():

@@ -150,12 +150,12 @@ def select_option(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
 def map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
     """Return the index of a key in a map."""
     if isinstance(key, StaticValue):
-        numbers = [f.codec.key_number(sort.key, x) for x in key.table]
+        numbers = [f.codec.key_index(sort.key, x) for x in key.table]
         return table_lookup(f, numbers, key.scans)
     if isinstance(sort.key, TupleSort):
         made: Term = Const(0)
         for s, x in zip(sort.key.items, product_parts(key), strict=True):
-            made = t.add(t.multiply(made, Const(f.codec.size(s))), scalar_term(f, x))
+            made = t.add(t.multiply(made, Const(f.codec.sort_size(s))), scalar_term(f, x))
         return made
     return scalar_term(f, key)
 

@@ -176,7 +176,7 @@ class ExpressionWriter(StateFunctionWriter):
             case n.Fill():
                 assert isinstance(e.sort, MapSort)
                 v = self.name_large_parts(self.lower_expression(e.value))
-                return MapValue(e.sort, (v,) * self.codec.size(e.sort.key))
+                return MapValue(e.sort, (v,) * self.codec.sort_size(e.sort.key))
             case n.MapOf():
                 return lower_map_comprehension(self, e)
             case n.In():
@@ -404,7 +404,7 @@ def lower_map_comprehension(f: StateFunctionWriter, e: n.MapOf) -> Val:
     before = f.env
     sorts = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
     entries = []
-    for key in f.codec.values(e.sort.key):
+    for key in f.codec.all_values(e.sort.key):
         keys = key if len(e.names) > 1 else (key,)
         given = {x: StaticValue(s, (k,)) for x, s, k in zip(e.names, sorts, keys, strict=True)}
         f.env = {**before, **given}

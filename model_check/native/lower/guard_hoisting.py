@@ -21,7 +21,7 @@ def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
     for s in body:
         if not isinstance(s, n.Require | n.Let | n.Choose):
             break
-        free = names.isdisjoint(walk.variables((s,)))
+        free = names.isdisjoint(walk.variable_names((s,)))
         if isinstance(s, n.Require):
             moves = not passed or _cannot_fail(s)
         else:
@@ -38,4 +38,4 @@ def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
 
 def _cannot_fail(s: n.Stmt) -> bool:
     (e,) = walk.expressions_of(s)
-    return not can_fail(e) and not any(isinstance(x, n.As) for x in walk.everything_in(e))
+    return not can_fail(e) and not any(isinstance(x, n.As) for x in walk.subexpressions(e))

@@ -56,7 +56,7 @@ def find_int_flow_groups(spec: n.Spec) -> IntFlowGroups:
                 meaning.setdefault(s.name, s.value)
             elif isinstance(s, n.Choose):
                 meaning.setdefault(s.name, s.domain)
-        for e in walk.everything_in(action.body):
+        for e in walk.subexpressions(action.body):
             if isinstance(e, n.Bind):
                 meaning.setdefault(e.name, e.value)
         for s in walk.statements_in(action.body):
@@ -69,7 +69,7 @@ def find_int_flow_groups(spec: n.Spec) -> IntFlowGroups:
 
 def _stored_ints(place: str, value: n.Expr) -> Iterator[tuple[str, n.Expr]]:
     """Yield the ints that an assignment stores, each with its place."""
-    for e in walk.everything_in(value):
+    for e in walk.subexpressions(value):
         if isinstance(e, n.Record):
             for (name, sort), x in zip(e.sort.fields, e.args, strict=True):
                 if sort == IntSort():
@@ -100,7 +100,7 @@ def _source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 0) -> Ite
         case n.Get() if _holds_ints(e.sort):
             yield from _source_places(e.of, meaning, depth)
         case n.Size():
-            for x in walk.everything_in(_resolve_variable(e.of, meaning)):
+            for x in walk.subexpressions(_resolve_variable(e.of, meaning)):
                 if isinstance(x, n.Field) and isinstance(_innermost_value_sort(x.sort), SeqSort):
                     yield f"len {x.name}"
         case n.Var() if e.name in meaning and depth < 8:

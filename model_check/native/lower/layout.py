@@ -118,7 +118,7 @@ class Layout:
         """Return the shape of the values of a sort that are stored at a place."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
-                return ScalarShape(sort, self.codec.size(sort))
+                return ScalarShape(sort, self.codec.sort_size(sort))
             case IntSort():
                 low, high = self.bounds.int_range(place)
                 return IntShape(low, high, place)
@@ -142,7 +142,7 @@ class Layout:
                 return self._list_shape(sort, place)
             case MapSort():
                 return MapShape(
-                    sort, self.codec.size(sort.key), self.shape_for_sort(sort.value, place)
+                    sort, self.codec.sort_size(sort.key), self.shape_for_sort(sort.value, place)
                 )
 
     def record_shape(self, sort: RecordSort) -> ProductShape:

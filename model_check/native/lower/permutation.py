@@ -7,7 +7,7 @@ from dataclasses import field
 
 from ....spec.lang.classes import dataclass
 from ...backends.codec import Value
-from ...backends.symmetry import Permutation, Symmetry
+from ...backends.symmetry import Permutation, SymmetryGroup
 from ...ir.sorts import Sort
 from . import terms as t
 from .code_writer import FunctionWriter
@@ -76,7 +76,7 @@ class Permuter:
     """Writes code that applies one permutation to values in lanes."""
 
     def __init__(
-        self, function: FunctionWriter, symmetry: Symmetry, permutation: Permutation
+        self, function: FunctionWriter, symmetry: SymmetryGroup, permutation: Permutation
     ) -> None:
         self.function = function
         self.codec = function.codec
@@ -88,7 +88,7 @@ class Permuter:
         """Return the function that permutes interpreter values of a sort, or None if it is the
         identity."""
         if sort not in self._movers:
-            self._movers[sort] = self.symmetry.mover(sort, self.permutation)
+            self._movers[sort] = self.symmetry.value_permuter(sort, self.permutation)
         return self._movers[sort]
 
     def affects_sort(self, sort: Sort) -> bool:
@@ -145,8 +145,8 @@ class Permuter:
         move = self.value_permuter(shape.sort.key)
         if move is None:
             return list(range(shape.keys))
-        keys = self.codec.values(shape.sort.key)
-        return [self.codec.key_number(shape.sort.key, move(k)) for k in keys]
+        keys = self.codec.all_values(shape.sort.key)
+        return [self.codec.key_index(shape.sort.key, move(k)) for k in keys]
 
     def bit_set_shifts(self, shape: BitSetShape) -> dict[tuple[int, int, int], int]:
         """Return the bits of a set that move together, by source lane, target lane and left
@@ -210,7 +210,7 @@ class Permuter:
     def permute_scalar(self, shape: ScalarShape, lane: Term, when: Term) -> Term:
         move = self.value_permuter(shape.sort)
         assert move is not None
-        to = [int(move(x)) for x in self.codec.values(shape.sort)]
+        to = [int(move(x)) for x in self.codec.all_values(shape.sort)]
         made = small_table_lookup(self.function, to, lane, shape.lanes[0].width)
         return made if to[0] == 0 else t.select(when, made, Const(0))
 

@@ -78,7 +78,7 @@ def with_capacity_for_bindings(
     for g in generators:
         if not isinstance(g.domain, n.All):
             return shape
-        bindings *= f.codec.size(g.domain.of)
+        bindings *= f.codec.sort_size(g.domain.of)
     return (
         replace(shape, room=max(bindings, shape.room)) if bindings <= LARGEST_WRITTEN_OUT else shape
     )

@@ -186,7 +186,7 @@ class SignatureWriter:
             case ElementSort() if shape.sort == self.sort:
                 return [(t.conjunction((when, t.equal(lane, Const(x)))), 1)]
             case SubsetSort(of=of) if of == self.sort:
-                inside = [int(x in m) for m in self.codec.members(shape.sort)]
+                inside = [int(x in m) for m in self.codec.subset_members(shape.sort)]
                 return [
                     (
                         t.conjunction(
@@ -258,7 +258,7 @@ class SignatureWriter:
         combined independently of their order."""
         width = len(shape.of.lanes)
         alike: dict[Any, list[list[Feature]]] = {}
-        for i, key in enumerate(self.codec.values(shape.sort.key)):
+        for i, key in enumerate(self.codec.all_values(shape.sort.key)):
             look = self.anonymise_value(shape.sort.key, key, x)
             entry = lanes[i * width : (i + 1) * width]
             mine = own or _mentions_self(look)
@@ -326,7 +326,7 @@ class SignatureWriter:
             case ElementSort():
                 return ("x" if v == x else "y") if sort == self.sort else "?"
             case SubsetSort():
-                members = self.codec.members(sort)[v]
+                members = self.codec.subset_members(sort)[v]
                 return (x in members, len(members)) if sort.of == self.sort else "?"
             case RecordSort():
                 return tuple(

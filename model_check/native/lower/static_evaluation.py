@@ -10,7 +10,7 @@ from functools import cache
 
 from ...backends.codec import Codec, Value
 from ...backends.prelude import order
-from ...backends.python.stateless import Stateless
+from ...backends.python.stateless import StatelessCompiler
 from ...ir import nodes as n
 from ...ir import walk
 
@@ -30,7 +30,7 @@ def can_fail(e: n.Expr) -> bool:
     return any(
         isinstance(x, n.Unwrap | n.At | n.Slice | n.Without | n.Div | n.Mod | n.Call)
         or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
-        for x in walk.everything_in(e)
+        for x in walk.subexpressions(e)
     )
 
 
@@ -38,7 +38,7 @@ class StaticEvaluator:
     """Evaluates expressions without a state."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
-        self._python = Stateless(spec, codec)
+        self._python = StatelessCompiler(spec, codec)
         self._free: dict[int, tuple[n.Expr, frozenset[str] | None]] = {}
         self._functions: dict[int, Callable[..., Value]] = {}
         self._variables: dict[int, tuple[n.Expr, set[str]]] = {}
@@ -55,7 +55,7 @@ class StaticEvaluator:
     def mentioned_variables(self, e: n.Expr) -> set[str]:
         """Return all variables that an expression mentions."""
         if id(e) not in self._variables:
-            self._variables[id(e)] = e, walk.variables(e)
+            self._variables[id(e)] = e, walk.variable_names(e)
         return self._variables[id(e)][1]
 
     def intern_derived(self, of: tuple[object, ...], make: Callable[[], n.Expr]) -> n.Expr:
@@ -143,7 +143,7 @@ class StaticEvaluator:
         if isinstance(e, n.Not):
             inner = self.as_function(e.of)
             return cache(lambda *given: not inner(*given))
-        return cache(self._python.function(e, names))
+        return cache(self._python.compile_expression(e, names))
 
 
 def sorted_elements(found: frozenset[Value]) -> list[Value]:

@@ -250,7 +250,7 @@ def map_entries(f: FunctionWriter, v: Val) -> tuple[Val, ...]:
         case StaticValue(MapSort() as sort):
             return tuple(
                 tabulate(sort.value, v.scans, partial(known_part_at, v, i))
-                for i in range(f.codec.size(sort.key))
+                for i in range(f.codec.sort_size(sort.key))
             )
         case RuntimeValue(MapShape() as shape):
             made = value_from_lanes(shape, v.lanes)

@@ -17,9 +17,9 @@ from collections.abc import Collection, Mapping
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...ir import nodes as n
-from ...passes.premise import premise
+from ...passes.premise import premise_of
 from ..kernels import kernel_text
 from ..lower import fingerprints
 from ..lower.bounds import USE_INTERPRETER, Bounds
@@ -67,7 +67,7 @@ def generate_program(
     bounds: Bounds,
     selected: Collection[str] | None = None,
     abstract: Mapping[str, Codec] | None = None,
-    symmetry: Symmetry | None = None,
+    symmetry: SymmetryGroup | None = None,
     *,
     checked: bool = False,
     walks: bool = False,
@@ -110,7 +110,7 @@ class _ProgramBuilder:
         bounds: Bounds,
         selected: Collection[str] | None,
         abstract: Mapping[str, Codec],
-        symmetry: Symmetry | None,
+        symmetry: SymmetryGroup | None,
         checked: bool,
         walks: bool,
         mark: int,
@@ -131,7 +131,7 @@ class _ProgramBuilder:
         self.function_texts: list[str] = []
 
     def selected_properties(self, kind: n.PropertyKind) -> list[n.Property]:
-        found = self.spec.of_kind(kind)
+        found = self.spec.properties_of_kind(kind)
         return [p for p in found if self.selected is None or p.name in self.selected]
 
     def build(self) -> Source:
@@ -299,7 +299,7 @@ class _ProgramBuilder:
 
     def add_constraint_check(self) -> None:
         parts = []
-        for p in self.spec.of_kind(n.PropertyKind.CONSTRAINT):
+        for p in self.spec.properties_of_kind(n.PropertyKind.CONSTRAINT):
             for i, e in enumerate(self.conjuncts(p)):
                 parts.append(
                     _PropertyPart(self.lowering.property(f"con_{p.name}_{i}", e), frozenset())
@@ -314,7 +314,7 @@ class _ProgramBuilder:
 
     def add_terminal_check(self) -> None:
         lines = ["def is_terminal(st, s, tmp):"]
-        for p in self.spec.of_kind(n.PropertyKind.TERMINAL):
+        for p in self.spec.properties_of_kind(n.PropertyKind.TERMINAL):
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
@@ -341,7 +341,7 @@ class _ProgramBuilder:
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
-            condition = premise(body.value)
+            condition = premise_of(body.value)
             if condition is not None:
                 asked.append((p.name, condition))
         del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one

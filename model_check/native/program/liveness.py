@@ -16,7 +16,7 @@ from ...explore.fairness import Demand
 from ...explore.system import LongRun, Transition
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
-from ...passes.close import close
+from ...passes.lift_fields import lift_fields
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
@@ -40,7 +40,7 @@ class LivenessProgram:
     def __init__(
         self, system: Interpreter, bounds: Bounds, names: Sequence[str], demands: Sequence[Demand]
     ) -> None:
-        spec = close(system.inlined)
+        spec = lift_fields(system.inlined)
         properties = [p for p in spec.properties if p.name in names]
         self.names = [p.name for p in properties]
         self._actions = spec.actions
@@ -68,7 +68,7 @@ class LivenessProgram:
         for act in acts:
             lines += ["    if o >= 0:", f"        o = {act.name}(st, s, out, o, tmp)"]
         lines += ["    return o", "def within_constraint(st, s, tmp):", "    r = 1"]
-        for i, p in enumerate(spec.of_kind(n.PropertyKind.CONSTRAINT)):
+        for i, p in enumerate(spec.properties_of_kind(n.PropertyKind.CONSTRAINT)):
             asked = _call_text(lowering.property(f"within_{i}", p.value))
             lines += ["    if r == 1:", f"        r = {asked}"]
         lines += ["    return r", "def evaluate_property(claim, st, s, tmp):"]

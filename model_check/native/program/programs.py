@@ -24,10 +24,10 @@ from ....spec import lang
 from ....spec.lang.errors import SpecError
 from ...backends.codec import Codec
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims
-from ...passes.close import close
-from ...passes.confine import confine
+from ...passes.insert_bounds_checks import insert_bounds_checks
+from ...passes.lift_fields import lift_fields
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
@@ -48,7 +48,7 @@ NO_CACHE = Cache(None)
 
 
 class SavedBounds(msgspec.Struct):
-    """The serialised form of :class:`..lower.bounds.Bounds`."""
+    """The serialised form of :class:`..lower.bounds.BoundsChecker`."""
 
     low: dict[str, int]
     high: dict[str, int]
@@ -119,7 +119,7 @@ class ProgramCache:
         self,
         claims: Claims,
         bounds: Bounds,
-        symmetry: Symmetry | None,
+        symmetry: SymmetryGroup | None,
         *,
         checked: bool = False,
         mark: int = 0,
@@ -195,7 +195,7 @@ def describe_model(system: Interpreter) -> Iterator[str]:
         yield f"{element.__name__} {members}"
     for one in (codec, *abstract_codecs(system).values()):
         for name, sort in one.spec.constants:
-            yield f"{name} {_deterministic(one.constant(name, sort))!r}"
+            yield f"{name} {_deterministic(one.constant_value(name, sort))!r}"
 
 
 def _deterministic(value: Any) -> Any:
@@ -241,7 +241,7 @@ def build_program(
     system: Interpreter,
     claims: Claims,
     bounds: Bounds,
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     *,
     checked: bool = False,
     walks: bool = False,
@@ -252,7 +252,7 @@ def build_program(
     from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
     return generate_program(
-        close(confine(system.inlined, system.model)),
+        lift_fields(insert_bounds_checks(system.inlined, system.model)),
         system.codec,
         bounds,
         selected_properties(claims),

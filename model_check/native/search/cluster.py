@@ -24,7 +24,7 @@ from typing import Any, BinaryIO
 import msgspec
 
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import Limits, Report, Stopped, Why
@@ -177,7 +177,7 @@ class Clustered(Native):
         report: Report | None,
         code: Callable[[str], Code],
         bounds: Bounds,
-        symmetry: Symmetry | None,
+        symmetry: SymmetryGroup | None,
         programs: ProgramCache,
         resources: Resources = NO_RESOURCES,
         checked: bool = False,

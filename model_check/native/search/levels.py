@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims
 from ...explore.resources import Resources, processors
 from ...explore.search import (
@@ -71,7 +71,7 @@ class Native(LevelSearch):
         report: Report | None,
         code: Callable[[str], Code],
         bounds: Bounds,
-        symmetry: Symmetry | None,
+        symmetry: SymmetryGroup | None,
         programs: ProgramCache,
         resources: Resources,
         checked: bool = False,

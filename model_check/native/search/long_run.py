@@ -198,7 +198,7 @@ class _Graph:
 
     def state(self, v: int) -> State:
         values = self.program.layout.unpack(self.row(self.states, v))
-        return self.system.cells.cut(values[: len(self.system.spec.fields)])
+        return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
 
     def nearest_component(self, listed: int) -> list[int]:
         """A fair one among as few of the listed states as have one."""

@@ -74,7 +74,7 @@ class WalkProbe:
         tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
         scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
         for state in states:
-            for i, word in enumerate(source.layout.pack(cells.whole(cells_of(state)))):
+            for i, word in enumerate(source.layout.pack(cells.cells_to_fields(cells_of(state)))):
                 given[i] = word
             if (number := successors(given, 0, out, 0, tags, counts, scratch)) < 0:
                 return None
@@ -84,7 +84,7 @@ class WalkProbe:
                 if (inside := within(out, start, scratch)) < 0:
                     return None
                 steps[self._system.actions[tags[x]]] += 1
-                targets[cells.cut(source.layout.unpack(words))] = bool(inside)
+                targets[cells.fields_to_cells(source.layout.unpack(words))] = bool(inside)
         return Expansion(steps, targets)
 
     def representative(self, state: State) -> State | None:

@@ -22,7 +22,7 @@ from operator import xor
 
 from ....spec.lang.errors import CheckpointError, SpecError
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims
 from ...explore.system import State
 from ..lower.bounds import OutOfBounds
@@ -48,7 +48,7 @@ Level = tuple[int, int, int]
 """The states of a level, those of them within the constraint, and the sum of their keys."""
 
 
-def identity(system: Interpreter, claims: Claims, symmetry: Symmetry | None) -> str:
+def identity(system: Interpreter, claims: Claims, symmetry: SymmetryGroup | None) -> str:
     """A name for a model and what is checked of it, whatever program is made of them."""
     return key(
         [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
@@ -64,7 +64,7 @@ def is_known(
     archive: Archive,
     system: Interpreter,
     claims: Claims,
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     source: Source,
 ) -> bool:
     """Whether a checkpoint is of this very search. If not, it has to be compared, as another

@@ -144,7 +144,7 @@ def observe_state(
     system: Interpreter, bounds: Bounds, state: State, met: set[tuple[str, Any]]
 ) -> None:
     """Make room for a state, but for the values of fields that were ``met`` before."""
-    whole = system.cells.whole(cells_of(state))
+    whole = system.cells.cells_to_fields(cells_of(state))
     for f, value in zip(system.spec.fields, whole, strict=True):
         if (f.name, value) not in met:
             met.add((f.name, value))
@@ -154,8 +154,8 @@ def observe_state(
 def columns_of(system: Interpreter, states: Sequence[State]) -> dict[str, list[Any]]:
     """The values of each field in these states."""
     rows = cast("Sequence[tuple[Any, ...]]", states)
-    if any(system.cells.split(f.name) for f in system.spec.fields):
-        rows = list(map(system.cells.whole, rows))
+    if any(system.cells.is_split(f.name) for f in system.spec.fields):
+        rows = list(map(system.cells.cells_to_fields, rows))
     return {f.name: list(map(itemgetter(i), rows)) for i, f in enumerate(system.spec.fields)}
 
 

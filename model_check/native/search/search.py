@@ -13,7 +13,7 @@ from functools import partial
 
 from ....spec.lang.errors import UsageError
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims, Kind
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import (
@@ -54,7 +54,7 @@ def native(
     keep_going: bool = False,
     report: Report | None = None,
     code: Callable[[str], Code] = Compiled,
-    symmetry: Symmetry | None = None,
+    symmetry: SymmetryGroup | None = None,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
     make: Callable[..., Native] | None = None,
@@ -141,7 +141,7 @@ def with_room(
     report: Report | None,
     code: Callable[[str], Code],
     bounds: Bounds,
-    symmetry: Symmetry | None,
+    symmetry: SymmetryGroup | None,
     programs: ProgramCache,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,

@@ -8,7 +8,7 @@ from typing import Any, overload
 
 from ....spec.lang.errors import CheckpointError, InternalError
 from ...backends.interpret import Interpreter
-from ...backends.symmetry import Symmetry
+from ...backends.symmetry import SymmetryGroup
 from ...explore.system import State
 from ..lower.bounds import OutOfBounds
 from ..lower.fingerprints import Fingerprinter
@@ -54,7 +54,7 @@ class States(StoredLevels):
         system: Interpreter,
         source: Source,
         code: Code,
-        symmetry: Symmetry | None,
+        symmetry: SymmetryGroup | None,
         marks: Fingerprinter | None,
     ) -> None:
         super().__init__([])
@@ -70,14 +70,14 @@ class States(StoredLevels):
 
     def whole(self, state: State) -> tuple[Any, ...]:
         """The values of all fields of a state of the interpreter."""
-        return self._system.cells.whole(cells_of(state))
+        return self._system.cells.cells_to_fields(cells_of(state))
 
     def state(self, shard: Shard, number: int) -> State:
         """A stored state, as the interpreter has it."""
         return self.unpacked(shard.words(number))
 
     def unpacked(self, words: list[int]) -> State:
-        return self._system.cells.cut(self.source.layout.unpack(words))
+        return self._system.cells.fields_to_cells(self.source.layout.unpack(words))
 
     def at(self, level: int, place: int) -> State:
         """The stored state with this place in its level."""
@@ -101,7 +101,7 @@ class States(StoredLevels):
 
         if self.key(state) == self.key(stored):
             return True
-        return not has_unique_representatives(self._symmetry) and self._symmetry.alike(
+        return not has_unique_representatives(self._symmetry) and self._symmetry.in_same_orbit(
             state, stored
         )
 

@@ -41,7 +41,7 @@ def pays(spec: n.Spec) -> bool:
     """Whether something is built that needs bounds."""
     bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
     bodies += [p.body for p in spec.properties]
-    found = (e for body in bodies for e in walk.everything_in(body) if isinstance(e, n.Fold))
+    found = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
     built = {e.sort for e in found if e.op in (n.Op.SET, n.Op.SEQ, n.Op.LOOP)}
     built.update(
         f.sort for r in spec.refinements for f in r.abstract.fields if not is_identity_mapping(r)

@@ -219,7 +219,7 @@ class NativeWalks(Search):
         words = self.source.words
         self.start = self.code.memory(max(1, len(initial) * words))
         for i, state in enumerate(initial):
-            whole = self.system.cells.whole(cells_of(state))
+            whole = self.system.cells.cells_to_fields(cells_of(state))
             try:
                 packed = self.source.layout.pack(whole)
             except OutOfBounds as error:
@@ -295,7 +295,7 @@ class NativeWalks(Search):
         words = self.source.words
         first = at * (words + 1)
         given = [self.trail[first + i] for i in range(words)]
-        return self.system.cells.cut(self.source.layout.unpack(given))
+        return self.system.cells.fields_to_cells(self.source.layout.unpack(given))
 
     def _taken(self, source: State, at: int) -> Transition:
         """The step that the walk has taken from this state, after so many others."""
@@ -344,7 +344,7 @@ class NativeWalks(Search):
         """Make room for what follows from where the walk is."""
         if self._path is not None:
             for step in self.system.successors(self._path.last):
-                whole = self.system.cells.whole(cells_of(step.target))
+                whole = self.system.cells.cells_to_fields(cells_of(step.target))
                 for f, value in zip(self.system.spec.fields, whole, strict=True):
                     widen_for_value(f.sort, value, f.name, self.source.bounds, self.system.codec)
         self.source.bounds.equalise_related_ints()
@@ -358,7 +358,7 @@ class NativeWalks(Search):
             if self.flags[number] & 2:
                 with self.code.view(self.keys, number * size, size) as view:
                     words = self.source.packing.unpack(bytes(view))
-                made.append(self.system.cells.cut(layout.unpack(words)))
+                made.append(self.system.cells.fields_to_cells(layout.unpack(words)))
         self.result.expanded = made
         self.result.probe = WalkProbe(self.system, self.source, self.code)
         if made and self.result.stopped in (Why.SAMPLED, Why.TIME):

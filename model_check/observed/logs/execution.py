@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, get_args
 
-from ....spec.lang.execute import Execution, Snapshot, Source, has_type, natural_domain
+from ....spec.lang.execute import DomainSource, Execution, Snapshot, has_type, natural_domain
 from ....spec.lang.model import Model
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import Disabled, Protocol
@@ -56,7 +56,7 @@ class _ParameterPlan:
     hints: dict[str, Any]
     natural: dict[str, list[Any] | None]
     order: list[str]
-    guards: list[tuple[frozenset[str], Source]]
+    guards: list[tuple[frozenset[str], DomainSource]]
 
 
 @dataclass(slots=True)
@@ -137,14 +137,14 @@ def _is_sequence_type(annotation: Any) -> bool:
 
 def _leading_guards(
     body: Iterable[ast.stmt], names: frozenset[str]
-) -> Iterator[tuple[frozenset[str], Source]]:
+) -> Iterator[tuple[frozenset[str], DomainSource]]:
     for statement in body:
         match statement:
             case ast.Expr(ast.Constant()):
                 pass  # the docstring
             case ast.Expr(ast.Call(func=ast.Name("require"), args=[guard])):
                 found = (x.id for x in ast.walk(guard) if isinstance(x, ast.Name))
-                yield names.intersection(found), Source((), guard)
+                yield names.intersection(found), DomainSource((), guard)
             case _:
                 return
 
@@ -231,7 +231,7 @@ class IncrementalExecution(Execution):
             frozen[len(self.fields) :] = [restarts]
         return CheaplyHashedSnapshot(frozen)
 
-    def _changed(
+    def _changed_fields(
         self, state: Protocol, before: Snapshot, after: Snapshot
     ) -> Iterator[tuple[str, Any]]:
         """Yield the changed fields; for those that grow with the log, only the new part."""
@@ -291,7 +291,7 @@ class IncrementalExecution(Execution):
             hints = hints_of(method)
             natural = {name: natural_domain(hints[name]) for name in names}
             drawn = [name for name in names if natural[name] is None]
-            drawn.sort(key=lambda name: self._places(method, name, hints[name]))
+            drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
             order = [name for name in names if natural[name] is not None] + drawn
             guards = list(_leading_guards(method_ast(method).body, frozenset(names)))
             self._plans[method] = _ParameterPlan(names, hints, natural, order, guards)
@@ -342,10 +342,10 @@ class IncrementalExecution(Execution):
             if natural is not None:
                 return natural if choice is None else filter(choice.matches, natural)
             if choice is None:
-                return self._drawn(method, name, chosen, state(), plan.hints[name])
+                return self._drawn_values(method, name, chosen, state(), plan.hints[name])
             drawn = self._indexed_candidates(method, name, chosen, state(), choice)
             if drawn is None:
-                drawn = self._drawn(method, name, chosen, state(), plan.hints[name])
+                drawn = self._drawn_values(method, name, chosen, state(), plan.hints[name])
             return [x for x in drawn if has_type(x, plan.hints[name]) and choice.matches(x)]
 
         def choose_remaining(chosen: dict[str, Any], left: list[str]) -> Iterator[tuple[Any, ...]]:
@@ -373,7 +373,7 @@ class IncrementalExecution(Execution):
         if choice.kind is None:
             return None
         try:
-            domain = self._domain(method, name, chosen, state, None)
+            domain = self._evaluate_domain(method, name, chosen, state, None)
         except Disabled:
             return []
         held = elements_of_collection(domain)

@@ -15,7 +15,7 @@ from functools import wraps
 from itertools import islice
 from typing import Any
 
-from ....spec.lang.execute import Source
+from ....spec.lang.execute import DomainSource
 from ....spec.lang.source import method_ast
 
 __all__ = ["SharedSequence", "appended_elements", "make_incremental_fold", "share_sequence"]
@@ -145,7 +145,7 @@ def make_incremental_fold(helper: Callable[..., Any]) -> Callable[..., Any] | No
             and all(x.arg == "default" and isinstance(x.value, ast.Constant) for x in keywords)
             and (one := _terms_at_index(terms, name)) is not None
         ):
-            fold, term = FOLDS[called], Source((), one)
+            fold, term = FOLDS[called], DomainSource((), one)
         case _:
             return None
     stateless = True

@@ -21,7 +21,7 @@ __all__ = ["Reader"]
 
 
 class Reader(Protocol):
-    """See :class:`.expressions.Expressions`."""
+    """See :class:`.expressions.ExpressionEncoder`."""
 
     code: Code
     levels: Levels

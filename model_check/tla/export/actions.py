@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ....spec.lang.errors import Unsupported
-from ...frontend.coercion import in_order
+from ...frontend.coercion import is_ordered_domain
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort, MapSort, SeqSort, Sort, TupleSort, records_of
@@ -332,9 +332,9 @@ def is_apart(loop: n.Loop, scope: Scope) -> bool:
             )
             if n.Var(loop.name, loop.sort) not in parts or isinstance(loop.domain.sort, SeqSort):
                 return False
-    if not in_order(loop.domain):
+    if not is_ordered_domain(loop.domain):
         return True
-    written, read = walk.fields_written(loop.body), list(walk.everything_in(loop.body))
+    written, read = walk.fields_written(loop.body), list(walk.subexpressions(loop.body))
     own = sum(isinstance(x, n.Assign) for x in inside)
     return (
         sum(isinstance(x, n.Field) and x.name in written for x in read) == own == len(written)

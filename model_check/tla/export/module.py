@@ -97,7 +97,7 @@ class _Exporter:
         steps = [line for a in self.spec.actions for line in self.action(a)]
         claims = list(self.properties())
         # Then Next refers to properties.
-        ends = self.model.deadlock and self.spec.of_kind(KINDS.TERMINAL)
+        ends = self.model.deadlock and self.spec.properties_of_kind(KINDS.TERMINAL)
         last = [*claims, *self.next(), ""] if ends else [*self.next(), "", *claims]
         rest = [*initial, "", *steps, *last]
         rest = [*constants, *self.needed(functions, "\n".join(rest)), *rest]
@@ -210,7 +210,7 @@ class _Exporter:
 
     def next(self) -> list[str]:
         lines = ["Next ==", *(f"{STEP}\\/ {self.choice(a)}" for a in self.spec.actions)]
-        ends = [self.names.properties[p.name] for p in self.spec.of_kind(KINDS.TERMINAL)]
+        ends = [self.names.properties[p.name] for p in self.spec.properties_of_kind(KINDS.TERMINAL)]
         if ends and self.model.deadlock:
             lines.append(f"{STEP}\\/ ({OR.join(ends)}) /\\ UNCHANGED vars")
         try:
@@ -453,7 +453,7 @@ def every_sort(spec: n.Spec) -> Iterator[Any]:
 def calls(f: n.Function) -> Iterator[str]:
     for statement in walk.statements_in(f.body):
         for e in walk.expressions_of(statement):
-            for inner in walk.everything_in(e):
+            for inner in walk.subexpressions(e):
                 if isinstance(inner, n.Call):
                     yield inner.function
 

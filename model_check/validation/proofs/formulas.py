@@ -16,15 +16,15 @@ from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.model import laws_of
 from ...backends.codec import State
 from ...backends.fol import terms as t
-from ...backends.fol.execute import Case
+from ...backends.fol.execute import ActionCase
 from ...backends.fol.terms import Term
 from ...induction.conditions import ObligationKind, ProofObligation
 from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
-from ..reference import Arguments, Outcome, Reference
-from .encoding import Encoding, Inconsistent
-from .structure import Assignment, Undetermined
+from ..reference import Arguments, Outcome, PythonReference
+from .encoding import InconsistentEncoding, StateEncoding
+from .finite_structure import Assignment, UndeterminedFormula
 
 __all__ = ["FormulaValidator"]
 
@@ -33,7 +33,7 @@ ENGINE = "the first-order formula"
 GOALS_PER_STEP = 4
 """After a step of each action, the goals of this many proof obligations are compared."""
 
-Step = tuple[Case, Assignment, State]
+Step = tuple[ActionCase, Assignment, State]
 """A case of an action, the values of its parameter constants, and the state it leads to."""
 
 
@@ -44,73 +44,75 @@ class FormulaValidator:
     **Errors** every method raises Disagreement.
     """
 
-    def __init__(self, lowering: QueryEncoder, reference: Reference, chance: random.Random) -> None:
+    def __init__(
+        self, lowering: QueryEncoder, reference: PythonReference, chance: random.Random
+    ) -> None:
         self.lowering, self.reference, self.conditions = lowering, reference, lowering.conditions
-        self.encoding = Encoding(lowering, reference.codec)
+        self.encoding = StateEncoding(lowering, reference.codec)
         self.structure = self.encoding.structure
         self.undetermined = 0
         self._random = chance
         self._state: State = ()
         self._holds = cache(reference.holds)
-        self._hypothesis = cache(self._hypothesis_of)
+        self._hypothesis = cache(self._hypothesis_formula)
         self._goals: dict[tuple[str, ObligationKind, str], Mapping[Term, Term]] = {}
         self._cells: dict[tuple[str, ObligationKind], list[ProofObligation]] = {}
         for cell in self.conditions.obligations:
             kind = ObligationKind.CONSECUTION if cell.part is ObligationKind.STEP else cell.part
             self._cells.setdefault((cell.action_name, kind), []).append(cell)
 
-    def load(self, state: State) -> None:
+    def load_state(self, state: State) -> None:
         """Load the state that the following comparisons are about."""
         self._state = state
-        with self._evaluating(None):
-            self.encoding.load(state)
+        with self._handle_evaluation_errors(None):
+            self.encoding.load_state(state)
 
     @contextmanager
-    def _evaluating(self, span: Span | None) -> Iterator[None]:
+    def _handle_evaluation_errors(self, span: Span | None) -> Iterator[None]:
         try:
             yield
-        except Undetermined:
+        except UndeterminedFormula:
             self.undetermined += 1
-        except Inconsistent as error:
+        except InconsistentEncoding as error:
             what = f"in the first-order encoding, {error}"
-            raise self.reference.disagreement(what, span, self._state) from None
+            raise self.reference.disagreement_error(what, span, self._state) from None
 
     # ------------------------------------------------------------------------------- axioms
     def compare_axioms(self) -> None:
         """Check that assumptions have Python's values and, if all are true, that the axioms
         hold."""
-        reference, value = self.reference, self.structure.value
+        reference, value = self.reference, self.structure.evaluate
         laws = laws_of(reference.model.protocol, reference.codec.universe)
         for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
-            with self._evaluating(p.span):
-                self._require(p, laws[p.name], value(formula, {}), "")
+            with self._handle_evaluation_errors(p.span):
+                self._require_agreement(p, laws[p.name], value(formula, {}), "")
         signature = self.lowering.signature
         for function, axioms in signature.laws.items() if all(laws.values()) else ():
-            with self._evaluating(None):
+            with self._handle_evaluation_errors(None):
                 if not all(value(axiom, {}) for axiom in axioms):
                     what = f"an axiom about {function.name} is false in an instance"
-                    raise reference.disagreement(what, None, None)
+                    raise reference.disagreement_error(what, None, None)
 
     # --------------------------------------------------------------------------- invariants
     def compare_invariants(self) -> None:
         """Compare each invariant in the form in which the solver gets it as a hypothesis."""
         for p in self.conditions.invariants:
-            with self._evaluating(p.span):
-                found = self.structure.value(self._hypothesis(p.name), {})
+            with self._handle_evaluation_errors(p.span):
+                found = self.structure.evaluate(self._hypothesis(p.name), {})
                 expected = self._holds(p.name, self._state)
                 if expected != found and self._is_defined(None, p):
-                    self._require(p, expected, found, "")
+                    self._require_agreement(p, expected, found, "")
 
-    def _hypothesis_of(self, name: str) -> Term:
+    def _hypothesis_formula(self, name: str) -> Term:
         question = Query(name, {name: self.lowering.invariant_before(name)}, (), t.FALSE)
         return dict(self.lowering.named_assertions(question)).get(f"lemma.{name}", t.TRUE)
 
-    def _require(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:
+    def _require_agreement(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:
         if isinstance(expected, SpecError):
-            raise self.reference.raised(expected, ENGINE, self._state)
+            raise self.reference.python_only_error(expected, ENGINE, self._state)
         if expected != found:
             what = f"{p.name}{where} is {expected} in plain Python, but {found} in {ENGINE}"
-            raise self.reference.disagreement(what, p.span, self._state)
+            raise self.reference.disagreement_error(what, p.span, self._state)
 
     def _is_defined(self, action: n.Action | None, p: n.Property | None) -> bool:
         """Return whether the definedness obligation of an action or invariant is true in the
@@ -118,11 +120,11 @@ class FormulaValidator:
         cells = (c for c in self.conditions.obligations if c.part is ObligationKind.DEFINED)
         cell = next(c for c in cells if c.action is action and c.goal is p)
         for question in self.lowering.queries(cell, ()):
-            for obligation in t.parts(question.goal):
-                unknowns = self.structure.unknowns(obligation)
-                tags = (x for x in question.facts if unknowns & self.structure.unknowns(x))
-                violated = t.both((*tags, t.negate(obligation)))
-                if self.structure.solutions(violated, _in_order(unknowns), {}):
+            for obligation in t.conjuncts(question.goal):
+                unknowns = self.structure.free_unknowns(obligation)
+                tags = (x for x in question.facts if unknowns & self.structure.free_unknowns(x))
+                violated = t.conjunction((*tags, t.negate(obligation)))
+                if self.structure.find_solutions(violated, _sort_by_name(unknowns), {}):
                     return False
         return True
 
@@ -130,17 +132,17 @@ class FormulaValidator:
     def compare_initial(self) -> None:
         """Compare the initial states, which the formulas compute from any state."""
         init, reference = self.conditions.spec.init, self.reference
-        with self._evaluating(init.span):
+        with self._handle_evaluation_errors(init.span):
             try:
-                expected, complete = reference.initial()
+                expected, complete = reference.initial_states()
             except SpecError as error:
-                raise reference.raised(error, ENGINE, None) from None
+                raise reference.python_only_error(error, ENGINE, None) from None
             if not complete:
-                raise Undetermined
-            steps = {step[2]: step for step in self._steps(init).values()}
+                raise UndeterminedFormula
+            steps = {step[2]: step for step in self._solve_steps(init).values()}
             for state in steps.keys() ^ set(expected):
                 what = f"a state is initial only in {ENGINE if state in steps else 'plain Python'}"
-                raise reference.disagreement(what, init.span, state)
+                raise reference.disagreement_error(what, init.span, state)
             if steps:
                 self._compare_goals(
                     init, ObligationKind.INITIATION, self._random.choice([*steps.values()])
@@ -150,15 +152,15 @@ class FormulaValidator:
         """Compare the steps of an action, and some goals after one of them. Returns the steps, or
         None where the action is undefined."""
         compared = None
-        with self._evaluating(action.span):
+        with self._handle_evaluation_errors(action.span):
             try:
-                steps = self._steps(action)
+                steps = self._solve_steps(action)
                 targets = {arguments: step[2] for arguments, step in steps.items()}
                 try:
                     self.reference.compare_steps(action, self._state, targets, ENGINE)
                 except SpecError as error:
-                    raise self.reference.raised(error, ENGINE, self._state) from None
-            except (Inconsistent, Disagreement):
+                    raise self.reference.python_only_error(error, ENGINE, self._state) from None
+            except (InconsistentEncoding, Disagreement):
                 if self._is_defined(action, None):
                     raise
                 return None
@@ -169,16 +171,16 @@ class FormulaValidator:
             compared = targets
         return compared
 
-    def _steps(self, action: n.Action) -> dict[Arguments, Step]:
+    def _solve_steps(self, action: n.Action) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}
-        read, sorts = self.encoding.read, self.lowering.seal(action).parameters
+        read, sorts = self.encoding.read_value, self.lowering.seal(action).parameters
         for case in self.lowering.action_cases(action):
-            enabled = t.both((*case.facts, case.guard))
-            for given in self.structure.solutions(enabled, case.constants, {}):
+            enabled = t.conjunction((*case.facts, case.guard))
+            for given in self.structure.find_solutions(enabled, case.constants, {}):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
                 target = self.encoding.read_state(dict(case.fields), self._state, given)
                 if steps.setdefault(arguments, (case, given, target))[2] != target:
-                    raise Inconsistent(f"one step of {action.name} has two successors")
+                    raise InconsistentEncoding(f"one step of {action.name} has two successors")
         return steps
 
     def _compare_goals(self, action: n.Action, part: ObligationKind, step: Step) -> None:
@@ -202,22 +204,22 @@ class FormulaValidator:
                 and self._holds(p.name, self._state) is not True
             ):
                 continue
-            if not self.structure.value(self._negated_goal(cell, case), given):
+            if not self.structure.evaluate(self._negated_goal(cell, case), given):
                 if cell.part is not ObligationKind.CONSECUTION or self._is_defined(None, p):
-                    self._require(p, expected, True, f" after {action.name}")
+                    self._require_agreement(p, expected, True, f" after {action.name}")
 
-    def _negated_goal(self, cell: ProofObligation, case: Case) -> Term:
+    def _negated_goal(self, cell: ProofObligation, case: ActionCase) -> Term:
         """Return the formula that the solver must refute for a case; false if it is not asked."""
         key = (cell.action_label, cell.part, cell.property_name)
         if key not in self._goals:
             questions = [] if is_trivially_preserved(cell) else self.lowering.queries(cell, ())
             self._goals[key] = {
-                t.both(q.facts): dict(self.lowering.named_assertions(q)).get("goal", t.TRUE)
+                t.conjunction(q.facts): dict(self.lowering.named_assertions(q)).get("goal", t.TRUE)
                 for q in questions
             }
-        facts = t.both((*case.facts, case.guard, *self.lowering.assumptions))
+        facts = t.conjunction((*case.facts, case.guard, *self.lowering.assumptions))
         return self._goals[key].get(facts, t.FALSE)
 
 
-def _in_order(unknowns: Iterable[Term]) -> list[Term]:
+def _sort_by_name(unknowns: Iterable[Term]) -> list[Term]:
     return sorted(unknowns, key=lambda x: x.name)

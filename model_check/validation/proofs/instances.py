@@ -14,7 +14,7 @@ from ....spec.lang.model import Model, constants_of, laws_of, sorts_of
 from ....spec.lang.protocol import fields_of, methods_of
 from ....spec.lang.values import SubsetOf
 from ...backends.codec import Codec, State
-from ...backends.fol.signature import Style
+from ...backends.fol.signature import EncodingOptions
 from ...backends.interpret import Interpreter
 from ...explore.system import State as Cells
 from ...induction.conditions import VerificationConditions
@@ -22,11 +22,11 @@ from ...induction.finite_instance import proof_instance
 from ...induction.queries import QueryEncoder
 from ...induction.witnesses import VacuityWitnesses
 from ...ir import nodes as n
-from ..reference import Arguments, Reference
-from .arbitrary import ArbitraryStates
+from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
+from .random_states import RandomStateGenerator
 
-__all__ = ["Validated", "validate_proof"]
+__all__ = ["ValidationSummary", "validate_proof"]
 
 BASE_CALLS = 600
 """The budget of every proof for additional states, in calls of plain Python."""
@@ -44,7 +44,7 @@ STEPS_PER_ACTION = 3
 MIN_LARGER = 3
 
 
-class Validated(NamedTuple):
+class ValidationSummary(NamedTuple):
     """The number of states compared, the sizes of the larger instance, and how many formulas could
     not be evaluated."""
 
@@ -55,11 +55,11 @@ class Validated(NamedTuple):
 
 def validate_proof(
     conditions: VerificationConditions,
-    lowering: Callable[[Style], QueryEncoder],
-    styles: Sequence[Style],
+    lowering: Callable[[EncodingOptions], QueryEncoder],
+    styles: Sequence[EncodingOptions],
     witnesses: VacuityWitnesses,
     solver_work: int,
-) -> Validated:
+) -> ValidationSummary:
     """Compare a complete proof's formulas, in each of the ``styles`` it used, with plain Python.
 
     The sample has a step of each action in the proof's own instances, and the initial and deepest
@@ -67,38 +67,38 @@ def validate_proof(
     follow while the budget lasts. **Errors** Disagreement.
     """
     chance = random.Random(0)
-    instances: dict[int, _Instance] = {}
-    reachable: list[tuple[_Instance, State]] = []
+    instances: dict[int, _InstanceValidator] = {}
+    reachable: list[tuple[_InstanceValidator, State]] = []
     for name, (system, cells) in witnesses.enabling.items():
         if id(system) not in instances:
-            instances[id(system)] = _Instance(conditions, system.model, lowering, chance)
+            instances[id(system)] = _InstanceValidator(conditions, system.model, lowering, chance)
         instance = instances[id(system)]
-        if (state := instance.state_of(system, cells)) is not None:
+        if (state := instance.convert_state(system, cells)) is not None:
             instance.compare(state, styles[0], reachable=True, only=name)
             reachable.append((instance, state))
     larger = _larger_instance(conditions, lowering, chance)
     if larger is not None:
         instances[id(larger)] = larger
-        walks = list(larger.walks())
+        walks = list(larger.random_walks())
         reachable += [(larger, state) for walk in walks for state in walk[:: len(walk) // 4 + 1]]
         for walk in walks[:1]:
             larger.require_invariants(walk[0])
         for style in styles if walks else ():
             larger.compare(max(walks, key=len)[-1], style, reachable=True)
 
-    def work() -> int:
+    def total_work() -> int:
         return sum(instance.work for instance in instances.values())
 
-    budget = work() + BASE_CALLS + solver_work // SOLVER_WORK_PER_CALL
+    budget = total_work() + BASE_CALLS + solver_work // SOLVER_WORK_PER_CALL
     for turn in itertools.count() if reachable else ():
         instance, state = reachable[-1] if not turn else chance.choice(reachable)
         changes = (2, 0, 1, len(state))[turn % 4]
-        state = instance.arbitrary.near(state, changes)
+        state = instance.arbitrary.mutate_state(state, changes)
         instance.compare(state, styles[turn // 4 % len(styles)], reachable=not changes)
-        if work() + turn >= budget:
+        if total_work() + turn >= budget:
             break
     sizes = {} if larger is None else larger.model.sizes
-    return Validated(
+    return ValidationSummary(
         sum(len(instance.states) for instance in instances.values()),
         {sort.__name__: size for sort, size in sizes.items()},
         sum(
@@ -109,9 +109,9 @@ def validate_proof(
 
 def _larger_instance(
     conditions: VerificationConditions,
-    lowering: Callable[[Style], QueryEncoder],
+    lowering: Callable[[EncodingOptions], QueryEncoder],
     chance: random.Random,
-) -> _Instance | None:
+) -> _InstanceValidator | None:
     """An instance with more elements of each sort than any of the proof's. It has their quorum
     system if that fits, else majorities. None if constants need values and no instance has any."""
     proof = conditions.proof
@@ -131,28 +131,28 @@ def _larger_instance(
         models.append(model)
         if lawful:
             break
-    return _Instance(conditions, models[-1], lowering, chance) if models else None
+    return _InstanceValidator(conditions, models[-1], lowering, chance) if models else None
 
 
-class _Instance:
+class _InstanceValidator:
     """The comparisons in one finite instance of a proof."""
 
     def __init__(
         self,
         conditions: VerificationConditions,
         model: Model,
-        lowering: Callable[[Style], QueryEncoder],
+        lowering: Callable[[EncodingOptions], QueryEncoder],
         chance: random.Random,
     ) -> None:
         self.conditions, self._lowering, self._random = conditions, lowering, chance
         self.model = replace(proof_instance(conditions.proof, model), lengths=None, integers=None)
         self.codec = Codec(conditions.spec, self.model)
-        self.reference = Reference(self.model, self.codec)
-        self.arbitrary = ArbitraryStates(self.codec, chance)
-        self.validators: dict[Style, FormulaValidator] = {}
+        self.reference = PythonReference(self.model, self.codec)
+        self.arbitrary = RandomStateGenerator(self.codec, chance)
+        self.validators: dict[EncodingOptions, FormulaValidator] = {}
         self.states: set[State] = set()
         self._lawful = all(laws_of(self.model.protocol, self.codec.universe).values())
-        self._original = self._without_ghosts()
+        self._original = self._reference_without_ghosts()
 
     @property
     def work(self) -> int:
@@ -160,16 +160,16 @@ class _Instance:
         bindings = sum(x.structure.work for x in self.validators.values())
         return self.reference.calls + bindings // BINDINGS_PER_CALL
 
-    def state_of(self, system: Interpreter, cells: Cells) -> State | None:
+    def convert_state(self, system: Interpreter, cells: Cells) -> State | None:
         """Convert an interpreter's state, dropping the restart count. Return None if its network
         model differs from the proof's."""
         fields = self.conditions.spec.fields
         if [f.sort for f in system.spec.fields[: len(fields)]] != [f.sort for f in fields]:
             return None
-        return system.cells.whole(cast("State", cells))[: len(fields)]
+        return system.cells.cells_to_fields(cast("State", cells))[: len(fields)]
 
     def compare(
-        self, state: State, style: Style, *, reachable: bool, only: str | None = None
+        self, state: State, style: EncodingOptions, *, reachable: bool, only: str | None = None
     ) -> None:
         """Compare the formulas in a state: all of them, or those of ``only`` one action."""
         first = style not in self.validators
@@ -178,7 +178,7 @@ class _Instance:
             self.validators[style] = FormulaValidator(lowering, self.reference, self._random)
         validator = self.validators[style]
         self.states.add(state)
-        validator.load(state)
+        validator.load_state(state)
         if only is None:
             validator.compare_invariants()
         for action in self.conditions.spec.actions:
@@ -199,20 +199,21 @@ class _Instance:
             goals = (
                 name for name in self.conditions.goals if name in self.conditions.invariants_by_name
             )
-            proved += [(self._original, name, self._erased(state)) for name in goals]
+            proved += [(self._original, name, self._erase_ghost_fields(state)) for name in goals]
         for reference, name, its_state in proved if self._lawful else ():
             value = reference.holds(name, its_state)
             if isinstance(value, SpecError):
-                raise reference.raised(value, "the proof", its_state)
+                raise reference.python_only_error(value, "the proof", its_state)
             if not value:
-                what = f"{name} was proved, but is False in a reachable state of {self._sizes()}"
-                raise reference.disagreement(what, reference.span(name), its_state)
+                sizes = self._format_sizes()
+                what = f"{name} was proved, but is False in a reachable state of {sizes}"
+                raise reference.disagreement_error(what, reference.member_span(name), its_state)
 
-    def _sizes(self) -> str:
+    def _format_sizes(self) -> str:
         return ", ".join(f"{sort.__name__}={size}" for sort, size in self.model.sizes.items())
 
     # -------------------------------------------------------------------------------- walks
-    def walks(self) -> Iterator[list[State]]:
+    def random_walks(self) -> Iterator[list[State]]:
         """Yield random walks that prefer the least frequently taken actions. The interpreter only
         proposes these states: the comparison does not rely on it."""
         spec = replace(self.conditions.spec, properties=(), refinements=())
@@ -229,14 +230,14 @@ class _Instance:
                     action, _, target = min(steps, key=lambda x: taken[x[0]] + chance.random())
                     taken[action] += 1
                     walk.append(target)
-                yield [system.cells.whole(cast("State", state)) for state in walk]
+                yield [system.cells.cells_to_fields(cast("State", state)) for state in walk]
         except SpecError as error:
             if self._lawful:  # definedness was proved
-                state = system.cells.whole(cast("State", walk[-1])) if walk else None
-                raise self.reference.raised(error, "the proof", state) from None
+                state = system.cells.cells_to_fields(cast("State", walk[-1])) if walk else None
+                raise self.reference.python_only_error(error, "the proof", state) from None
 
     # ------------------------------------------------------------------------------- ghosts
-    def _without_ghosts(self) -> Reference | None:
+    def _reference_without_ghosts(self) -> PythonReference | None:
         """Return the reference for the protocol without ghost fields, if the proof extends one."""
         proof, spec, codec = self.conditions.proof, self.conditions.spec, self.codec
         if proof.of is proof.protocol:
@@ -246,9 +247,9 @@ class _Instance:
         model = replace(self.model, protocol=proof.of, constants=constants, fairness=())
         own = replace(spec, fields=tuple(map(spec.field, fields_of(proof.of))))
         same = Codec(own, self.model, universe=codec.universe, records=codec.records)
-        return Reference(model, same)
+        return PythonReference(model, same)
 
-    def _erased(self, state: State) -> State:
+    def _erase_ghost_fields(self, state: State) -> State:
         assert self._original is not None
         values = dict(zip((f.name for f in self.conditions.spec.fields), state, strict=True))
         return tuple(values[f.name] for f in self._original.spec.fields)
@@ -264,9 +265,13 @@ class _Instance:
             original.model.protocol, "action"
         ):
             return
-        erased = {arguments: self._erased(target) for arguments, target in steps.items()}
+        erased = {
+            arguments: self._erase_ghost_fields(target) for arguments, target in steps.items()
+        }
         engine = f"{self.model.protocol.__name__}, which is what was proved"
         try:
-            original.compare_steps(action, self._erased(state), erased, engine)
+            original.compare_steps(action, self._erase_ghost_fields(state), erased, engine)
         except SpecError as error:
-            raise original.raised(error, engine, self._erased(state)) from None
+            raise original.python_only_error(
+                error, engine, self._erase_ghost_fields(state)
+            ) from None

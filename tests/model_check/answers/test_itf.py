@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
 from ballotproof.model_check.answers.itf import Codec, Meta, model_of, read_document, write_document
 from ballotproof.model_check.answers.replay import replay
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.spec.lang import (
     Bag,
     BagNetwork,
@@ -393,7 +393,7 @@ class Post(Protocol):
 def test_sorted_keys_and_a_loss_in_one_of_two_networks() -> None:
     """Arguments go by their names: `jq -S` once made a real step into one that is not enabled."""
     model = Model(name="m", protocol=Post, sizes={Client: 1}, network=BagNetwork(1, loses=True))
-    system = PlainPython(model)
+    system = PlainPythonSystem(model)
     (start,) = system.initial()
     (sent,) = system.successors(start)
     (lost,) = system.successors(sent.target)

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from ballotproof.model_check.backends.cells import Cells
 from ballotproof.model_check.backends.codec import Codec
+from ballotproof.model_check.backends.state_layout import StateLayout
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import (
     BOOL,
@@ -53,7 +53,7 @@ def test_values_of_every_sort(codec: Codec) -> None:
     known = sorts(codec)
     ask, reply, stop, vote = (known[x] for x in ("Ask", "Reply", "Stop", "Vote"))
     tag = codec.tags
-    quorum = codec.pool(known["Quorum"])[0]  # type: ignore[arg-type]  # a sort by name
+    quorum = codec.python_elements(known["Quorum"])[0]  # type: ignore[arg-type]  # a sort by name
     role = known["role"]
     assert isinstance(role, MapSort)
     union = UnionSort((ask, reply, stop))  # type: ignore[arg-type]  # records by name
@@ -87,21 +87,21 @@ def test_maps_are_in_key_order_the_last_part_fastest(codec: Codec) -> None:
         entries = {(n, r): 10 * n.index + r.value for n in Node for r in Role}
     value = codec.encode(weight, Map(entries))
     assert value == (1, 2, 11, 12)
-    assert codec.keys(weight) == list(entries)
-    assert [codec.key_number(weight.key, k) for k in codec.values(weight.key)] == [0, 1, 2, 3]
+    assert codec.python_keys(weight) == list(entries)
+    assert [codec.key_index(weight.key, k) for k in codec.all_values(weight.key)] == [0, 1, 2, 3]
 
 
 def test_universes(codec: Codec) -> None:
     known = sorts(codec)
-    assert codec.values(known["Node"]) == (0, 1)
-    assert codec.values(BOOL) == (False, True)
-    assert codec.values(OptionSort(known["Node"])) == (None, 0, 1)
-    assert codec.size(TupleSort((known["Node"], BOOL))) == 4
-    assert codec.members(known["Quorum"]) == ((0, 1),)  # type: ignore[arg-type]  # by name
-    assert codec.constant("limit", INT) == 2
-    assert codec.constant("favourite", known["Node"]) == 0
+    assert codec.all_values(known["Node"]) == (0, 1)
+    assert codec.all_values(BOOL) == (False, True)
+    assert codec.all_values(OptionSort(known["Node"])) == (None, 0, 1)
+    assert codec.sort_size(TupleSort((known["Node"], BOOL))) == 4
+    assert codec.subset_members(known["Quorum"]) == ((0, 1),)  # type: ignore[arg-type]  # by name
+    assert codec.constant_value("limit", INT) == 2
+    assert codec.constant_value("favourite", known["Node"]) == 0
     with pytest.raises(InternalError, match="not enumerable"):
-        codec.values(INT)
+        codec.all_values(INT)
 
 
 def snapshots(model: Model, count: int) -> list[Any]:
@@ -122,12 +122,12 @@ def snapshots(model: Model, count: int) -> list[Any]:
 def test_states_there_and_back(model: Model) -> None:
     """Snapshots of plain Python, states, and the cells of the interpreter."""
     codec = codec_of(model)
-    cells = Cells(codec.spec, codec)
+    cells = StateLayout(codec.spec, codec)
     shown = set()
     for snapshot in snapshots(model, 300):
         state = codec.encode_state(snapshot)
         assert codec.decode_state(state) == snapshot
-        assert cells.whole(cells.cut(state)) == state
+        assert cells.cells_to_fields(cells.fields_to_cells(state)) == state
         shown.add(str(dict(codec.show_state(state))["wire"]))
     assert len(shown) > 2  # the network was used
 
@@ -146,7 +146,7 @@ def test_states_are_shown_as_fields_hold_them(codec: Codec) -> None:
 
 
 def test_messages_of_several_classes_have_a_cell_each(codec: Codec) -> None:
-    cells = Cells(codec.spec, codec)
+    cells = StateLayout(codec.spec, codec)
     names = [c.name for c in cells.of_field["sent"]]
     assert names == ["sent_Ask", "sent_Reply", "sent_Stop"]
     assert [c.name for c in cells.of_field["last"]] == ["last"]
@@ -154,5 +154,5 @@ def test_messages_of_several_classes_have_a_cell_each(codec: Codec) -> None:
     number = next(i for i, f in enumerate(codec.spec.fields) if f.name == "sent")
     state = list(codec.encode_state(snapshots(MODELS[0], 1)[0]))
     state[number] = codec.encode(codec.spec.fields[number].sort, sent)
-    cut = cells.cut(tuple(state))
+    cut = cells.fields_to_cells(tuple(state))
     assert [len(cut[c.number]) for c in cells.of_field["sent"]] == [1, 0, 1]

@@ -11,9 +11,9 @@ from collections.abc import Callable
 import pytest
 
 from ballotproof.model_check.backends import interpret
-from ballotproof.model_check.backends.interpret import Interpreter, source
-from ballotproof.model_check.backends.python import Routine
-from ballotproof.model_check.backends.run import PlainPython
+from ballotproof.model_check.backends.interpret import Interpreter, generated_source
+from ballotproof.model_check.backends.plain_python import PlainPythonSystem
+from ballotproof.model_check.backends.python import GeneratedFunction
 from ballotproof.model_check.explore.system import State
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang import Model
@@ -63,7 +63,7 @@ def test_the_same_run_twice_takes_the_same_steps_in_the_same_order() -> None:
 
 
 # -------------------------------------------------------------------------------- mistakes
-def walk(system: Interpreter | PlainPython, count: int) -> list[State]:
+def walk(system: Interpreter | PlainPythonSystem, count: int) -> list[State]:
     """The first states of a breadth-first search, those met twice included."""
     states = list(system.initial())
     for i in range(count):
@@ -71,7 +71,7 @@ def walk(system: Interpreter | PlainPython, count: int) -> list[State]:
     return states
 
 
-def first_mistake(system: Interpreter | PlainPython) -> SpecError:
+def first_mistake(system: Interpreter | PlainPythonSystem) -> SpecError:
     """The error met by a breadth-first search."""
     with pytest.raises(SpecError) as error:
         walk(system, 50)
@@ -81,7 +81,7 @@ def first_mistake(system: Interpreter | PlainPython) -> SpecError:
 @pytest.mark.parametrize("protocol", mistakes.IN_STEPS, ids=lambda p: p.__name__)
 def test_a_mistake_is_the_one_that_plain_python_makes(protocol: type[mistakes.Fine]) -> None:
     model = mistakes.model(protocol)
-    mine, theirs = first_mistake(interpreter(model)), first_mistake(PlainPython(model))
+    mine, theirs = first_mistake(interpreter(model)), first_mistake(PlainPythonSystem(model))
     assert (mine.code, mine.span) == (theirs.code, theirs.span)
     assert mine.span is not None
 
@@ -90,7 +90,7 @@ def test_what_is_guarded_is_no_mistake() -> None:
     assert search(interpreter(mistakes.model(mistakes.Guarded))) == (4, 3, 4)
 
 
-@pytest.mark.parametrize("engine", [interpreter, PlainPython])
+@pytest.mark.parametrize("engine", [interpreter, PlainPythonSystem])
 @pytest.mark.parametrize(
     ("protocol", "code", "text"),
     [
@@ -101,7 +101,7 @@ def test_what_is_guarded_is_no_mistake() -> None:
     ],
 )
 def test_an_index_below_zero_is_a_mistake_though_python_takes_it(
-    engine: Callable[[Model], Interpreter | PlainPython],
+    engine: Callable[[Model], Interpreter | PlainPythonSystem],
     protocol: type[mistakes.Fine],
     code: str,
     text: str,
@@ -158,7 +158,7 @@ def test_bounds_of_the_model() -> None:
     short = Model(name="short", protocol=Growing, lengths=2)
     small = Model(name="small", protocol=Growing, integers=(0, 2))
     for model, code in ((short, "BP510"), (small, "BP511")):
-        mine, theirs = first_mistake(interpreter(model)), first_mistake(PlainPython(model))
+        mine, theirs = first_mistake(interpreter(model)), first_mistake(PlainPythonSystem(model))
         assert mine.code == theirs.code == code
         assert mine.message == theirs.message
     wide = Model(name="wide", protocol=Growing, lengths=4, integers=(0, 4))
@@ -215,27 +215,27 @@ def test_a_refinement_that_holds_and_one_that_does_not() -> None:
 @pytest.mark.parametrize("model", every_construct.MODELS, ids=lambda m: m.name)
 def test_generated_source(model: Model) -> None:
     slug = model.name.replace(",", "").replace(" ", "_").lower()
-    text = source(read(model.protocol, model), model)
+    text = generated_source(read(model.protocol, model), model)
     check(text, f"python/every_construct_{slug}.txt")
 
 
 # ----------------------------------------------------------------------------- remembering
 def test_remembering_ends_where_it_does_not_pay(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(interpret, "TRIAL", 10)
-    routine = Routine("f", (0,))
+    routine = GeneratedFunction("f", (0,))
     asked: Counter[int] = Counter()
 
     def f(x: int) -> int:
         asked[x] += 1
         return x * x
 
-    tally = interpret._Tally()
-    known = interpret._Remembered(f, routine, tally, of_steps=False)
+    tally = interpret._QueryCounter()
+    known = interpret._AdaptiveMemoTable(f, routine, tally, of_steps=False)
     for x in range(100):  # always new
         tally.count += 1
         assert known[known.before((x,))] == x * x
     assert len(known) == 0
-    known = interpret._Remembered(f, routine, tally, of_steps=False)
+    known = interpret._AdaptiveMemoTable(f, routine, tally, of_steps=False)
     tally.count = 0
     asked.clear()
     for x in range(100):  # five values again and again
@@ -245,12 +245,14 @@ def test_remembering_ends_where_it_does_not_pay(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_remembering_functions_of_steps() -> None:
-    routine = Routine("f", (0, 2), (1,))
-    tally = interpret._Tally()
-    known = interpret._Remembered(lambda a, c, b: (a, c, b), routine, tally, of_steps=True)
+    routine = GeneratedFunction("f", (0, 2), (1,))
+    tally = interpret._QueryCounter()
+    known = interpret._AdaptiveMemoTable(lambda a, c, b: (a, c, b), routine, tally, of_steps=True)
     assert known[known.before((1, 2, 3)), known.after((4, 5, 6))] == (1, 3, 5)
-    nothing = interpret._Remembered(lambda: 7, Routine("f"), tally, of_steps=False)
+    nothing = interpret._AdaptiveMemoTable(lambda: 7, GeneratedFunction("f"), tally, of_steps=False)
     assert nothing[nothing.before((1, 2))] == 7
     # A step invariant need not look at the state after.
-    only_before = interpret._Remembered(lambda a: a, Routine("f", (0,)), tally, of_steps=True)
+    only_before = interpret._AdaptiveMemoTable(
+        lambda a: a, GeneratedFunction("f", (0,)), tally, of_steps=True
+    )
     assert only_before[only_before.before((1, 2)), only_before.after((3, 4))] == 1

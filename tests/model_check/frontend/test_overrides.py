@@ -9,11 +9,11 @@ import pytest
 
 from ballotproof.model_check.frontend.overrides import (
     Overrides,
-    apply,
-    network_text,
-    read_constant,
-    read_network,
-    read_quorum,
+    apply_overrides,
+    format_network,
+    parse_constant,
+    parse_network,
+    parse_quorum,
 )
 from ballotproof.spec.lang import BagNetwork, FifoNetwork, Model, SetNetwork
 from ballotproof.spec.lang.errors import UsageError
@@ -30,7 +30,9 @@ class Colour(Enum):
 
 
 def test_a_model_with_another_instance_expects_nothing() -> None:
-    made = apply(MODELS[0], Overrides(sizes=["Acceptor=5"], quorums=["Quorum=at_least:3"]))
+    made = apply_overrides(
+        MODELS[0], Overrides(sizes=["Acceptor=5"], quorums=["Quorum=at_least:3"])
+    )
     assert made.sizes[Acceptor] == 5
     assert len(made.universe().elements[Quorum]) == 10
     assert made.expect is None
@@ -39,16 +41,16 @@ def test_a_model_with_another_instance_expects_nothing() -> None:
 
 
 def test_nothing_said_changes_nothing() -> None:
-    assert apply(MODELS[0], Overrides()) is MODELS[0]
+    assert apply_overrides(MODELS[0], Overrides()) is MODELS[0]
 
 
 def test_a_model_without_sizes_gets_them() -> None:
-    made = apply(Model(name="as given", protocol=Lock), Overrides(sizes=["Client=3"]))
+    made = apply_overrides(Model(name="as given", protocol=Lock), Overrides(sizes=["Client=3"]))
     assert made.sizes == {Client: 3}
 
 
 def test_networks_restarts_and_constants() -> None:
-    made = apply(
+    made = apply_overrides(
         MODEL,
         Overrides(
             constants=["limit=7", "chief=none", "terms=0"], network="bag:2:lossy", restarts=1
@@ -77,7 +79,7 @@ def test_networks_restarts_and_constants() -> None:
 )
 def test_what_is_not_there_is_named(overrides: Overrides, message: str) -> None:
     with pytest.raises(UsageError) as caught:
-        apply(Model(name="m", protocol=SingleDecree, sizes={Acceptor: 3}), overrides)
+        apply_overrides(Model(name="m", protocol=SingleDecree, sizes={Acceptor: 3}), overrides)
     assert message in str(caught.value)
 
 
@@ -95,13 +97,13 @@ def test_what_is_not_there_is_named(overrides: Overrides, message: str) -> None:
     ],
 )
 def test_quorum_systems(text: str, nodes: int, sets: list[list[int]]) -> None:
-    assert [sorted(q) for q in read_quorum(text)(nodes)] == sets
+    assert [sorted(q) for q in parse_quorum(text)(nodes)] == sets
 
 
 @pytest.mark.parametrize("text", ["", "majority:2", "at_least", "at_least:x", "rows:2", "grid:1x"])
 def test_what_is_no_quorum_system(text: str) -> None:
     with pytest.raises(UsageError):
-        read_quorum(text)
+        parse_quorum(text)
 
 
 @pytest.mark.parametrize(
@@ -116,14 +118,14 @@ def test_what_is_no_quorum_system(text: str) -> None:
     ],
 )
 def test_networks_are_read_and_written(text: str, network: Any) -> None:
-    assert read_network(text) == network
-    assert network_text(network) == text
+    assert parse_network(text) == network
+    assert format_network(network) == text
 
 
 @pytest.mark.parametrize("text", ["", "set:2", "bag:x", "fifo:duplicating", "fifo:1:loss"])
 def test_what_is_no_network(text: str) -> None:
     with pytest.raises(UsageError):
-        read_network(text)
+        parse_network(text)
 
 
 @pytest.mark.parametrize(
@@ -143,7 +145,7 @@ def test_what_is_no_network(text: str) -> None:
     ],
 )
 def test_constants(text: str, annotation: Any, value: object) -> None:
-    found = read_constant(text, annotation, "c=" + text)
+    found = parse_constant(text, annotation, "c=" + text)
     assert found == value
     assert type(found) is type(value)
 
@@ -153,4 +155,4 @@ def test_constants(text: str, annotation: Any, value: object) -> None:
 )
 def test_what_is_no_constant_of_its_type(text: str, annotation: Any) -> None:
     with pytest.raises(UsageError, match=f"'{text}' is not a "):
-        read_constant(text, annotation, "c=" + text)
+        parse_constant(text, annotation, "c=" + text)

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
+from ballotproof.model_check.frontend.context import ProtocolContext
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.frontend.method import Declared
-from ballotproof.model_check.frontend.read import _spec, read
+from ballotproof.model_check.frontend.read import _translate_protocol, read
 from ballotproof.spec.lang import BagNetwork, invariant
 
 
@@ -12,7 +12,9 @@ def test_for_other_sizes_networks_and_restarts():
     models = [f.model for f in find("raft.election")]
     models += [replace(models[0], restarts=2), replace(models[0], network=BagNetwork(capacity=7))]
     for model in models:
-        assert read(model.protocol, model) == _spec(Declared(model.protocol, model))
+        assert read(model.protocol, model) == _translate_protocol(
+            ProtocolContext(model.protocol, model)
+        )
 
 
 def test_a_method_that_is_added_is_read(monkeypatch):

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from click.testing import CliRunner
 
-from ballotproof.model_check.backends.z3.solver import Name
+from ballotproof.model_check.backends.z3.solver import SolverName
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
@@ -92,7 +92,7 @@ def test_what_is_left_is_proved_and_no_part_of_it_is() -> None:
     assert set(made.needed) == set(lemmas)
     again = Prover(made.conditions, QUICK, {}, OnDemand(made.conditions, cache=False))
     assert all(r.status.holds for r in again.prove(made.conditions.obligations).values())
-    finite = FiniteInstance(made.conditions, PADDED.instances[0], solver=Name.CADICAL)
+    finite = FiniteInstance(made.conditions, PADDED.instances[0], solver=SolverName.CADICAL)
     assert suffices(made.conditions, finite, ())
     for size in range(1, len(lemmas) + 1):
         for without in combinations(lemmas, size):

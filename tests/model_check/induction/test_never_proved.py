@@ -8,10 +8,10 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.backends.fol.solver import Answer, Reply
+from ballotproof.model_check.backends.fol.solver import SolverAnswer, SolverResult
 from ballotproof.model_check.backends.z3.circuit import TRUE
-from ballotproof.model_check.backends.z3.solver import Name
-from ballotproof.model_check.backends.z3.unroll import Selected, Unrolling
+from ballotproof.model_check.backends.z3.solver import SolverName
+from ballotproof.model_check.backends.z3.unroll import StepChoice, Unrolling
 from ballotproof.model_check.commands import prove as prove_command
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction import prover
@@ -48,7 +48,9 @@ def test_a_false_axiom_or_a_dead_action_is_not_proved(
 @pytest.mark.parametrize("jobs", ["1", "2"])
 def test_solvers_that_disagree_end_in_70(jobs: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """cvc5, or what stands for it here, finds satisfiable what Z3 has refuted."""
-    monkeypatch.setattr(prover, "ask_cvc5", lambda *_, **__: Reply(Answer.SATISFIABLE))
+    monkeypatch.setattr(
+        prover, "solve_with_cvc5", lambda *_, **__: SolverResult(SolverAnswer.SATISFIABLE)
+    )
     for module in (prover, prove_command):
         monkeypatch.setattr(module, "cvc5_version", lambda: "planted")
     options = ["--solver", "both", "--jobs", jobs, "--no-cache"]
@@ -58,7 +60,7 @@ def test_solvers_that_disagree_end_in_70(jobs: str, monkeypatch: pytest.MonkeyPa
     assert "proved" not in text
 
 
-@pytest.mark.parametrize("solver", [name.value for name in Name])
+@pytest.mark.parametrize("solver", [name.value for name in SolverName])
 def test_a_claim_that_the_formula_breaks_and_python_does_not_ends_in_70(
     solver: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -68,15 +70,15 @@ def test_a_claim_that_the_formula_breaks_and_python_does_not_ends_in_70(
     assert "engines disagree: the formula breaks" in text
 
 
-@pytest.mark.parametrize("solver", [name.value for name in Name])
+@pytest.mark.parametrize("solver", [name.value for name in SolverName])
 def test_a_behaviour_that_is_none_ends_in_70(solver: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The solver is said to have taken a step that nobody takes."""
-    real = Unrolling.taken
+    real = Unrolling.selected_choices
 
-    def taken(self: Unrolling) -> list[Selected]:
-        return [*real(self), Selected("accept", (0, (0, 0, 0)), TRUE)]
+    def taken(self: Unrolling) -> list[StepChoice]:
+        return [*real(self), StepChoice("accept", (0, (0, 0, 0)), TRUE)]
 
-    monkeypatch.setattr(Unrolling, "taken", taken)
+    monkeypatch.setattr(Unrolling, "selected_choices", taken)
     code, text = run("bound", "broken.twopc_early_commit", "--depth", "8", "--solver", solver)
     assert code == ExitCode.INTERNAL, text
     assert "engines disagree: a behaviour of the formula cannot be replayed" in text

@@ -49,7 +49,7 @@ def test_names() -> None:
         n.Loop("c", b.NODE, n.All(b.NODE, SetSort(b.NODE)), (n.Let("d", n.Bind("e", X, Y, INT)),)),
         n.Return(b.some("f", n.Of(b.SENT, b.ASK, SetSort(b.ASK)), n.Literal(True, BOOL))),
     )
-    assert list(walk.names_bound(body)) == ["a", "c", "d", "e", "f"]
-    assert walk.variables(body) == {"x", "y"}
+    assert list(walk.bound_names(body)) == ["a", "c", "d", "e", "f"]
+    assert walk.variable_names(body) == {"x", "y"}
     assert walk.fields_read(body) == {"sent"}
     assert walk.fields_written((n.Branch(n.Lt(X, Y), (b.add(1),), ()),)) == {"count"}

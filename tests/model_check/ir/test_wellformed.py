@@ -13,9 +13,9 @@ from ballotproof.model_check.ir.sorts import (
     SeqSort,
     SetSort,
     UnionSort,
-    subsort,
+    is_subsort,
 )
-from ballotproof.model_check.ir.wellformed import Stage, wellformed
+from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.spec.lang.errors import InternalError, Span
 from ballotproof.spec.lang.model import Model
 
@@ -32,20 +32,20 @@ TRUE = n.Literal(True, BOOL)
 
 def refused(spec: n.Spec, stage: Stage, *words: str) -> None:
     with pytest.raises(InternalError) as error:
-        wellformed(spec, stage)
+        check_wellformed(spec, stage)
     for word in words:
         assert word in str(error.value)
 
 
 @pytest.mark.parametrize("model", MODELS, ids=lambda m: m.name)
 def test_what_the_front_end_makes_is_accepted(model: Model) -> None:
-    wellformed(read(model.protocol, model), Stage.READ)
+    check_wellformed(read(model.protocol, model), Stage.READ)
 
 
 def test_a_small_specification_is_accepted() -> None:
     draw = b.action("take", n.Choose("m", b.ASK, b.SENT), b.send(M), parameters=DRAWN)
     for stage in Stage:
-        wellformed(b.spec(b.action("step", b.add(1)), draw), stage)
+        check_wellformed(b.spec(b.action("step", b.add(1)), draw), stage)
 
 
 def test_the_node_and_its_place_are_named() -> None:
@@ -100,7 +100,9 @@ def test_a_name_is_bound_once_on_each_path() -> None:
     twice = b.every("m", ASKS, inner)
     refused(b.spec(b.action("s", n.Require(twice))), Stage.READ, "m is bound already")
     either = n.Branch(TRUE, (n.Let("y", b.lit(1)),), (n.Let("y", b.lit(2)),))
-    wellformed(b.spec(b.action("s", either, n.Require(n.Lt(b.COUNT, n.Var("y", INT))))), Stage.READ)
+    check_wellformed(
+        b.spec(b.action("s", either, n.Require(n.Lt(b.COUNT, n.Var("y", INT))))), Stage.READ
+    )
     one_side = n.Branch(TRUE, (n.Let("y", b.lit(1)),), ())
     after = n.Require(n.Lt(b.COUNT, n.Var("y", INT)))
     refused(b.spec(b.action("s", one_side, after)), Stage.READ, "y is not bound")
@@ -142,7 +144,7 @@ def test_the_state_after_is_for_step_invariants_and_their_helpers() -> None:
     helper = n.Function("grows", (), (n.Return(after),), BOOL, ("count",), ())
     ask = n.Return(n.Call("grows", (), BOOL))
     step = n.Property("counts", n.PropertyKind.STEP_INVARIANT, (ask,))
-    wellformed(b.spec(functions=(helper,), properties=(step,)), Stage.READ)
+    check_wellformed(b.spec(functions=(helper,), properties=(step,)), Stage.READ)
     state = b.invariant("counts", ask)
     spec = b.spec(functions=(helper,), properties=(state,))
     refused(spec, Stage.READ, "no state after a step here")
@@ -152,16 +154,16 @@ def test_stages_leave_less_and_less() -> None:
     helper = n.Function("more", (), (b.add(1),), None, ("count",), ("count",))
     value = n.Function("two", (), (n.Return(b.lit(2)),), INT, (), ())
     performs = b.spec(b.action("s", n.Perform("more", ())), functions=(helper,))
-    wellformed(performs, Stage.READ)
+    check_wellformed(performs, Stage.READ)
     refused(performs, Stage.EFFECTS_INLINED, "called for their effect")
     returns = b.spec(b.action("s", n.Return(None)))
-    wellformed(returns, Stage.READ)
+    check_wellformed(returns, Stage.READ)
     refused(returns, Stage.EFFECTS_INLINED, "a return in an action")
     calls = b.spec(b.action("s", n.Let("y", n.Call("two", (), INT))), functions=(value,))
-    wellformed(calls, Stage.EFFECTS_INLINED)
+    check_wellformed(calls, Stage.EFFECTS_INLINED)
     refused(calls, Stage.INLINED, "helpers were not inlined")
     long = b.invariant("claim", n.Let("y", b.lit(1)), n.Return(TRUE))
-    wellformed(b.spec(properties=(long,)), Stage.EFFECTS_INLINED)
+    check_wellformed(b.spec(properties=(long,)), Stage.EFFECTS_INLINED)
     refused(b.spec(properties=(long,)), Stage.INLINED, "not one Return")
 
 
@@ -170,9 +172,9 @@ def test_declarations_have_names_of_their_own() -> None:
 
 
 def test_records_are_values_of_their_unions() -> None:
-    assert subsort(b.ASK, b.MESSAGE)
-    assert not subsort(b.MESSAGE, b.ASK)
-    assert subsort(OptionSort(b.ASK), OptionSort(b.MESSAGE))
-    assert subsort(SeqSort(b.ASK), SeqSort(b.MESSAGE))
-    assert subsort(UnionSort((b.REPLY, b.ASK)), b.MESSAGE)
-    assert not subsort(INT, OptionSort(INT))
+    assert is_subsort(b.ASK, b.MESSAGE)
+    assert not is_subsort(b.MESSAGE, b.ASK)
+    assert is_subsort(OptionSort(b.ASK), OptionSort(b.MESSAGE))
+    assert is_subsort(SeqSort(b.ASK), SeqSort(b.MESSAGE))
+    assert is_subsort(UnionSort((b.REPLY, b.ASK)), b.MESSAGE)
+    assert not is_subsort(INT, OptionSort(INT))

@@ -226,9 +226,24 @@ def test_native_liveness_with_wrong_truth_values():
 @pytest.mark.parametrize(
     ("function", "old", "new", "message"),
     [
-        ("step", "in self.spec.actions", "in self.spec.actions[1:]", "right has different steps"),
-        ("_layer", "Layer(choices, state,", "Layer(choices, before or state,", "different state"),
-        ("broken", "self.circuit.no(self.evaluator.truth(p.value, self.state))", "FALSE", "inside"),
+        (
+            "unroll_step",
+            "in self.spec.actions",
+            "in self.spec.actions[1:]",
+            "right has different steps",
+        ),
+        (
+            "_build_layer",
+            "UnrolledStep(choices, state,",
+            "UnrolledStep(choices, before or state,",
+            "different state",
+        ),
+        (
+            "violation_literal",
+            "self.circuit.negate(self.evaluator.encode_property(p.value, self.state))",
+            "FALSE",
+            "inside",
+        ),
     ],
 )
 def test_a_wrong_circuit(function, old, new, message):

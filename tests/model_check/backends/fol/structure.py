@@ -194,14 +194,14 @@ def structure_of(
     """The structure that a state of the interpreter is; values are as the codec has them."""
     made = Structure()
     for sort in spec.sorts:
-        size = len(codec.values(sort))
+        size = len(codec.all_values(sort))
         name = f"%{sort.name}"
         made.universe[name] = list(range(size))
         made.functions[f"{name}.<="] = lambda x, y: x <= y
         made.functions[f"{name}.first"] = lambda: 0
         made.functions[f"{name}.some"] = lambda: 0
         if isinstance(sort, SubsetSort):
-            members = codec.members(sort)
+            members = codec.subset_members(sort)
             made.functions[f"{name}.member"] = lambda x, q, members=members: x in members[q]
     filler = _Filler(made, codec)
     for f, value in zip(spec.fields, state, strict=True):
@@ -240,7 +240,7 @@ class _Filler:
                 self.define(name, sort.of, keys, lambda *k: _at(get(*k[:-1]), k[-1]))
             case MapSort():
                 parts = sort.key.items if isinstance(sort.key, TupleSort) else (sort.key,)
-                index = {v: i for i, v in enumerate(self.codec.values(sort.key))}
+                index = {v: i for i, v in enumerate(self.codec.all_values(sort.key))}
                 many = isinstance(sort.key, TupleSort)
                 size = len(parts)
 

@@ -21,21 +21,21 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.backends.fol import terms as t
-from ballotproof.model_check.backends.fol.definitions import Definitions
-from ballotproof.model_check.backends.fol.evaluate import Env, Evaluator
-from ballotproof.model_check.backends.fol.execute import cases
-from ballotproof.model_check.backends.fol.signature import Signature, Style
+from ballotproof.model_check.backends.fol.definitions import NamedFormulas
+from ballotproof.model_check.backends.fol.evaluate import SymbolicEnvironment, SymbolicEvaluator
+from ballotproof.model_check.backends.fol.execute import execute_symbolically
+from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
 from ballotproof.model_check.backends.fol.terms import Term
 from ballotproof.model_check.backends.fol.values import (
     MapValue,
-    Option,
-    Rec,
+    OptionValue,
+    RecordValue,
     SeqValue,
     SetValue,
-    Tup,
+    TupleValue,
     Value,
-    families,
-    fields_of,
+    element_families,
+    record_cases,
 )
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.discover import Found, shipped, shipped_proofs
@@ -106,18 +106,18 @@ MODELS = [
 class Comparison:
     """One model, in both forms."""
 
-    def __init__(self, model: Model, style: Style) -> None:
+    def __init__(self, model: Model, style: EncodingOptions) -> None:
         read_spec = read(model.protocol, model)
         self.spec = inline(inline_effects(read_spec))
         self.system = Interpreter(read_spec, model)
         self.codec = self.system.codec
-        self.evaluator = Evaluator(self.spec, Signature(style))
-        self.before = self.evaluator.state()
+        self.evaluator = SymbolicEvaluator(self.spec, Signature(style))
+        self.before = self.evaluator.symbolic_state()
         known = self.evaluator.signature
-        self.names = Definitions(known.axioms, known.numbered, known.lookups)
+        self.names = NamedFormulas(known.axioms, known.fresh_name, known.lookups)
         if style.named:
             self.evaluator.before, self.evaluator.definitions = self.before, self.names
-        self.constants = {x: self.codec.constant(x, s) for x, s in self.spec.constants}
+        self.constants = {x: self.codec.constant_value(x, s) for x, s in self.spec.constants}
         self.made: dict[object, Any] = {}
         self.forms = cache(self.forms)
 
@@ -129,7 +129,9 @@ class Comparison:
 
     def formula(self, p: n.Property, *fields: Mapping[str, Value]) -> Term:
         key = (p.name, *map(id, fields))
-        return self.once(key, self.evaluator.formula, body_of(p), Env({}, *fields))
+        return self.once(
+            key, self.evaluator.evaluate_formula, body_of(p), SymbolicEnvironment({}, *fields)
+        )
 
     def structure(self, state: Any) -> Structure:
         values = self.codec.encode_state(self.system.decode(state))
@@ -140,14 +142,14 @@ class Comparison:
 
     def forms(self, formula: Term) -> list[Term]:
         """A claim as it is, as a hypothesis, as a goal, and with nothing named."""
-        goal = t.negate(self.names.goal(t.negate(formula)))
-        made = (formula, self.names.hypothesis(formula), goal, self.names.unfolded(formula))
+        goal = t.negate(self.names.prepare_goal(t.negate(formula)))
+        made = (formula, self.names.prepare_hypothesis(formula), goal, self.names.unfold(formula))
         return list(dict.fromkeys(made))
 
     # ------------------------------------------------------------------------------- claims
     def claims(self, state: Any, structure: Structure) -> None:
         broken = set(self.system.broken_invariants(state))
-        for p in self.spec.of_kind(n.PropertyKind.INVARIANT):
+        for p in self.spec.properties_of_kind(n.PropertyKind.INVARIANT):
             formula = self.formula(p, self.before)
             for form in self.forms(formula):
                 assert structure.value(form, {}) == (p.name not in broken), p.name
@@ -158,7 +160,9 @@ class Comparison:
             s.arguments: s.target for s in self.system.successors(state) if s.action == action.name
         }
         found: dict[tuple[Any, ...], Any] = {}
-        for case in self.once(action.name, cases, self.evaluator, action, self.before):
+        for case in self.once(
+            action.name, execute_symbolically, self.evaluator, action, self.before
+        ):
             constants = constants_in(case.facts, case.guard, case.parameters.values())
             for choice in choices(constants, structure):
                 for c, v in zip(constants, choice, strict=True):
@@ -187,11 +191,11 @@ class Comparison:
         structure: Structure,
     ) -> None:
         broken = set(self.system.broken_step_invariants(state, target))
-        for p in self.spec.of_kind(n.PropertyKind.STEP_INVARIANT):
+        for p in self.spec.properties_of_kind(n.PropertyKind.STEP_INVARIANT):
             formula = self.formula(p, self.before, fields)
             assert structure.value(formula, {}) == (p.name not in broken), (action.name, p.name)
         broken = set(self.system.broken_invariants(target))
-        for p in self.spec.of_kind(n.PropertyKind.INVARIANT):
+        for p in self.spec.properties_of_kind(n.PropertyKind.INVARIANT):
             formula = self.formula(p, fields)
             assert structure.value(formula, {}) == (p.name not in broken), (action.name, p.name)
 
@@ -210,33 +214,35 @@ class Comparison:
             case Term():
                 made = s.value(v, names)
                 return made if not isinstance(made, str) else self.member(made, sort)
-            case Option():
+            case OptionValue():
                 assert isinstance(sort, OptionSort)
                 if not s.value(v.some, names):
                     return None
                 assert v.value is not None
                 return self.read(v.value, sort.of, s, names)
-            case Tup():
+            case TupleValue():
                 assert isinstance(sort, TupleSort)
                 pairs = zip(v.parts, sort.items, strict=True)
                 return tuple(self.read(x, y, s, names) for x, y in pairs)
             case SeqValue():
                 assert isinstance(sort, SeqSort)
                 length = s.value(v.length, names)
-                return tuple(self.read(v.at(t.number(i)), sort.of, s, names) for i in range(length))
+                return tuple(
+                    self.read(v.at(t.int_literal(i)), sort.of, s, names) for i in range(length)
+                )
             case MapValue():
                 assert isinstance(sort, MapSort)
                 return tuple(
                     self.read(v.at(self.key(k, sort.key)), sort.value, s, names)
-                    for k in self.codec.values(sort.key)
+                    for k in self.codec.all_values(sort.key)
                 )
             case SetValue():
                 assert isinstance(sort, SetSort)
                 return frozenset(self.elements(v, sort.of, s, names))
             case _:
                 assert isinstance(sort, RecordSort | UnionSort)
-                ((_, rec),) = [(c, r) for c, r in fields_of(v) if s.value(c, names)]
-                assert isinstance(rec, Rec)
+                ((_, rec),) = [(c, r) for c, r in record_cases(v) if s.value(c, names)]
+                assert isinstance(rec, RecordValue)
                 pairs = zip(rec.parts, (x for _, x in rec.sort.fields), strict=True)
                 parts = tuple(self.read(x, y, s, names) for x, y in pairs)
                 return (self.codec.tags[rec.sort], *parts)
@@ -244,7 +250,7 @@ class Comparison:
     def elements(
         self, v: SetValue, sort: Sort, s: Structure, names: Mapping[Term, Any]
     ) -> Iterator[Any]:
-        for f in families(v):
+        for f in element_families(v):
             for choice in itertools.product(*(s.elements(x.sort) for x in f.binders)):
                 inner = {**names, **dict(zip(f.binders, choice, strict=True))}
                 if s.value(f.guard, inner):
@@ -256,13 +262,13 @@ class Comparison:
     def key(self, k: Any, sort: Sort) -> Value:
         """A key as terms: numbers of elements as constants."""
         if isinstance(sort, TupleSort):
-            return Tup(tuple(self.key(x, y) for x, y in zip(k, sort.items, strict=True)))
+            return TupleValue(tuple(self.key(x, y) for x, y in zip(k, sort.items, strict=True)))
         if isinstance(k, bool):
             return t.TRUE if k else t.FALSE
         if hasattr(sort, "members"):
-            return self.evaluator.signature.member(sort, k)  # type: ignore[arg-type]
-        name = self.evaluator.signature.sort(sort)
-        return t.app(t.Function(f"element.{name}.{k}", (), name))
+            return self.evaluator.signature.enum_member(sort, k)  # type: ignore[arg-type]
+        name = self.evaluator.signature.sort_name(sort)
+        return t.apply_function(t.Function(f"element.{name}.{k}", (), name))
 
 
 def body_of(p: n.Property) -> n.Expr:
@@ -280,9 +286,9 @@ def constants_in(facts: Sequence[Term], guard: Term, parameters: Any) -> list[Te
         v = work.pop()
         if isinstance(v, Term):
             found.update((x, None) for x in t.subterms(v) if x.op == "app" and "!" in x.name)
-        elif isinstance(v, Option):
+        elif isinstance(v, OptionValue):
             work += [v.some, *([] if v.value is None else [v.value])]
-        elif isinstance(v, Rec | Tup):
+        elif isinstance(v, RecordValue | TupleValue):
             work += v.parts
         elif isinstance(v, SeqValue):
             work.append(v.length)
@@ -317,7 +323,7 @@ def test_formulas_agree_with_the_interpreter(found: Found) -> None:
 
 def compare(model: Model) -> None:
     """Compare some states of a model, and all steps from them."""
-    comparison = Comparison(model, Style(integers="looked up", named=True))
+    comparison = Comparison(model, EncodingOptions(integers="looked up", named=True))
     actions = [a for a in comparison.spec.actions if a.added is None]
     for state in walk(comparison.system, 0):
         structure = comparison.structure(state)
@@ -347,7 +353,7 @@ def test_formulas_agree_with_the_interpreter_on_random_specifications() -> None:
 
 
 def random_specification(model: Model, compared: Counter[str], seed: int) -> None:
-    comparison = Comparison(model, Style(integers="looked up", named=True))
+    comparison = Comparison(model, EncodingOptions(integers="looked up", named=True))
     if not list(comparison.system.initial()):
         return
     for state in walk(comparison.system, 0)[:3]:

@@ -11,7 +11,7 @@ import pytest
 
 from ballotproof.model_check.backends.fol import solver
 from ballotproof.model_check.backends.fol import terms as t
-from ballotproof.model_check.backends.fol.signature import Style
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import (
     ObligationKind,
@@ -33,7 +33,7 @@ def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
     cells = {cell.name: cell for cell in lowering.conditions.obligations}
     return {
         x: [
-            lowering.signature.text(lowering.named_assertions(q))
+            lowering.signature.to_smtlib(lowering.named_assertions(q))
             for q in lowering.queries(cells[x])
         ]
         for x in names
@@ -44,7 +44,7 @@ def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
 @pytest.mark.parametrize("named", [True, False], ids=["named", "plain"])
 def test_what_was_asked_before_changes_nothing(target: str, named: bool) -> None:
     asked = conditions(target)
-    style = main_style(asked) if named else Style()
+    style = main_style(asked) if named else EncodingOptions()
     names = [c.name for c in asked.obligations if c.part is ObligationKind.CONSECUTION][::9]
     onward = texts(QueryEncoder(asked, style), names)
     assert texts(QueryEncoder(asked, style), names[::-1]) == onward
@@ -79,15 +79,15 @@ def test_how_python_hashes_names_changes_nothing() -> None:
 def test_a_term_decided_by_cases_is_no_pattern() -> None:
     """A variable that has to be equal to such a term takes it into its pattern."""
     leads = t.Function("leads", ("Node", "Term"), t.BOOL)
-    calm = t.app(t.Function("calm", (), t.BOOL))
-    one, other = (t.app(t.Function(x, (), "Term")) for x in ("one", "other"))
+    calm = t.apply_function(t.Function("calm", (), t.BOOL))
+    one, other = (t.apply_function(t.Function(x, (), "Term")) for x in ("one", "other"))
     n, term = t.variable("n", "Node"), t.variable("t", "Term")
-    led = t.app(leads, (n, term))
+    led = t.apply_function(leads, (n, term))
 
     def claim(equal_to: t.Term) -> t.Term:
         return t.forall([n, term], t.equal(term, equal_to), led, [(led,)])
 
-    assert claim(one).patterns == ((t.app(leads, (n, one)),),)
+    assert claim(one).patterns == ((t.apply_function(leads, (n, one)),),)
     assert claim(t.ite(calm, one, other)).patterns == ()
 
 
@@ -99,10 +99,10 @@ def test_an_answer_that_is_remembered_is_the_one_that_z3_gives() -> None:
     seen = set()
     for lemmas in (None, ()):
         problem = lowering.named_assertions(lowering.queries(cell, lemmas)[-1])
-        text = lowering.signature.text(problem)
+        text = lowering.signature.to_smtlib(problem)
         for most in (100, 50, 400_000, 300_000, 100):
-            kept = solver.ask_z3(lowering.signature, problem, resources=most)
-            anew = solver._by_z3(text, problem, most, 0, False)
+            kept = solver.solve_with_z3(lowering.signature, problem, resources=most)
+            anew = solver._run_z3(text, problem, most, 0, False)
             assert (kept.answer, kept.used) == (anew.answer, anew.used)
             seen.add((kept.answer, kept.reason))
     assert len(seen) >= 3

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import z3  # type: ignore[import-untyped]  # ships no types
 
-from ballotproof.model_check.backends.fol.signature import Style
-from ballotproof.model_check.backends.fol.smtlib import assertion
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.backends.fol.smtlib import format_with_sharing
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.certificates.formulas import FormulaTranslator, Vocabulary
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -22,7 +22,7 @@ from .helpers import Oracle, example
 def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None:
     """Z3 reads the prover's SMT-LIB text, which owes nothing to lambda lifting or to erasure."""
     conditions = conditions_of(find_proofs(target)[0].proof)
-    lowering = QueryEncoder(conditions, Style(tags=False))
+    lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
     translate = FormulaTranslator(Vocabulary(), lowering)
     formulas = [lowering.invariant_before(x) for x in conditions.invariants_by_name]
     for action in conditions.spec.actions:
@@ -39,7 +39,7 @@ def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None
         if name not in oracle.members
     }
     for f, term in zip(formulas, translated, strict=True):
-        text = f"(assert {assertion(f)})"
+        text = f"(assert {format_with_sharing(f)})"
         (parsed,) = z3.parse_smt2_string(text, oracle.sorts, symbols, oracle.context)
         assert oracle.answer([parsed != oracle.term(term)]) == "unsat", text
 
@@ -53,7 +53,7 @@ def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None
 def test_the_tag_of_an_order_among_the_integers_is_kept() -> None:
     """Without it, a proof would only be about orders that have no greatest element."""
     conditions = conditions_of(find_proofs(example("Reports"))[0].proof)
-    lowering = QueryEncoder(conditions, Style(order="int"))
+    lowering = QueryEncoder(conditions, EncodingOptions(order="int"))
     translate = FormulaTranslator(Vocabulary(), lowering)
     for case in lowering.action_cases(conditions.spec.init):
         for fact in case.facts:

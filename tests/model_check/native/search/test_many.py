@@ -140,7 +140,7 @@ def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
         states = breadth_first(system, Claims(system, ()), Limits(states=most)).expanded[-24:]
         for a in chance.sample(states, min(3, len(states))):
             orbit = [a, *symmetry.orbit(a)]
-            assert all(symmetry.alike(a, b) == (b in orbit) for b in [*states, *orbit[-3:]])
+            assert all(symmetry.in_same_orbit(a, b) == (b in orbit) for b in [*states, *orbit[-3:]])
 
     compare(model(Pointers, {Node: 4}), None)
     for seed in range(seeds):
@@ -182,7 +182,7 @@ def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
     monkeypatch.setattr(canonical, "MOST_TIED", 1)
     system = interpreter(model(Flags, {Node: 4}))
     symmetry = system.symmetry()
-    monkeypatch.setattr(symmetry, "alike", lambda *_: False)
+    monkeypatch.setattr(symmetry, "in_same_orbit", lambda *_: False)
     (finding,) = native(system, Claims(system), code=Interpreted, symmetry=symmetry).findings
     assert len(finding.path.steps) == 4
 

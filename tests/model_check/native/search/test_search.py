@@ -145,7 +145,7 @@ def test_states_survive_packing() -> None:
         for state in states[:1]:
             states += [step.target for step in system.successors(state)]
         for state in states:
-            whole = system.cells.whole(state)  # type: ignore[arg-type]  # a tuple of cells
+            whole = system.cells.cells_to_fields(state)  # type: ignore[arg-type]  # a tuple of cells
             words = made.pack(whole)
             assert all(0 <= word < 1 << layout.WORD_BITS for word in words)
             assert made.unpack(words) == whole

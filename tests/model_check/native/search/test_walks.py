@@ -89,7 +89,7 @@ class Order:
 
     def steps(self, state: State) -> list[Transition]:
         source, memory, layout = self.source, self.code.memory, self.source.layout
-        whole = self.system.cells.whole
+        whole = self.system.cells.cells_to_fields
         out = memory(source.successors * source.words)
         tags = memory(source.successors, half=True)
         st = memory(source.words)

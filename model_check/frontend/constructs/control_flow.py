@@ -1,0 +1,240 @@
+"""Translate control flow (``if``, ``for``, ``return``) and merge the scopes of branches."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+from collections.abc import Iterable
+
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import Mistakes
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ...ir.wellformed import always_returns
+from ..aliasing import record_set_locals
+from ..coercion import is_ordered_domain, merge_narrowings
+from ..context import MethodContext
+from ..dispatch import (
+    describe_node,
+    keyword_node,
+    statement,
+    translate_block,
+    translate_condition,
+    translate_expression,
+    translate_operand,
+)
+from ..loop_dependence import find_order_dependence
+from ..narrowing import narrow_by_test
+from ..scope import Scope
+from .collections import bind_loop_target, require_element_sort, translate_iterable
+
+__all__ = ["merge_branch_scopes"]
+
+
+@statement(ast.Pass)
+def translate_pass(m: MethodContext, node: ast.Pass, scope: Scope) -> list[n.Stmt]:
+    return []
+
+
+@statement(ast.While)
+def refuse_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.Stmt]:
+    raise m.make_error(Diagnostic.WHILE, keyword_node(node, "while"))
+
+
+@statement(ast.Break, ast.Continue)
+def refuse_break_or_continue(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
+    raise m.make_error(Diagnostic.LOOP_JUMP, node, word=describe_node(node))
+
+
+@statement(ast.If)
+def translate_if(m: MethodContext, node: ast.If, scope: Scope) -> list[n.Stmt]:
+    test = translate_condition(m, node.test, scope)
+    blocks: list[tuple[n.Stmt, ...]] = []
+    branches = []
+    for truth, body in ((True, node.body), (False, node.orelse)):
+        facts = narrow_by_test(m, node.test, scope, truth)
+        if facts is None:
+            blocks.append(())  # unreachable; mypy skips it too
+            continue
+        inner = scope.with_narrowed(facts)
+        blocks.append(translate_block(m, body, inner))
+        branches.append((blocks[-1], inner))
+    sure = scope.locals.keys() - scope.maybe
+    merge_branch_scopes(m, scope, branches, node)
+    gives = scope.locals.keys() - scope.maybe != sure
+    if len(branches) == 1 and (gives or always_returns(branches[0][0])):
+        name = scope.names.fresh("test")  # its result is known, but it may still raise an error
+        return [n.Let(name, test, span=m.span(node.test)), *branches[0][0]]
+    then, orelse = blocks
+    return [n.Branch(test, then, orelse, span=m.span(node.test))]
+
+
+def merge_branch_scopes(
+    m: MethodContext, scope: Scope, branches: list[tuple[tuple[n.Stmt, ...], Scope]], node: ast.AST
+) -> None:
+    """Merge the scopes at the ends of a statement's branches into ``scope``."""
+    open_ = [s for body, s in branches if not always_returns(body)]
+    scope.dead = not open_
+    names = {name for s in open_ for name in s.locals}
+    for name in sorted(names - set(scope.locals)):
+        having = [s for s in open_ if name in s.locals]
+        local = having[0].locals[name]
+        if any(s.locals[name].expr != local.expr for s in having):
+            kinds = [s.locals[name].expr.sort for s in having]
+            if any(k != kinds[0] for k in kinds):
+                raise m.type_change_error(node, name, kinds[0], kinds[-1])
+        scope.locals[name] = local
+        if len(having) < len(open_) or any(name in s.maybe for s in having):
+            scope.maybe.add(name)
+    for name in list(scope.locals):
+        if any(name in s.maybe for s in open_):
+            scope.maybe.add(name)
+        elif (
+            open_
+            and name in scope.maybe
+            and all(name in s.locals and name not in s.maybe for s in open_)
+        ):
+            scope.maybe.discard(name)
+    if open_:
+        scope.narrowed = merge_narrowings([s.narrowed for s in open_])
+
+
+@statement(ast.For)
+def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]:
+    if node.orelse:
+        raise m.make_error(Diagnostic.LOOP_ELSE, _locate_loop_else(m, node))
+    for x in ast.walk(node.target):
+        if isinstance(x, ast.Name) and x.id in scope.locals:
+            raise m.type_change_error(x, x.id, "a local or a parameter", "a loop variable")
+        if isinstance(x, ast.Name) and x.id in (m.self_name, m.after_name):
+            if isinstance(x.ctx, ast.Store):
+                raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
+    for inner in ast.walk(node):
+        if isinstance(inner, ast.Return):
+            raise m.make_error(Diagnostic.RETURN_IN_LOOP, inner)
+    domain = translate_iterable(m, node.iter, scope)
+    element = require_element_sort(m, domain, node.iter)
+    outer = [x.expr for x in scope.locals.values() if x.variable]
+    kept = {e.name for e in outer if isinstance(e, n.Var)}
+    changed = {*_assigned_names(node.body), *_assigned_fields(m, node.body, scope)}
+    gaps = m.gaps
+    record_set_locals(node, scope)
+    scope.maybe |= _names_captured_under_guard(node.body) & scope.locals.keys()
+    name, body, inner_scope = _translate_loop_body(m, node, element, changed, scope)
+    if not is_ordered_domain(domain) and m.gaps == gaps:
+        reason = find_order_dependence(name, body, kept, m.declared.functions.__getitem__)
+        if reason is not None:
+            shown = ast.unparse(node.iter)
+            raise m.make_error(
+                Diagnostic.LOOP_ORDER, keyword_node(node, "for"), reason=reason, domain=shown
+            )
+    for known, local in inner_scope.locals.items():
+        if known not in scope.locals and local.variable:
+            scope.locals[known] = local
+            scope.maybe.add(known)
+    for path in changed:
+        if scope.narrowings_under(path) != inner_scope.narrowings_under(path):
+            scope.forget_narrowing(path)
+    return [n.Loop(name, element, domain, body, span=m.span(node.iter))]
+
+
+def _translate_loop_body(
+    m: MethodContext, node: ast.For, element: ir.Sort, changed: set[str], scope: Scope
+) -> tuple[str, tuple[n.Stmt, ...], Scope]:
+    """Translate a loop body. Return the loop variable's name, the body and its final scope.
+
+    A name or field that the body has ``changed`` keeps its narrowed sort from before the loop only
+    if it has that sort again at the end of the body.
+    """
+
+    def translate_body(known: bool) -> tuple[str, tuple[n.Stmt, ...], Scope]:
+        name, inner = bind_loop_target(m, node.target, element, scope, Diagnostic.LOOP_TARGET)
+        for path in () if known else changed:
+            inner.forget_narrowing(path)
+        return name, translate_block(m, node.body, inner), inner
+
+    about = {x: sort for path in changed for x, sort in scope.narrowings_under(path).items()}
+    if not about:
+        return translate_body(known=False)
+    before, gaps, unclear = scope.names.copy(), m.gaps, set(m.unclear)
+    mistakes, m.mistakes = m.mistakes, Mistakes()
+    made = translate_body(known=True)
+    wrong = m.gaps > gaps
+    m.mistakes, m.gaps, m.unclear = mistakes, gaps, unclear
+    if wrong or any(made[2].narrowed.get(x) != sort for x, sort in about.items()):
+        scope.names.restore(before)
+        made = translate_body(known=False)
+    return made
+
+
+def _assigned_names(body: list[ast.stmt]) -> set[str]:
+    names = (x for s in body for x in ast.walk(s) if isinstance(x, ast.Name))
+    return {x.id for x in names if isinstance(x.ctx, ast.Store)} | _captured_names(body)
+
+
+def _captured_names(nodes: Iterable[ast.AST]) -> set[str]:
+    """Return the names that patterns bind."""
+    return {x.name for s in nodes for x in ast.walk(s) if isinstance(x, ast.MatchAs) and x.name}
+
+
+def _names_captured_under_guard(body: list[ast.stmt]) -> set[str]:
+    """Return the names that guarded cases capture. Python binds them even if the guard then fails;
+    the IR does not."""
+    cases = (x for s in body for x in ast.walk(s) if isinstance(x, ast.match_case))
+    return _captured_names(case.pattern for case in cases if case.guard is not None)
+
+
+def _assigned_fields(m: MethodContext, body: list[ast.stmt], scope: Scope) -> set[str]:
+    """Return the paths of the fields that a block may assign."""
+    found: set[str] = set()
+    for node in (x for s in body for x in ast.walk(s)):
+        match node:
+            case ast.Attribute(value=of, attr=name, ctx=ast.Store()) if m.is_self(of, scope):
+                found.add(f"{m.self_name}.{name}")
+            case ast.Expr(value=ast.Call(func=ast.Attribute(value=of))) if m.is_self(
+                of, scope
+            ) or isinstance(of, ast.Call):
+                found |= {f"{m.self_name}.{f}" for f in m.declared.fields}
+            case _:
+                pass
+    return found
+
+
+def _locate_loop_else(m: MethodContext, node: ast.For) -> ast.AST:
+    """Return a node that locates the ``else`` keyword of a loop, which ``ast`` does not record."""
+    for line in range(node.orelse[0].lineno, node.body[-1].lineno, -1):
+        text = linecache.getline(m.file, line)
+        if text.strip().startswith("else"):
+            return keyword_node(ast.Pass(lineno=line, col_offset=text.index("else")), "else")
+    return node.orelse[0]
+
+
+@statement(ast.Return)
+def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n.Stmt]:
+    span = m.span(node)
+    nothing = isinstance(node.value, ast.Constant) and node.value.value is None
+    if node.value is None or (nothing and m.result is None):
+        if m.result is not None:
+            raise m.make_error(Diagnostic.MISSING_RETURN, node, name=m.name)
+        for name, local in scope.locals.items():
+            if local.undecided:
+                raise m.missing_domain_error(name, local.expr.sort, span)
+        return [n.Return(None, span=span)]
+    if m.result is None:
+        raise m.make_error(Diagnostic.ACTION_RETURNS, node, name=m.name)
+    return [n.Return(_translate_return_value(m, node.value, m.result, scope), span=span)]
+
+
+def _translate_return_value(
+    m: MethodContext, node: ast.expr, sort: ir.Sort, scope: Scope
+) -> n.Expr:
+    """Translate a returned value. For a bool only the truth counts, so ``xs and ok`` is allowed."""
+    if sort == ir.BOOL:
+        parts = [made := translate_operand(m, node, scope, sort)]
+    elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:
+        parts = [translate_operand(m, x, scope, ir.BOOL) for x in node.elts]
+        made = n.Tuple(tuple(parts), sort, span=m.span(node))
+    else:
+        return translate_expression(m, node, scope, sort)
+    m.returns_truth_only |= any(map(m.is_truth_only, parts))
+    return made

@@ -1,0 +1,389 @@
+"""The translation context: a protocol's declarations, and the method being translated."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+from collections.abc import Callable, Iterable
+from dataclasses import field
+from enum import Enum
+from typing import Any, TypeGuard, get_args
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import Mistakes, Span, SpecError
+from ...spec.lang.model import Model
+from ...spec.lang.protocol import Protocol
+from ...spec.lang.resolution import Missing, closure_of, denoted, local_names, lookup
+from ...spec.lang.source import import_of, method_ast, nearest, sound_hints, span_in
+from ...spec.lang.values import Sort
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from ..ir.sorts import NEVER, is_subsort
+from .advice import advise_on_diagnostic
+from .annotations import AnnotationTranslator
+from .coercion import show_sort, try_coerce
+from .scope import Scope
+
+__all__ = [
+    "MethodContext",
+    "Missing",
+    "ProtocolContext",
+    "getattr_static",
+    "is_record_class",
+    "is_sort_or_enum",
+]
+
+SORTS = (*get_args(ir.Sort), type(NEVER))
+
+OPERATIONS = {
+    "Set": "it supports add, discard, of, in, len and `for`",
+    "Bag": "it supports add, remove, count, of, in, len and `for`",
+    "Network": "it supports send, receive, of, in and `for`",
+    "Map": "it supports `self.f[k]` and `self.f[k] = x`",
+    "frozenset": "it supports |, &, -, <=, in, len and `for`; a Set field also has add, "
+    "discard and of",
+    "tuple": "it supports +, [i], [m:n], in, len and `for`",
+}
+"""The operations of each kind of collection, as advice in diagnostics."""
+
+
+@dataclass
+class ProtocolContext:
+    """The symbol table of a protocol under one model. It is filled during translation."""
+
+    protocol: type[Protocol]
+    model: Model
+    annotations: AnnotationTranslator = field(default_factory=AnnotationTranslator)
+    declarations: list[n.FieldDecl] = field(default_factory=list)
+    fields: dict[str, ir.Sort] = field(default_factory=dict)
+    changing: dict[str, str] = field(default_factory=dict)  # fields declared Map, Set, Bag, Network
+    network_of: dict[str, n.Network] = field(default_factory=dict)
+    messages: dict[str, ir.Sort] = field(default_factory=dict)  # the message sort of each network
+    constants: dict[str, ir.Sort] = field(default_factory=dict)
+    functions: dict[str, n.Function] = field(default_factory=dict)
+    drawn: dict[str, set[str]] = field(default_factory=dict)  # drawn parameters by action
+    open: list[str] = field(default_factory=list)  # the stack of methods being translated
+    recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
+    names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
+    truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
+    wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
+    mistakes: Mistakes = field(default_factory=Mistakes)
+    unclear: set[str] = field(default_factory=set)  # members whose declaration has an error
+    # Not translated again.
+    refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)
+
+
+class MethodContext:
+    """The state of translating one method: its names, its source and its permitted effects.
+
+    ``pure`` is the kind of a method that must not change the state, such as ``"invariant"``.
+    ``result`` is the sort that it returns. ``after`` says that the whole method reads the state
+    after a step.
+    """
+
+    def __init__(
+        self,
+        declared: ProtocolContext,
+        method: Callable[..., Any],
+        *,
+        pure: str | None = None,
+        result: ir.Sort | None = None,
+        after: bool = False,
+    ) -> None:
+        self.declared = declared
+        self.method = method
+        self.name = method.__name__
+        self.node = method_ast(method)
+        self.file = method.__code__.co_filename
+        self.self_name = method.__code__.co_varnames[0] if method.__code__.co_argcount else "self"
+        self.after_name: str | None = None
+        self.reads_after = after
+        self.pure = pure
+        self.result = result
+        self.own_names = local_names(self.node)
+        self.aliases: dict[str, str] = {}  # IR locals that alias a mutable field
+        self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
+        self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
+        self.used_as_value: set[str] = set()  # IR locals not used only as conditions
+        self.returns_truth_only = False
+        self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` is allowed
+        self.reads: dict[str, None] = {}
+        self.writes: dict[str, None] = {}
+        self.mistakes = Mistakes()
+        self.unclear: set[str] = set()  # names whose meaning is unknown after an error
+        self.gaps = 0  # the number of statements skipped because of an error
+
+    # ------------------------------------------------------------------------------ errors
+    def span(self, node: ast.AST) -> Span:
+        return span_in(self.file, node)
+
+    def make_error(self, diagnostic: Diagnostic, node: ast.AST, **values: Any) -> SpecError:
+        shown = {k: show_sort(v) if isinstance(v, SORTS) else v for k, v in values.items()}
+        advice = advise_on_diagnostic(diagnostic, node, values, self.lookup_global)
+        return diagnostic.error(self.span(node), **shown).advised(advice)
+
+    def error_factory(self, node: ast.AST) -> Callable[..., SpecError]:
+        return lambda diagnostic, **values: self.make_error(diagnostic, node, **values)
+
+    def show_type(self, e: n.Expr) -> str:
+        """Format the type of an expression as the user would write it."""
+        if self.mutable_field_kind(e) == "Set" and isinstance(e.sort, ir.SetSort):
+            return f"Set[{e.sort.of}]"
+        return show_sort(e.sort)
+
+    def show_network_type(self, network: str) -> str:
+        return f"Network[{self.declared.messages[network]}]"
+
+    def unsupported_error(self, node: ast.AST, what: str, advice: str = "") -> SpecError:
+        advice = advice or "the language reference lists the supported expressions"
+        return self.make_error(Diagnostic.EXPRESSION, node, what=what, advice=advice)
+
+    def missing_domain_error(self, name: str, sort: ir.Sort, at: Span) -> SpecError:
+        """Build error BP109, for a parameter without a domain."""
+        domain = "range(...)" if sort == ir.INT else self._suggest_domain(sort)
+        return Diagnostic.PARAMETER_WITHOUT_DOMAIN.error(at, name=name, type=sort, domain=domain)
+
+    def _suggest_domain(self, sort: ir.Sort) -> str:
+        """Suggest a field whose elements have this sort, as the domain of a parameter."""
+        of = {
+            f: s.of
+            for f, s in self.declared.fields.items()
+            if isinstance(s, ir.SetSort | ir.BagSort)
+        }
+        found = (
+            f for f, held in {**of, **self.declared.messages}.items() if is_subsort(sort, held)
+        )
+        return next((f"self.{f}" for f in found), "...")
+
+    def unordered_error(self, node: ast.AST, *sorts: str) -> SpecError:
+        return self.make_error(Diagnostic.NO_ORDER, node, types=" and ".join(dict.fromkeys(sorts)))
+
+    def unknown_operation_error(self, shown: str, method: str, node: ast.AST) -> SpecError:
+        """Build the error for a method that the collection type ``shown`` does not have."""
+        there = OPERATIONS.get(shown.partition("[")[0], "only collections have operations")
+        return self.make_error(
+            Diagnostic.SET_METHOD, node, type=shown, method=method, operations=there
+        )
+
+    def key_type_error(self, node: ast.AST, expected: ir.Sort, found: str) -> SpecError:
+        advice = "give a key of the type with which the map is declared"
+        if isinstance(expected, ir.TupleSort):
+            names = ", ".join("abcdefgh"[: len(expected.items)])
+            advice = f"give all parts of the key at once, as in `self.f[{names}]`"
+        return self.make_error(
+            Diagnostic.KEY_TYPE, node, expected=expected, found=found, advice=advice
+        )
+
+    def type_change_error(self, node: ast.AST, name: str, old: object, new: object) -> SpecError:
+        """Build the error for a local that is assigned a value of another type."""
+        return self.make_error(Diagnostic.LOCAL_TYPE_CHANGES, node, name=name, old=old, new=new)
+
+    def undeclared_field_error(self, name: str, node: ast.AST) -> SpecError:
+        fields = ", ".join(self.declared.fields) or "none"
+        text = f"write `self.{{}}`, or declare {name} in the class body with its type"
+        error = self.make_error(Diagnostic.UNDECLARED_FIELD, node, name=name, fields=fields)
+        return error.advised(nearest(name, self.declared.fields, text))
+
+    def coerce(self, e: n.Expr, sort: ir.Sort, node: ast.AST) -> n.Expr:
+        """Convert ``e`` to ``sort``. **Errors** BP404 if it can never have that sort."""
+        made = try_coerce(e, sort)
+        if made is None:
+            raise self.make_error(Diagnostic.EXPECTED, node, expected=sort, found=e.sort)
+        return made
+
+    def expect_arguments(self, node: ast.Call, count: int, name: str) -> list[ast.expr]:
+        """Return the arguments of a call, which must be exactly ``count`` positional ones."""
+        if node.keywords:
+            raise self.make_error(Diagnostic.KEYWORD_ARGUMENTS, node.keywords[0].value, name=name)
+        if len(node.args) != count:
+            raise self.argument_count_error(node, name, count)
+        return node.args
+
+    def argument_count_error(self, node: ast.Call, name: str, count: int) -> SpecError:
+        expected = "1 argument" if count == 1 else f"{count} arguments"
+        found = len(node.args) + len(node.keywords)
+        return self.make_error(
+            Diagnostic.ARGUMENT_COUNT, node, name=name, expected=expected, found=found
+        )
+
+    # ------------------------------------------------------------------------------ names
+    def lookup_global(self, name: str) -> Any:
+        """Return the Python object that a non-local name refers to, or ``Missing``.
+
+        As in Python, a name that the method assigns anywhere is local throughout the method.
+        """
+        return lookup(self.method, name)
+
+    def resolve_object(self, node: ast.expr, scope: Scope) -> Any:
+        """Return the Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
+        root = node
+        while isinstance(root, ast.Attribute):
+            root = root.value
+        if isinstance(root, ast.Name) and root.id in scope.locals:
+            return Missing
+        return denoted(self.method, node)
+
+    def undefined_name_error(self, node: ast.Name) -> SpecError:
+        """Build the error for a name that is undefined, or not yet assigned."""
+        if node.id in self.own_names:
+            return self.make_error(Diagnostic.UNDEFINED_LOCAL, node, name=node.id)
+        known = [*self.own_names, *self.method.__globals__]
+        text = f"write `{{}}`, or define {node.id}"
+        error = self.make_error(Diagnostic.UNKNOWN_NAME, node, name=node.id)
+        if node.id in self.declared.fields or node.id in self.declared.constants:
+            return error.advised(f"write `{self.self_name}.{node.id}`")
+        return error.advised(import_of(node.id) or nearest(node.id, known, text))
+
+    def check_defined(self, node: ast.expr, scope: Scope) -> None:
+        """Raise an error if ``node`` is an undefined name."""
+        if isinstance(node, ast.Name) and node.id not in scope.locals:
+            if self.lookup_global(node.id) is Missing:
+                raise self.undefined_name_error(node)
+
+    def resolve_class(self, node: ast.expr, scope: Scope) -> type[Any] | None:
+        """Return the class that an expression names, or None."""
+        value = self.resolve_object(node, scope)
+        return value if isinstance(value, type) and value is not Missing else None
+
+    def resolve_record(
+        self, node: ast.expr, scope: Scope, *, name: str, example: str
+    ) -> ir.RecordSort:
+        """Resolve an argument of ``name`` that must be a record class. **Errors** BP410."""
+        self.check_defined(node, scope)
+        cls = self.resolve_class(node, scope)
+        if not is_record_class(cls):
+            raise self.make_error(Diagnostic.ISINSTANCE, node, name=name, example=example)
+        return self.declared.annotations.record_sort(cls, self.error_factory(node))
+
+    def type_hints(self) -> dict[str, Any]:
+        """Return the method's valid type hints, and record errors for the others."""
+        hints, wrong = sound_hints(self.method)
+        wrong.into(self.mistakes)
+        return hints
+
+    def evaluate_annotation(self, annotation: ast.expr) -> ir.Sort:
+        """Evaluate the annotation of a local, and return its sort."""
+        namespace = {**vars(builtins), **self.method.__globals__, **closure_of(self.method)}
+        part = annotation
+        try:
+            if isinstance(part, ast.Constant) and isinstance(part.value, str):
+                part = ast.copy_location(ast.parse(part.value, mode="eval").body, part)
+            code = compile(ast.fix_missing_locations(ast.Expression(part)), self.file, "eval")
+            found = eval(code, namespace)  # an annotation of the specification itself
+        except NameError as error:
+            raise self.make_error(Diagnostic.UNKNOWN_NAME, part, name=error.name) from None
+        except Exception:
+            raise self.make_error(Diagnostic.FIELD_TYPE, part, type=ast.unparse(part)) from None
+        return self.declared.annotations.value_sort(found, self.error_factory(annotation))
+
+    # ------------------------------------------------------------------------------ state
+    def is_self(self, node: ast.expr, scope: Scope) -> bool:
+        return _is_named(node, self.self_name, scope)
+
+    def is_next_state(self, node: ast.expr, scope: Scope) -> bool:
+        return _is_named(node, self.after_name, scope)
+
+    def read_field(self, name: str, node: ast.AST, *, after: bool = False) -> n.Expr:
+        sort = self.declared.fields.get(name)
+        if sort is None:
+            raise self.undeclared_field_error(name, node)
+        if after or self.reads_after:
+            return n.After(name, sort, span=self.span(node))
+        self.reads[name] = None
+        return n.Field(name, sort, span=self.span(node))
+
+    def write_field(self, field: str, value: n.Expr, span: Span) -> n.Stmt:
+        self.writes[field] = None
+        return n.Assign(field, value, span=span)
+
+    def check_may_write(self, node: ast.AST) -> None:
+        """Raise an error if this method may not change the state."""
+        if self.pure is not None:
+            raise self.make_error(Diagnostic.PROPERTY_WRITES, node, name=self.name, kind=self.pure)
+        if self.result is not None:
+            raise self.make_error(Diagnostic.HELPER_WRITES_AND_RETURNS, node, name=self.name)
+
+    def forget_narrowing(self, fields: Iterable[str], scope: Scope) -> None:
+        """Discard the narrowed sorts of these state fields."""
+        for name in fields:
+            scope.forget_narrowing(f"{self.self_name}.{name}")
+
+    # ------------------------------------------------------------------------------- mutable fields
+    def mutable_field_kind(self, e: n.Expr) -> str | None:
+        """Return Map, Set, Bag or Network if ``e`` is such a field, and None for a value."""
+        return self.declared.changing.get(self.field_name(e) or "")
+
+    def field_name(self, e: n.Expr) -> str | None:
+        """Return the name of the field that ``e`` is or aliases, or None."""
+        if isinstance(e, n.Var):
+            return self.aliases.get(e.name)
+        return e.name if isinstance(e, n.Field | n.After) else None
+
+    def is_mutable_field(self, node: ast.expr, scope: Scope) -> bool:
+        """Return whether ``node`` is a mutable field ``self.f``, or a local alias of one."""
+        if isinstance(node, ast.Name) and node.id in scope.locals:
+            return self.mutable_field_kind(scope.locals[node.id].expr) is not None
+        return (
+            isinstance(node, ast.Attribute)
+            and self.is_self(node.value, scope)
+            and node.attr in self.declared.changing
+        )
+
+    def require_immutable_operand(self, e: n.Expr, node: ast.AST, operator: str) -> n.Expr:
+        """Return ``e`` as an operand of ``operator``. **Errors** BP333 for a mutable field."""
+        kind, name = self.mutable_field_kind(e), self.field_name(e)
+        if kind is not None:
+            raise self.make_error(
+                Diagnostic.STATE_OPERATOR, node, name=name, kind=kind, operator=operator
+            )
+        return e
+
+    def require_immutable(self, e: n.Expr, node: ast.AST) -> n.Expr:
+        """Return ``e`` for use as a value. **Errors** BP414 for a mutable field."""
+        kind, name = self.mutable_field_kind(e), self.field_name(e)
+        if kind is not None:
+            advice = f"write `frozenset(self.{name})` for the elements that it has now"
+            if kind == "Map":
+                advice = f"read an entry, `self.{name}[key]`"
+            raise self.make_error(
+                Diagnostic.STATE_AS_VALUE, node, name=name, kind=kind, advice=advice
+            )
+        return e
+
+    # ------------------------------------------------------------------------- truth values
+    def is_truth_only(self, e: n.Expr) -> bool:
+        """Return whether ``e`` is a bool in the IR and may be a collection in Python, as
+        ``xs or ys`` is. Only a condition can use such an expression."""
+        if isinstance(e, n.Call) and e.function in self.declared.truth_only:
+            return True
+        return (e.name if isinstance(e, n.Var) else id(e)) in self.truth_only
+
+    def mark_truth_only(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:
+        """Return ``e``, whose Python value is one of ``operands``; mark it if that may not be a
+        bool."""
+        if any(x.sort != ir.BOOL or self.is_truth_only(x) for x in operands):
+            self.truth_only[id(e)] = e
+        return e
+
+
+# ------------------------------------------------------------------------------------- helpers
+def _is_named(node: ast.expr, name: str | None, scope: Scope) -> bool:
+    return isinstance(node, ast.Name) and node.id == name and name not in scope.locals
+
+
+def getattr_static(cls: type[Any], name: str) -> Any:
+    """Return a class attribute without running descriptors, or None if it is not defined."""
+    for parent in cls.__mro__:
+        if parent not in (Protocol, object) and name in vars(parent):
+            return vars(parent)[name]
+    return None
+
+
+def is_record_class(value: Any) -> TypeGuard[type[Any]]:
+    return isinstance(value, type) and getattr(value, "__record__", False)
+
+
+def is_sort_or_enum(value: Any) -> TypeGuard[type[Any]]:
+    """Return whether this is a sort or enumeration class, which can be iterated over."""
+    return isinstance(value, type) and issubclass(value, Sort | Enum)

@@ -1,0 +1,320 @@
+"""Translate actions, helper methods and calls of helpers. Each helper becomes an IR function."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections import Counter
+from collections.abc import Callable
+from typing import Any
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.execute import inherited
+from ...spec.lang.source import sound_hints, span_of, statements_in
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from ..ir.sorts import is_subsort
+from ..ir.wellformed import always_returns
+from .coercion import strip_optional
+from .context import MethodContext, ProtocolContext, getattr_static
+from .dispatch import (
+    describe_node,
+    keyword_node,
+    translate_block,
+    translate_expression,
+    translate_operand,
+)
+from .scope import LocalBinding, NameAllocator, Scope
+from .truthiness import is_used_only_as_condition
+
+__all__ = [
+    "check_function",
+    "is_enumerable",
+    "resolve_super_method",
+    "translate_action",
+    "translate_effect_call",
+    "translate_parameters",
+    "translate_value_call",
+]  # fmt: skip
+
+Function = Callable[..., Any]
+NATURAL = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
+
+
+# ------------------------------------------------------------------------------------- calls
+def translate_value_call(
+    m: MethodContext, target: Function, node: ast.Call, scope: Scope, after: bool
+) -> n.Expr:
+    """Translate a call of a helper that returns a value."""
+    function = _get_or_translate_function(m.declared, target, after, m.span(node))
+    if function.result is None:
+        raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
+    m.reads.update(dict.fromkeys(function.reads))
+    args = _translate_arguments(m, target, function, node, scope)
+    made = n.Call(function.name, args, function.result, span=m.span(node))
+    return m.mark_truth_only(made, filter(m.is_truth_only, args)) if made.sort == ir.BOOL else made
+
+
+def translate_effect_call(
+    m: MethodContext, target: Function, node: ast.Call, scope: Scope
+) -> list[n.Stmt]:
+    """Translate a call of a helper, or of an overridden action, for its side effects."""
+    hints, _ = sound_hints(target)
+    if hints.get("return") is type(None) or target.__name__ == "init":
+        m.check_may_write(node)
+    function = _get_or_translate_function(m.declared, target, False, m.span(node))
+    if function.result is not None:
+        raise m.make_error(Diagnostic.EXPRESSION_STATEMENT, node)
+    m.reads.update(dict.fromkeys(function.reads))
+    m.writes.update(dict.fromkeys(function.writes))
+    drawn = m.declared.drawn.get(function.name, set())
+    names = [p for p, _ in function.parameters]
+    given = [*zip(names, node.args, strict=False), *((k.arg, k.value) for k in node.keywords)]
+    for name, argument in given:
+        if isinstance(argument, ast.Name) and name in drawn and not scope.nested:
+            local = scope.locals.get(argument.id)
+            if local is not None and local.undecided:
+                # The callee chooses it, so no other argument may depend on it or convert it.
+                others = (x for _, other in given if other is not argument for x in ast.walk(other))
+                if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
+                    if is_subsort(local.expr.sort, dict(function.parameters)[name]):
+                        scope.rebind(argument.id, LocalBinding(local.expr))
+    args = _translate_arguments(m, target, function, node, scope)
+    m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
+    return [n.Perform(function.name, args, span=m.span(node))]
+
+
+def _translate_arguments(
+    m: MethodContext, target: Function, function: n.Function, node: ast.Call, scope: Scope
+) -> tuple[n.Expr, ...]:
+    name, names = target.__name__, [p for p, _ in function.parameters]
+    given: dict[str, ast.expr] = dict(zip(names, node.args, strict=False))
+    for keyword in node.keywords:
+        if keyword.arg is None or keyword.arg not in names or keyword.arg in given:
+            raise m.make_error(Diagnostic.KEYWORD_ARGUMENTS, keyword.value, name=name)
+        given[keyword.arg] = keyword.value
+    if len(given) != len(names) or len(node.args) > len(names):
+        raise m.argument_count_error(node, name, len(names))
+    made = []
+    for p, sort in function.parameters:
+        tested = sort == ir.BOOL and is_used_only_as_condition(
+            target, p, returns_bool=function.result == ir.BOOL
+        )
+        made.append(
+            (translate_operand if tested else translate_expression)(m, given[p], scope, sort)
+        )
+    return tuple(made)
+
+
+def resolve_super_method(m: MethodContext, name: str, at: Span) -> Function:
+    """Return the function that ``super().name`` refers to."""
+    try:
+        found: Function = inherited(m.declared.protocol, m.method, name)
+    except SpecError as error:
+        error.span = at
+        raise
+    return found
+
+
+# --------------------------------------------------------------------------------- functions
+def _unique_function_name(d: ProtocolContext, method: Function, after: bool = False) -> str:
+    """Return a helper's unique IR name. Different functions can share a qualified name."""
+    if method not in d.names:
+        resolved = getattr_static(d.protocol, method.__name__)
+        name = method.__name__ if resolved is method else method.__qualname__
+        d.names[method] = NameAllocator(set(d.names.values())).fresh(name)
+    return f"{d.names[method]}'" if after else d.names[method]
+
+
+def _get_or_translate_function(
+    d: ProtocolContext, method: Function, after: bool, at: Span
+) -> n.Function:
+    """Return the IR function of a helper, translating it on first use. There is one copy for each
+    state (before or after the step) and for each depth of the recursions that it is part of."""
+    key, depth = _unique_function_name(d, method, after), getattr(method, "__depth__", None)
+    if method in d.refused:
+        raise d.refused[method]
+    around = Counter(
+        _unique_function_name(d, x) for x in d.recursing if x in _transitive_callees(d, method)
+    )
+    key += "".join(f".{name}.{count}" for name, count in sorted(around.items()))
+    if key in d.open:
+        raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
+    if key not in d.functions:
+        before = d.recursing
+        d.open.append(key)
+        d.recursing = [*before, method] if depth else before
+        try:
+            ended = before.count(method) == depth
+            d.functions[key] = (
+                _recursion_limit_stub(d, key, method, at)
+                if ended
+                else _translate_function(d, key, method, after)
+            )
+        finally:
+            d.open.pop()
+            d.recursing = before
+    return d.functions[key]
+
+
+def _transitive_callees(d: ProtocolContext, method: Function) -> set[Function]:
+    """Return all methods that a method may call, directly or transitively."""
+    reached: set[Function] = set()
+    names: set[str] = set()
+    codes = [method.__code__]
+    for code in codes:  # the list grows during iteration
+        codes += [x for x in code.co_consts if inspect.iscode(x)]
+        found = [vars(cls).get(x) for x in set(code.co_names) - names for cls in d.protocol.__mro__]
+        functions = list(filter(inspect.isfunction, found))
+        codes += [x.__code__ for x in functions]
+        reached.update(functions)
+        names.update(code.co_names)
+    return reached
+
+
+def _recursion_limit_stub(d: ProtocolContext, key: str, method: Function, at: Span) -> n.Function:
+    """Build the stub for a call beyond the declared recursion depth. It raises a run-time error,
+    which the Python engine then explains."""
+    m = MethodContext(d, method)
+    result = _result_sort(m)
+    if result is None:
+        raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
+    given = tuple(
+        (p.name, p.sort) for p in translate_parameters(m, Scope({}, NameAllocator()), draws=False)
+    )
+    nothing = n.At(
+        n.Seq((), ir.SeqSort(result), span=at), n.Literal(0, ir.INT, span=at), result, span=at
+    )
+    return n.Function(key, given, (n.Return(nothing, span=at),), result, (), (), span=at)
+
+
+def _translate_function(d: ProtocolContext, key: str, method: Function, after: bool) -> n.Function:
+    m = MethodContext(d, method, after=after)
+    kind = getattr(method, "__kind__", None)
+    is_action = kind == "action" or m.name == "init"
+    m.pure = None if is_action else kind
+    scope = Scope({}, NameAllocator())
+    with m.mistakes.noted():
+        m.result = _result_sort(m)
+    given = translate_parameters(m, scope, draws=is_action)
+    _raise_signature_errors(m)
+    statements = translate_block(m, m.node.body, scope)
+    if m.result is not None and not m.gaps and not always_returns(statements):
+        m.mistakes.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
+    if is_action:
+        _check_parameter_domains(m, given, scope)
+        d.drawn[key] = {p.name for p in given if p.drawn}
+    if m.returns_truth_only:
+        d.truth_only.add(key)
+    m.mistakes.into(d.mistakes)
+    return n.Function(
+        key,
+        tuple((p.name, p.sort) for p in given),
+        statements,
+        m.result,
+        tuple(m.reads),
+        tuple(m.writes),
+        doc=inspect.getdoc(method) or "",
+        span=span_of(method),
+    )
+
+
+def _result_sort(m: MethodContext) -> ir.Sort | None:
+    """Return the result sort of a helper, or None if it returns nothing. **Errors** BP117."""
+    returns = m.type_hints().get("return")
+    if m.node.returns is None:
+        raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
+    if returns is None or returns is type(None):
+        return None
+    return m.declared.annotations.value_sort(returns, m.error_factory(m.node.returns))
+
+
+def _raise_signature_errors(m: MethodContext) -> None:
+    """Raise the errors in a helper's signature, since its callers cannot be checked without it."""
+    try:
+        m.mistakes.report()
+    except SpecError as error:
+        m.declared.refused[m.method] = error
+        raise
+
+
+def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Action:
+    """Translate a method to an IR action, in which drawn parameters become choices."""
+    m, scope = MethodContext(d, method), Scope({}, NameAllocator())
+    d.open.append(_unique_function_name(d, method))
+    given = translate_parameters(m, scope, draws=True)
+    statements = translate_block(m, m.node.body, scope)
+    d.open.pop()
+    _check_parameter_domains(m, given, scope)
+    m.mistakes.into(d.mistakes)
+    doc = inspect.getdoc(method) or ""
+    return n.Action(name, tuple(given), statements, doc=doc, span=span_of(method))
+
+
+def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:
+    """Translate a method's parameters and bind them in ``scope``. With ``draws``, a parameter whose
+    sort is not enumerable must be drawn from a domain by ``require(x in ...)``."""
+    args = m.node.args
+    check_function(m)
+    for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
+        if bad is not None:
+            m.mistakes.add(m.make_error(Diagnostic.PARAMETER_STAR, bad))
+            m.unclear.add(bad.arg)
+    if args.defaults:
+        m.mistakes.add(m.make_error(Diagnostic.PARAMETER_DEFAULT, args.defaults[0]))
+    hints, made = m.type_hints(), []
+    for argument in args.args[1:]:
+        name, span = argument.arg, m.span(argument)
+        _refuse_private_parameter(m, argument)
+        if argument.annotation is None:
+            m.mistakes.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
+        sort = None
+        if name in hints and argument.annotation is not None:
+            with m.mistakes.noted():
+                fail = m.error_factory(argument.annotation)
+                sort = m.declared.annotations.value_sort(hints[name], fail)
+        if sort is None:
+            m.unclear.add(name)
+            continue
+        drawn = draws and not is_enumerable(sort)
+        scope.names.used.add(name)
+        scope.locals[name] = LocalBinding(n.Var(name, sort, span=span), undecided=drawn)
+        made.append(n.Parameter(name, sort, drawn, span=span))
+    return made
+
+
+def _refuse_private_parameter(m: MethodContext, parameter: ast.arg) -> None:
+    if parameter.arg.startswith("__") and not parameter.arg.endswith("__"):
+        advice = "remove the leading underscores: inside a class, Python mangles the name"
+        m.mistakes.add(m.unsupported_error(parameter, f"the private name {parameter.arg}", advice))
+
+
+def check_function(m: MethodContext) -> None:
+    """Record what changes the meaning of a whole function even where it is never executed.
+
+    The class body is checked earlier; this also sees a function that is assigned to the class.
+    """
+    code, args = m.method.__code__, m.node.args
+    if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
+        m.mistakes.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
+    if not (args.posonlyargs or args.args or args.vararg):
+        m.mistakes.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
+    for node in statements_in(m.node):
+        if isinstance(node, ast.Global | ast.Nonlocal):
+            word = describe_node(node)
+            m.mistakes.add(
+                m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
+            )
+
+
+def _check_parameter_domains(m: MethodContext, given: list[n.Parameter], scope: Scope) -> None:
+    """Record BP109 for each drawn parameter that was never given a domain."""
+    for parameter in given:
+        if parameter.drawn and scope.locals[parameter.name].undecided:
+            m.mistakes.add(m.missing_domain_error(parameter.name, parameter.sort, parameter.span))
+
+
+def is_enumerable(sort: ir.Sort) -> bool:
+    """Return whether a parameter of this sort ranges over all its values without a domain."""
+    return isinstance(strip_optional(sort), NATURAL)

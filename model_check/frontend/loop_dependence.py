@@ -1,0 +1,181 @@
+"""Dependence analysis: decide whether a loop's result depends on its iteration order.
+
+A sort, set or quorum is unordered, so a loop over one has no meaning if its iterations interfere. A
+body is accepted if its iterations write different entries of a map, write the same constant, add to
+(or remove from) sets and bags, or increment ints, and read nothing that another iteration writes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ..ir import nodes as n
+from ..ir.sorts import TupleSort
+from ..ir.walk import statements_in, subexpressions
+
+__all__ = ["find_order_dependence"]
+
+
+def find_order_dependence(
+    name: str,
+    body: tuple[n.Stmt, ...],
+    kept: set[str],
+    function: Callable[[str], n.Function],
+) -> str | None:
+    """Explain why the iterations of a loop over ``name`` interfere, or return None.
+
+    ``kept`` are the locals that existed before the loop.
+    """
+    assigns: dict[str, list[n.Assign]] = {}
+    for node in statements_in(body):
+        match node:
+            case n.Let() if node.name in kept:
+                return f"{node.name} is carried from one iteration to the next"
+            case n.Perform() if function(node.function).writes:
+                return f"{node.function}() changes the state"
+            case n.Assign():
+                assigns.setdefault(node.field, []).append(node)
+            case _:
+                pass
+    varying = {name} | {x.name for x in statements_in(body) if isinstance(x, n.Let | n.Loop)}
+    for field, writes in assigns.items():
+        forms = {_classify_write(field, w, name, varying) for w in writes}
+        if len(forms) != 1 or None in forms:
+            return f"each iteration gives self.{field} a new value"
+        (form,) = forms
+        own = _read_modify_write_ids(field, writes)
+        if field in _fields_read_by_effect_calls(body, function):
+            return f"an iteration reads self.{field}, which other iterations change"
+        for e in subexpressions(body):
+            reads = isinstance(e, n.Field) and e.name == field and id(e) not in own
+            calls = isinstance(e, n.Call) and field in function(e.function).reads
+            if (reads or calls) and not _reads_only_own_entry(field, writes, body, form):
+                return f"an iteration reads self.{field}, which other iterations change"
+    return None
+
+
+def _fields_read_by_effect_calls(
+    body: tuple[n.Stmt, ...], function: Callable[[str], n.Function]
+) -> set[str]:
+    """Return the fields that are read by helpers called for their effect."""
+    performed = (s.function for s in statements_in(body) if isinstance(s, n.Perform))
+    return {field for name in performed for field in function(name).reads}
+
+
+def _classify_write(field: str, write: n.Assign, name: str, varying: set[str]) -> str | None:
+    """Classify a write as order-independent (own map entry, constant, sum, ...), or return None.
+
+    ``varying`` are the variables that differ between iterations; ``name`` is the loop variable.
+    """
+    match write.value:
+        case n.Put(of=n.Field(name=f), key=key, value=value) if f == field:
+            own = _classify_injective_key(key, name)
+            if own is not None:
+                return f"entry {own}"
+            if not _is_loop_variant(value, varying):
+                return f"constant {value!r}"
+            old = n.Get(write.value.of, key, value.sort)
+            return _classify_commutative_update(value, lambda e: e == old)
+        case value if not _is_loop_variant(value, varying):
+            return f"constant {value!r}"
+        case value:
+            return _classify_commutative_update(
+                value, lambda e: isinstance(e, n.Field) and e.name == field
+            )
+
+
+def _classify_commutative_update(value: n.Expr, is_old: Callable[[n.Expr], bool]) -> str | None:
+    """Classify an update of the old value if it is commutative, or return None."""
+    match value:
+        case n.With(collection=old) | n.UnionOf(left=old) if is_old(old):
+            return "with"
+        case n.Without(collection=old) | n.Minus(left=old) if is_old(old):
+            return "without"
+        case n.Add(left=old) | n.Sub(left=old) if is_old(old):
+            return "sum"
+        case _:
+            return None
+
+
+def _classify_injective_key(key: n.Expr, name: str) -> str | None:
+    """Describe how a key is injective in the loop variable, or return None if it is not.
+
+    The key must be the variable, contain it at a fixed position, or contain all its components.
+    """
+    match key:
+        case n.Var() if key.name == name:
+            return "element"
+        case n.Tuple():
+            for i, item in enumerate(key.items):
+                if _classify_injective_key(item, name) == "element":
+                    return f"element at {i}"
+            return _classify_component_key(key, name)
+        case _:
+            return None
+
+
+def _classify_component_key(key: n.Tuple, name: str) -> str | None:
+    """Describe the order in which a key contains all components of a tuple loop variable."""
+    order = []
+    for item in key.items:
+        match item:
+            case n.Item(of=n.Var(name=x, sort=TupleSort(items=parts))) if x == name:
+                order.append(item.index)
+                if set(order) == set(range(len(parts))):
+                    return f"parts {order}"
+            case _:
+                order.append(-1)
+    return None
+
+
+def _is_loop_variant(e: n.Expr, varying: set[str]) -> bool:
+    """Return whether an expression may have different values in different iterations."""
+    return any(
+        isinstance(x, n.Field | n.Call) or (isinstance(x, n.Var) and x.name in varying)
+        for x in subexpressions(e)
+    )
+
+
+def _read_modify_write_ids(field: str, writes: list[n.Assign]) -> set[int]:
+    """Return the ids of the implicit old-value reads in ``self.f[k] = ...``,
+    ``self.f.add(...)``."""
+    found = set()
+    for write in writes:
+        put = write.value if isinstance(write.value, n.Put) else None
+        if put is not None:
+            found.add(id(put.of))
+        match write.value if put is None else put.value:
+            case (
+                n.With(collection=old) | n.Without(collection=old) | n.UnionOf(left=old)
+                | n.Minus(left=old) | n.Add(left=old) | n.Sub(left=old)
+            ):  # fmt: skip
+                if put is None:
+                    found.add(id(old))
+                elif isinstance(old, n.Get) and old.key == put.key:
+                    found.add(id(old.of))
+            case _:
+                pass
+    return found
+
+
+def _reads_only_own_entry(
+    field: str, writes: list[n.Assign], body: tuple[n.Stmt, ...], form: str | None
+) -> bool:
+    """Return whether every other read of the map is of the iteration's own entry."""
+    if form is None or not form.startswith("entry"):
+        return False
+    keys = [w.value.key for w in writes if isinstance(w.value, n.Put)]
+    own = _read_modify_write_ids(field, writes)
+    entries = {
+        id(x.of)
+        for x in subexpressions(body)
+        if isinstance(x, n.Get)
+        and isinstance(x.of, n.Field)
+        and x.of.name == field
+        and x.key in keys
+    }
+    return all(
+        id(x) in own or id(x) in entries
+        for x in subexpressions(body)
+        if isinstance(x, n.Field) and x.name == field
+    ) and not any(isinstance(x, n.Call) for x in subexpressions(body))

@@ -1,0 +1,111 @@
+"""Flow-sensitive type narrowing of names and attributes after tests, as in mypy."""
+
+from __future__ import annotations
+
+import ast
+
+from ...spec.lang.errors import SpecError
+from ..ir import sorts as ir
+from .coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
+from .context import MethodContext, is_record_class
+from .dispatch import translate_expression
+from .scope import Scope, dotted_path
+
+__all__ = ["narrow_by_test", "narrow_if_true"]
+
+
+def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) -> Facts | None:
+    """Return the narrowed sorts that follow if ``test`` has the value ``truth``, or None if earlier
+    tests make that impossible."""
+    match test:
+        case ast.UnaryOp(op=ast.Not(), operand=operand):
+            return narrow_by_test(m, operand, scope, not truth)
+        case ast.BoolOp(op=op, values=values):
+            if isinstance(op, ast.And) == truth:
+                return _narrow_by_all_operands(m, values, scope, truth)
+            return _narrow_by_any_operand(m, values, scope, truth)
+        case ast.Compare(
+            left=left,
+            ops=[ast.Is() | ast.IsNot() | ast.Eq() | ast.NotEq() as op],
+            comparators=[ast.Constant(value=None)],
+        ) if (path := dotted_path(left)) is not None:
+            sort = _try_infer_sort(m, left, scope)
+            present = isinstance(op, ast.IsNot | ast.NotEq) == truth
+            if sort is None:
+                return {}
+            if not isinstance(sort, ir.OptionSort):
+                return {} if present else None
+            if scope.narrowed.get(path) == NOTHING:
+                return None if present else {}
+            return {path: sort.of if present else NOTHING}
+        case ast.Call(func=func, args=[value, cls_node]) if (
+            m.resolve_object(func, scope) is isinstance and (path := dotted_path(value)) is not None
+        ):
+            cls = m.resolve_class(cls_node, scope)
+            sort = _try_infer_sort(m, value, scope)
+            if not is_record_class(cls) or sort is None:
+                return {}
+            record = m.declared.annotations.record_sort(cls, m.error_factory(cls_node))
+            inner = strip_optional(sort)
+            if truth:
+                return {path: record} if record in ir.records_of(inner) else None
+            rest = tuple(r for r in ir.records_of(inner) if r != record)
+            if inner != sort:
+                return {path: ir.OptionSort(union_of_records(rest)) if rest else NOTHING}
+            return {path: union_of_records(rest)} if rest else None
+        case _:
+            return {}
+
+
+def narrow_if_true(m: MethodContext, test: ast.expr, scope: Scope) -> Facts:
+    """Return the narrowed sorts that follow if ``test`` is true. If earlier tests make that
+    impossible, ignore them, so that the dependent code can still be translated."""
+    facts = narrow_by_test(m, test, scope, True)
+    if facts is None:
+        anew = scope.fork()
+        anew.narrowed.clear()
+        facts = narrow_by_test(m, test, anew, True)
+    return facts or {}
+
+
+def _narrow_by_all_operands(
+    m: MethodContext, values: list[ast.expr], scope: Scope, truth: bool
+) -> Facts | None:
+    """Return the narrowed sorts that follow if all ``values`` have the value ``truth``."""
+    found: Facts = {}
+    for value in values:
+        facts = narrow_by_test(m, value, scope, truth)
+        if facts is None:
+            return None
+        found.update(facts)
+        scope = scope.with_narrowed(facts)
+    return found
+
+
+def _narrow_by_any_operand(
+    m: MethodContext, values: list[ast.expr], scope: Scope, truth: bool
+) -> Facts | None:
+    """Return the narrowed sorts that follow if some operand is the first with the value
+    ``truth``."""
+    ways: list[Facts] = []
+    before: Facts = {}
+    for value in values:
+        facts = narrow_by_test(m, value, scope, truth)
+        if facts is not None:
+            ways.append({**before, **facts})
+        other = narrow_by_test(m, value, scope, not truth)
+        if other is None:
+            break
+        before.update(other)
+        scope = scope.with_narrowed(other)
+    return merge_narrowings(ways) if ways else None
+
+
+def _try_infer_sort(m: MethodContext, node: ast.expr, scope: Scope) -> ir.Sort | None:
+    """Return the sort of a name or attribute chain, or None if it is not a value."""
+    if isinstance(node, ast.Name) and node.id not in scope.locals:
+        return None
+    try:
+        return translate_expression(m, node, scope).sort
+    except SpecError:
+        return None

@@ -1,0 +1,29 @@
+"""Fresh names, which keep an inlined helper from capturing its caller's variables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+__all__ = ["FreshNames"]
+
+
+class FreshNames:
+    """The names in use in one action, property or helper.
+
+    >>> names = FreshNames({"m"})
+    >>> names.fresh("m"), names.fresh("m"), names.fresh("vote")
+    ('m_1', 'm_2', 'vote')
+    """
+
+    def __init__(self, used: Iterable[str]) -> None:
+        self._used = set(used)
+
+    def fresh(self, name: str) -> str:
+        """Return ``name`` if it is unused, and otherwise add the least suffix that makes it
+        unique."""
+        made, count = name, 0
+        while made in self._used:
+            count += 1
+            made = f"{name}_{count}"
+        self._used.add(made)
+        return made

@@ -1,0 +1,80 @@
+"""Random well-typed states. A proof by induction covers unreachable states too."""
+
+from __future__ import annotations
+
+import random
+
+from ...backends.codec import Codec, State, Value
+from ...ir import nodes as n
+from ...ir import sorts as s
+from ...ir.walk import subexpressions
+
+__all__ = ["RandomStateGenerator"]
+
+MAX_LENGTH = 3
+
+
+class RandomStateGenerator:
+    """Generates states of an instance, with integers near those that the specification mentions."""
+
+    def __init__(self, codec: Codec, chance: random.Random) -> None:
+        self._codec, self._random = codec, chance
+        spec = codec.spec
+        bodies = [x.body for x in (spec.init, *spec.actions)] + [p.body for p in spec.properties]
+        literals = (e for body in bodies for e in subexpressions(body) if isinstance(e, n.Literal))
+        mentioned = {e.value for e in literals if e.sort == s.INT and type(e.value) is int}
+        nearby = {x + step for x in mentioned if abs(x) < 100 for step in (-1, 0, 1)}
+        self._integers = [0, 0, 1, 1, 2, 3, *sorted(nearby)]
+
+    def mutate_state(self, state: State, changes: int) -> State:
+        """Randomly change ``changes`` fields of a state. FIFO queues are left alone, because their
+        type does not express that each message is in the queue of its channel."""
+        fields, values = self._codec.spec.fields, list(state)
+        free = [i for i, field in enumerate(fields) if field.network is not n.Network.FIFO]
+        for i in self._random.sample(free, min(changes, len(free))):
+            values[i] = self._mutate_value(fields[i].sort, values[i])
+        return tuple(values)
+
+    def _mutate_value(self, sort: s.Sort, value: Value) -> Value:
+        """Mutate a value. Half of the time most of a collection is kept, so guards on it stay
+        true."""
+        chance = self._random
+        if chance.random() < 0.5:
+            if isinstance(sort, s.MapSort):
+                i = chance.randrange(len(value))
+                return (*value[:i], self._mutate_value(sort.value, value[i]), *value[i + 1 :])
+            if isinstance(sort, s.SetSort):
+                return value ^ self._random_value(sort)
+            if isinstance(sort, s.SeqSort):
+                return (*value, self._random_value(sort.of))
+        return self._random_value(sort)
+
+    def _random_value(self, sort: s.Sort) -> Value:
+        chance, codec = self._random, self._codec
+        match sort:
+            case s.IntSort():
+                return chance.choice(self._integers)
+            case s.OptionSort():
+                return None if chance.random() < 0.3 else self._random_value(sort.of)
+            case s.RecordSort() | s.UnionSort():
+                record = chance.choice(s.records_of(sort))
+                return (codec.tags[record], *(self._random_value(of) for _, of in record.fields))
+            case s.TupleSort():
+                return tuple(map(self._random_value, sort.items))
+            case s.SeqSort():
+                return tuple(
+                    self._random_value(sort.of) for _ in range(chance.randint(0, MAX_LENGTH))
+                )
+            case s.SetSort():
+                return frozenset(
+                    self._random_value(sort.of) for _ in range(chance.choice((0, 1, 2, 3, 6)))
+                )
+            case s.BagSort():
+                elements = {
+                    self._random_value(sort.of): 1 for _ in range(chance.randint(0, MAX_LENGTH))
+                }
+                return frozenset((x, chance.randint(1, 2)) for x in elements)
+            case s.MapSort():
+                return tuple(self._random_value(sort.value) for _ in codec.all_values(sort.key))
+            case _:
+                return chance.choice(codec.all_values(sort))

@@ -1,0 +1,50 @@
+"""Steps that are remembered are those that are computed, and batches find what single states do."""
+
+from contextlib import suppress
+from dataclasses import fields
+
+import pytest
+
+from ballotproof.model_check.backends import successor_cache
+from ballotproof.model_check.backends.interpret import Interpreter
+from ballotproof.model_check.explore import breadth_first
+from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.search import Limits, MistakeFound
+from ballotproof.model_check.frontend.read import read
+from ballotproof.spec.lang.errors import SpecError
+
+from ...agree.random_specs import from_seed
+from ...agree.two_engines import loaded
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_of_random_specifications(seed, monkeypatch):
+    for name, small in (("BEGINNING", 0), ("TRIAL", 16), ("MOST", 32)):
+        monkeypatch.setattr(successor_cache, name, small)
+    with loaded(from_seed(seed).text) as (model,), suppress(SpecError):
+        system = Interpreter(read(model.protocol, model), model)
+        states = list(system.initial())
+        for _, state in zip(range(100), states, strict=False):
+            computed = system.successors(state)
+            assert system.triples(state) == computed
+            states += {x.target for x in computed}.difference(states)
+
+
+@pytest.mark.parametrize(
+    "seed", [pytest.param(x, marks=[pytest.mark.slow] * (x >= 8)) for x in range(300)]
+)
+def test_batches(seed, monkeypatch):
+    def found(limits):
+        claims = Claims(system, None if seed % 2 else (), deadlock=seed % 3 == 0)
+        try:
+            result = breadth_first.breadth_first(system, claims, limits, keep_going=seed % 4 == 1)
+        except MistakeFound as error:
+            return {"stopped": None, "mistake": str(error), "path": error.path}
+        return {f.name: getattr(result, f.name) for f in fields(result) if f.name != "seconds"}
+
+    monkeypatch.setattr(breadth_first, "ALONE", seed % 3)
+    monkeypatch.setattr(breadth_first, "BATCH", 5)
+    with loaded(from_seed(seed).text) as (model,):
+        system = Interpreter(read(model.protocol, model), model)
+        one_by_one = found(Limits(states=300))
+        assert one_by_one["stopped"] or found(Limits()) == one_by_one
